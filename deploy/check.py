@@ -22,15 +22,15 @@ from shared.http.server.health import is_migrated
 from shared.http.server.metrics import Metrics
 from shared.http.tokens import ALGORITHMS
 from shared.messaging.rabbit import consumers_of_queues, dead_letter_queue_name, queue_name
-from shared.serve import refuse_advanced_clock
-from shared.service import Service, application_of
+from shared.serve import reject_advanced_clock
+from shared.service import Service, db_application_name
 from shared.timers import seconds_until_due
 
-SECONDS = 15
-BACKUP_AGE, BACKUP_DAYS = "backup_age_seconds", 2
+TIMEOUT_SECONDS = 15
+BACKUP_AGE, MAX_BACKUP_AGE_DAYS = "backup_age_seconds", 2
 
-LATE_SECONDS = 600
-CLOCK_SECONDS = 60
+MAX_DELAY_SECONDS = 600
+MAX_CLOCK_SKEW_SECONDS = 60
 
 _HAS_TABLES = text("SELECT to_regclass('alembic_version') IS NOT NULL")
 _IS_RUNNING = text(
@@ -47,7 +47,7 @@ _STUCK = {
 Check = Callable[[], Awaitable[str]]
 
 
-class Wrong(Exception):
+class CheckFailed(Exception):
     """A component is reachable but misconfigured or unhealthy. The message tells the operator how to fix it."""
 
 
@@ -59,30 +59,30 @@ async def check(
     ``management`` is the URL of RabbitMQ's management API, and ``gateway`` is the URL of the gateway. The checks that
     need one of these URLs are skipped if it is not given.
     """
-    services, wrong = usable_services()
+    services, errors = usable_services()
     checks = {name: check for service in services for name, check in _checks_of(service).items()}
     if services:
         checks["issuer"] = partial(_issuer, services[0], gateway)
         if services[0].suite.has_broker:  # without a broker, all services run in one process
             checks["broker"] = partial(_broker, services)
-        checks["background parts"] = partial(_parts, services)
+        checks["background parts"] = partial(_background_tasks, services)
         checks["events"] = partial(_events, services)
         if management:
             checks["broker users"] = partial(_broker_users, services, management)
             checks["broker nodes"] = partial(_broker_nodes, services, management)
         if gateway:
             checks["pages"] = partial(_pages, services[0], gateway)
-    found = await asyncio.gather(*map(_outcome, checks.values()))
-    settings = ("settings", not wrong, "; ".join(wrong) or "complete")
+    found = await asyncio.gather(*map(_run_check, checks.values()))
+    settings = ("settings", not errors, "; ".join(errors) or "complete")
     return [settings, *((name, *outcome) for name, outcome in zip(checks, found, strict=True))]
 
 
-async def _outcome(check: Check) -> tuple[bool, str]:
+async def _run_check(check: Check) -> tuple[bool, str]:
     try:
-        async with asyncio.timeout(SECONDS):
+        async with asyncio.timeout(TIMEOUT_SECONDS):
             return True, await check()
     except TimeoutError:
-        return False, f"no answer within {SECONDS} seconds"
+        return False, f"no answer within {TIMEOUT_SECONDS} seconds"
     except (
         Exception
     ) as error:  # each check uses a different client library, with its own exceptions
@@ -99,7 +99,7 @@ def _checks_of(service: Service) -> dict[str, Check]:
 
 
 @asynccontextmanager
-async def _opened(service: Service) -> AsyncIterator[Database]:
+async def _open_database(service: Service) -> AsyncIterator[Database]:
     url = service.settings.database_url.get_secret_value()
     database = Database(url, zone=service.suite.organ_zone, pool_size=1)
     try:
@@ -110,25 +110,25 @@ async def _opened(service: Service) -> AsyncIterator[Database]:
 
 @asynccontextmanager
 async def _reader(service: Service) -> AsyncIterator[Reader]:
-    async with _opened(service) as database, database.read() as db:
+    async with _open_database(service) as database, database.read() as db:
         yield db
 
 
 async def _database(service: Service) -> str:
-    await refuse_advanced_clock(service)
-    async with _opened(service) as database, database.read() as db:
+    await reject_advanced_clock(service)
+    async with _open_database(service) as database, database.read() as db:
         if not await db.value(_HAS_TABLES):
-            raise Wrong("it is empty: run gongyue migrate")
+            raise CheckFailed("it is empty: run gongyue migrate")
         if not await is_migrated(db, service.migrations):
-            raise Wrong("its schema is that of an earlier release: run gongyue migrate")
+            raise CheckFailed("its schema is that of an earlier release: run gongyue migrate")
         if await db.value(service.all_gauges()["history_unprotected"][1]):
-            raise Wrong(
+            raise CheckFailed(
                 "the service could change its recorded history:"
                 " run gongyue migrate with GONGYUE_DATABASE_ADMINISTRATOR_URL"
             )
         ahead = (await Metrics(service.name, database).gauges())["clock_ahead_seconds"]
-        if abs(ahead) > CLOCK_SECONDS:
-            raise Wrong(
+        if abs(ahead) > MAX_CLOCK_SKEW_SECONDS:
+            raise CheckFailed(
                 f"its clock and that of this machine differ by {abs(ahead):.0f} seconds:"
                 " let both follow a time server"
             )
@@ -138,8 +138,8 @@ async def _database(service: Service) -> str:
 async def _backup(service: Service) -> str:
     async with _reader(service) as db:
         hours = int(await db.value(service.gauges[BACKUP_AGE][1])) // 3600
-    if hours > 24 * BACKUP_DAYS:
-        raise Wrong(f"there was none for {hours // 24} days: run gongyue backup every night")
+    if hours > 24 * MAX_BACKUP_AGE_DAYS:
+        raise CheckFailed(f"there was none for {hours // 24} days: run gongyue backup every night")
     return f"there was one in the last {hours + 1} hours, or there is nothing to save yet"
 
 
@@ -147,7 +147,7 @@ async def _webhook_keys(service: Service, keyring: Keyring) -> str:
     async with _reader(service) as db:
         lost, waiting = await webhook_secrets_without_key(db, keyring)
     if lost:
-        raise Wrong(
+        raise CheckFailed(
             f"they open all but {lost} webhook secrets: add the former key to {WEBHOOK_KEYS},"
             " behind the present one and a comma"
         )
@@ -166,25 +166,29 @@ async def _issuer(service: Service, gateway: str | None) -> str:
 
 
 async def _pages(service: Service, gateway: str) -> str:
-    if not await _runs(service):
+    if not await _is_running(service):
         return "no service runs yet"
     try:
-        async with httpx.AsyncClient(base_url=gateway, timeout=SECONDS, trust_env=False) as http:
+        async with httpx.AsyncClient(
+            base_url=gateway, timeout=TIMEOUT_SECONDS, trust_env=False
+        ) as http:
             (await http.get("/zh/members")).raise_for_status()
     except httpx.HTTPError as error:
-        asked = "Do gateway and hub" if service.suite.has_broker else "Does gongyue serve"
-        raise Wrong(f"the list of members does not open. {asked} run? {error}") from error
+        question = "Do gateway and hub" if service.suite.has_broker else "Does gongyue serve"
+        raise CheckFailed(f"the list of members does not open. {question} run? {error}") from error
     return f"open at {gateway}"
 
 
 async def _broker(services: Sequence[Service]) -> str:
     consumers = await consumers_of_queues(services[0].suite.broker(), _names(services))
     if missing := [name for name, count in consumers.items() if count is None]:
-        raise Wrong(f"lacks the queues {', '.join(missing)}: run gongyue topology")
-    deaf = [s.name for s in services if not consumers[queue_name(s.name)] and await _runs(s)]
-    if deaf:
-        raise Wrong(
-            f"nobody takes the events for {', '.join(deaf)}. Does a worker run? If its log has"
+        raise CheckFailed(f"lacks the queues {', '.join(missing)}: run gongyue topology")
+    without_consumer = [
+        s.name for s in services if not consumers[queue_name(s.name)] and await _is_running(s)
+    ]
+    if without_consumer:
+        raise CheckFailed(
+            f"nobody takes the events for {', '.join(without_consumer)}. Does a worker run? If its log has"
             " part_failed with ACCESS_REFUSED, its user lacks rights: run gongyue topology"
         )
     return "has the queues of all services, and those that run take their events"
@@ -193,7 +197,7 @@ async def _broker(services: Sequence[Service]) -> str:
 async def _broker_users(services: Sequence[Service], management: str) -> str:
     vhost = vhost_of(services[0].suite.broker())
     if lacking := await users_lacking_rights(management, vhost, _names(services)):
-        raise Wrong(
+        raise CheckFailed(
             f"{', '.join(lacking)} may not do all that this release does: run gongyue topology"
         )
     return "may do what this release does"
@@ -206,15 +210,17 @@ async def _broker_nodes(services: Sequence[Service], management: str) -> str:
     ]
     if lacking := await nodes_without_copies(management, vhost, queues):
         commands = " and ".join(f"rabbitmq-queues grow {node} all" for node in lacking)
-        raise Wrong(f"queues have too few copies to survive the loss of a node: run {commands}")
+        raise CheckFailed(
+            f"queues have too few copies to survive the loss of a node: run {commands}"
+        )
     return "have copies of the queues"
 
 
-async def _parts(services: Sequence[Service]) -> str:
+async def _background_tasks(services: Sequence[Service]) -> str:
     """Check that no background task of a running service is overdue. This also detects tasks that fail repeatedly."""
-    running = [service for service in services if await _runs(service)]
-    if late := [f"{part} of {s.name}" for s in running for part in await _late_parts(s)]:
-        raise Wrong(
+    running = [service for service in services if await _is_running(service)]
+    if late := [f"{part} of {s.name}" for s in running for part in await _overdue_tasks(s)]:
+        raise CheckFailed(
             f"{', '.join(late)} should have done something ten minutes ago."
             " Does a worker run? Look for part_failed in its log"
         )
@@ -227,8 +233,8 @@ async def _events(services: Sequence[Service]) -> str:
     Such events are not retried automatically, so an operator must retry or discard them.
     """
     found = []
-    for service in [service for service in services if await _runs(service)]:
-        async with _opened(service) as database:
+    for service in [service for service in services if await _is_running(service)]:
+        async with _open_database(service) as database:
             gauges = await Metrics(service.name, database).gauges()
         found += [
             f"{n:.0f} {what} in {service.name}"
@@ -236,15 +242,15 @@ async def _events(services: Sequence[Service]) -> str:
             if (n := gauges[name])
         ]
     if found:
-        raise Wrong(
+        raise CheckFailed(
             f"{', '.join(found)}. Sign in as an operator, and retry or discard each on the page"
             " /en/operator, or at /operations/<service>"
         )
     return "none was refused or has failed"
 
 
-async def _late_parts(service: Service) -> list[str]:
-    async with _opened(service) as database:
+async def _overdue_tasks(service: Service) -> list[str]:
+    async with _open_database(service) as database:
         gauges = await Metrics(service.name, database, service.gauges).gauges()
         late = {
             "relay": gauges["outgoing_oldest_seconds"],
@@ -254,14 +260,14 @@ async def _late_parts(service: Service) -> list[str]:
         for timer in service.all_timers():
             if timer.next_due is not None:
                 late[f"timer {timer.name}"] = -await seconds_until_due(timer.next_due, database)
-    return [part for part, seconds in late.items() if seconds > LATE_SECONDS]
+    return [part for part, seconds in late.items() if seconds > MAX_DELAY_SECONDS]
 
 
-async def _runs(service: Service) -> bool:
+async def _is_running(service: Service) -> bool:
     """Check whether a process of the service is connected to its database."""
     try:
         async with _reader(service) as db:
-            return bool(await db.value(_IS_RUNNING, name=application_of(service.name)))
+            return bool(await db.value(_IS_RUNNING, name=db_application_name(service.name)))
     except Exception:  # the database check reports the cause
         return False
 

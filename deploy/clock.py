@@ -40,12 +40,12 @@ The transactions are counted because their rows are not visible until they commi
 """
 
 
-class ClockRefused(Exception):
+class ClockError(Exception):
     """The test clock cannot be advanced: it is disabled, the target is in the past, or events remain unhandled."""
 
 
 @dataclass(frozen=True, slots=True)
-class Timed:
+class ClockedService:
     """A service whose timers are run by the test clock, together with its database."""
 
     service: Service
@@ -57,9 +57,9 @@ class TestClock:
 
     __test__ = False
 
-    def __init__(self, timed: Sequence[Timed]) -> None:
+    def __init__(self, timed: Sequence[ClockedService]) -> None:
         if not all(part.service.suite.test_clock for part in timed):
-            raise ClockRefused("GONGYUE_TEST_CLOCK is not on")
+            raise ClockError("GONGYUE_TEST_CLOCK is not on")
         self._timed = timed
 
     async def now(self) -> datetime:
@@ -72,7 +72,7 @@ class TestClock:
         """Advance the clock to the timezone-aware ``target``, running due timers on the way. Return the new time."""
         now = await self.now()
         if target <= now:
-            raise ClockRefused("the test clock cannot go back")
+            raise ClockError("the test clock cannot go back")
         await self.settle()
         for part in self._timed:
             if part.service.skip_waiting:
@@ -92,7 +92,7 @@ class TestClock:
                 while await self._unsettled():  # noqa: ASYNC110 - polls databases
                     await asyncio.sleep(POLL_SECONDS)
         except TimeoutError:
-            raise ClockRefused(
+            raise ClockError(
                 f"events are still unhandled after {SETTLE_SECONDS} s: see the lists below /operations"
             ) from None
 

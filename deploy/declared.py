@@ -15,7 +15,7 @@ from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.service import Service
-from shared.settings import SuiteSettings, reasons
+from shared.settings import SuiteSettings, settings_error_messages
 
 Settings = TypeVar("Settings", bound=BaseSettings)
 
@@ -27,7 +27,7 @@ def services() -> Sequence[Service]:
     return membership(), cases(), amendments(), notifications()
 
 
-def takes_complaints(declared: Sequence[Service]) -> bool:
+def accepts_complaints(declared: Sequence[Service]) -> bool:
     """Check whether the portal should offer the form for complaints about the association.
 
     The form is hidden in production if the supervising authority's key is not set. The portal must know this without an
@@ -49,12 +49,12 @@ def usable_services() -> tuple[list[Service], list[str]]:
     the bad values with defaults.
     """
     usable: list[Service] = []
-    wrong: list[str] = []
-    suite = _read(SuiteSettings, wrong)
+    errors: list[str] = []
+    suite = _load_settings(SuiteSettings, errors)
     if suite is None:  # the settings are invalid for production
-        relaxed = _read(SuiteSettings, [], **DEVELOPMENT)
+        relaxed = _load_settings(SuiteSettings, [], **DEVELOPMENT)
         if relaxed is None:
-            return usable, wrong
+            return usable, errors
         suite = relaxed.model_copy(update={"environment": "production"})
     for declare, kind in (
         (membership, MembershipSettings),
@@ -62,18 +62,18 @@ def usable_services() -> tuple[list[Service], list[str]]:
         (amendments, AmendmentsSettings),
         (notifications, NotificationsSettings),
     ):
-        settings: Any = _read(kind, wrong)
+        settings: Any = _load_settings(kind, errors)
         if settings is None:
             continue
         try:
             usable.append(declare(settings, suite))
-        except ValueError as refusal:  # the settings are invalid for production
-            wrong += reasons(refusal)
+        except ValueError as exc:  # the settings are invalid for production
+            errors += settings_error_messages(exc)
             usable.append(declare(settings, suite.model_copy(update=DEVELOPMENT)))
-    return usable, wrong
+    return usable, errors
 
 
-def _read(kind: type[Settings], wrong: list[str], **given: Any) -> Settings | None:
+def _load_settings(kind: type[Settings], errors: list[str], **given: Any) -> Settings | None:
     """Load settings from the environment, replacing invalid values with defaults.
 
     The validation messages are appended to ``errors``. Return None if the values are inconsistent with each other.
@@ -81,9 +81,9 @@ def _read(kind: type[Settings], wrong: list[str], **given: Any) -> Settings | No
     while True:
         try:
             return kind(**given)
-        except ValidationError as refusal:
-            wrong += reasons(refusal)
-            names = [str(error["loc"][0]) for error in refusal.errors() if error["loc"]]
+        except ValidationError as exc:
+            errors += settings_error_messages(exc)
+            names = [str(error["loc"][0]) for error in exc.errors() if error["loc"]]
             if not names:
                 return None
             given |= {name: kind.model_fields[name].get_default() for name in names}

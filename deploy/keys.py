@@ -52,24 +52,24 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
                 WEBHOOK_KEYS,
                 bool(settings.webhook_keys),
                 settings.keyring.seal(b"", _ROW).hex(),
-                partial(_opens, settings),
+                partial(_can_decrypt, settings),
             )
             if settings.log_seeds:  # the log can be continued with a different key
                 yield Key("NOTIFICATIONS_LOG_KEYS", True, "", lambda _: True)
 
 
-def checks_of(services: Sequence[Service]) -> dict[str, str]:
+def key_check_values(services: Sequence[Service]) -> dict[str, str]:
     """Return the check value of each configured key, by setting name."""
     return {key.setting: key.check for key in keys_of(services) if key.is_set}
 
 
-def not_set(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
+def missing_key_settings(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
     """Return the names of unset key settings that are either always required or listed in a backup's ``checks``."""
     needed = {*checks, *(key.setting for key in keys_of(services))}
-    return sorted(needed - checks_of(services).keys())
+    return sorted(needed - key_check_values(services).keys())
 
 
-def others_than(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
+def mismatched_key_settings(checks: Mapping[str, str], services: Sequence[Service]) -> list[str]:
     """Return the names of settings whose keys do not match a backup's ``checks``. Unset keys are not compared."""
     return [
         key.setting
@@ -78,7 +78,7 @@ def others_than(checks: Mapping[str, str], services: Sequence[Service]) -> list[
     ]
 
 
-def _opens(settings: NotificationsSettings, check: str) -> bool:
+def _can_decrypt(settings: NotificationsSettings, check: str) -> bool:
     return settings.keyring.open(bytes.fromhex(check), _ROW) is not None
 
 
@@ -92,7 +92,7 @@ async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int
     )
 
 
-def refuse_other_webhook_keys(connection: sa.Connection, service: Service) -> None:
+def require_matching_webhook_keys(connection: sa.Connection, service: Service) -> None:
     """Raise ``ValueError`` if webhook secrets are stored and the configured keys decrypt none of them."""
     settings = service.settings
     if isinstance(settings, NotificationsSettings) and settings.webhook_keys:

@@ -48,9 +48,9 @@ def migrate(administrator: Administrator = None) -> None:
     """
     from deploy.declared import services
     from deploy.docker import databases
-    from shared.settings import ending_if_refused
+    from shared.settings import exit_on_invalid_settings
 
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         declared = services()
     if administrator is not None:
         with _as_administrator("POSTGRES_PASSWORD"):
@@ -75,9 +75,9 @@ def require_data() -> None:
     """Fail if any database is empty or unreadable. ``deploy/docker/upgrade`` calls this before it replaces anything."""
     from deploy.declared import services
     from deploy.docker.databases import why_empty
-    from shared.settings import ending_if_refused
+    from shared.settings import exit_on_invalid_settings
 
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         declared = services()
     reasons = {service.name: asyncio.run(why_empty(service)) for service in declared}
     if any(reasons.values()):
@@ -102,9 +102,9 @@ def topology(
     from deploy.declared import services
     from deploy.docker.broker_users import make_broker_users, vhost_of
     from shared.messaging.rabbit import declare_topology
-    from shared.settings import SuiteSettings, ending_if_refused
+    from shared.settings import SuiteSettings, exit_on_invalid_settings
 
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         broker = SuiteSettings().broker()
         names = [service.name for service in services()]
     with _as_administrator("RABBITMQ_PASSWORD"):
@@ -138,7 +138,7 @@ def check(
     from deploy import check
 
     found = asyncio.run(check.check(management, gateway))
-    for name, is_right, text in found:
-        mark = "[green]✓[/]" if is_right else "[red]✗[/]"
+    for name, passed, text in found:
+        mark = "[green]✓[/]" if passed else "[red]✗[/]"
         console.print(f"{mark} {name}: {escape(text)}", soft_wrap=True, highlight=False)
-    raise typer.Exit(0 if all(is_right for _, is_right, _ in found) else 1)
+    raise typer.Exit(0 if all(passed for _, passed, _ in found) else 1)

@@ -36,12 +36,12 @@ from cryptography.hazmat.primitives.serialization import (
 
 SUITE = hpke.Suite(hpke.KEM.X25519, hpke.KDF.HKDF_SHA256, hpke.AEAD.AES_256_GCM)
 INFO = b"gongyue oversight"
-STEP = 4096
+PADDING_BYTES = 4096
 
 Report = Mapping[str, Any]
 
 
-def make_key(file: Path) -> X25519PrivateKey:
+def generate_key(file: Path) -> X25519PrivateKey:
     """Generate an X25519 private key and write it to ``file``. Raise ``FileExistsError`` if the file exists."""
     file.touch(mode=0o600, exist_ok=False)
     key = X25519PrivateKey.generate()
@@ -57,12 +57,12 @@ def read_key(file: Path) -> X25519PrivateKey:
     return key
 
 
-def public_half(key: X25519PrivateKey) -> str:
+def public_key_hex(key: X25519PrivateKey) -> str:
     """Return the public key in hexadecimal, as the ``CASES_AUTHORITY_KEY`` setting expects it."""
     return key.public_key().public_bytes_raw().hex()
 
 
-def open_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tuple[str, bytes]]]:
+def decrypt_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tuple[str, bytes]]]:
     """Decrypt an oversight report and return its text and its attachments as ``(name, content)`` pairs.
 
     Raise ``InvalidTag`` if the report was encrypted for a different key.
@@ -79,14 +79,14 @@ def open_report(report: Report, key: X25519PrivateKey) -> tuple[str, list[tuple[
         return plain.decode(errors="replace"), []  # a third-party client used its own format
 
 
-def seal_answer(text: str, report: Report, key: X25519PrivateKey) -> str:
+def encrypt_answer(text: str, report: Report, key: X25519PrivateKey) -> str:
     """Encrypt an answer to an oversight report for the reporter, and return the ciphertext in base64.
 
     The encryption also proves to the reporter that the holder of ``key`` wrote the answer.
     """
     reply_key = X25519PublicKey.from_public_bytes(bytes.fromhex(report["reply_key"]))
     plain = json.dumps({"text": text}).encode()
-    padded = plain + b" " * (-len(plain) % STEP)
+    padded = plain + b" " * (-len(plain) % PADDING_BYTES)
     return base64.b64encode(
         SUITE.encrypt(padded, reply_key, INFO + key.exchange(reply_key))
     ).decode()
@@ -103,12 +103,12 @@ def check_receipt(receipt: Mapping[str, str], *receipt_keys: str) -> None:
     raise InvalidSignature
 
 
-def _open_all(file: Path, key: X25519PrivateKey) -> Iterator[str]:
+def _decrypt_all(file: Path, key: X25519PrivateKey) -> Iterator[str]:
     """Decrypt all reports in ``file`` and yield the lines to print. Attachments are saved in the same directory."""
     for report in _reports(file).values():
         yield f"\n{report['id']}, {report['hour']}"
         try:
-            text, attachments = open_report(report, key)
+            text, attachments = decrypt_report(report, key)
         except InvalidTag:
             yield "This report was encrypted for another key."
             continue
@@ -123,11 +123,11 @@ def _reports(file: Path) -> dict[str, Report]:
     return {report["id"]: report for report in json.loads(file.read_bytes())["items"]}
 
 
-def _text_in(file: Path) -> str:
+def _read_text(file: Path) -> str:
     """Read a text file in UTF-8, or in UTF-16 as saved by Notepad. Raise ``ValueError`` for other encodings."""
-    is_wide = file.read_bytes().startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+    is_utf16 = file.read_bytes().startswith((BOM_UTF16_LE, BOM_UTF16_BE))
     try:
-        return file.read_text("utf-16" if is_wide else "utf-8-sig")
+        return file.read_text("utf-16" if is_utf16 else "utf-8-sig")
     except UnicodeDecodeError:
         raise ValueError(f"{file} is not in UTF-8. Save it again with this encoding") from None
 
@@ -135,14 +135,14 @@ def _text_in(file: Path) -> str:
 def _run(command: Sequence[str], key_file: Path) -> Iterator[str]:
     match command:
         case "keys", file:
-            yield f"CASES_AUTHORITY_KEY={public_half(make_key(Path(file)))}"
+            yield f"CASES_AUTHORITY_KEY={public_key_hex(generate_key(Path(file)))}"
         case "open", reports:
-            yield from _open_all(Path(reports), read_key(key_file))
+            yield from _decrypt_all(Path(reports), read_key(key_file))
         case "answer", reports, id, text:
             report = _reports(Path(reports)).get(id)
             if report is None:
                 raise ValueError("the file has no report with this id")
-            sealed = seal_answer(_text_in(Path(text)), report, read_key(key_file))
+            sealed = encrypt_answer(_read_text(Path(text)), report, read_key(key_file))
             yield json.dumps({"sealed": sealed})
         case "receipt", receipt, *keys if keys:
             check_receipt(json.loads(Path(receipt).read_bytes()), *keys)
@@ -162,11 +162,11 @@ def main(arguments: Sequence[str]) -> None:
     parser.add_argument(
         "--key", type=Path, default="authority.pem", help="file with your private key"
     )
-    given = parser.parse_intermixed_args(arguments)
+    args = parser.parse_intermixed_args(arguments)
     try:
-        for line in _run(given.command, given.key):
-            shown = (c if c in "\n\t" or category(c)[0] != "C" else "\ufffd" for c in line)
-            sys.stdout.write("".join(shown) + "\n")
+        for line in _run(args.command, args.key):
+            printable = (c if c in "\n\t" or category(c)[0] != "C" else "\ufffd" for c in line)
+            sys.stdout.write("".join(printable) + "\n")
     except InvalidSignature:
         parser.error("the receipt is NOT genuine")
     except (OSError, ValueError, LookupError) as error:

@@ -4,11 +4,11 @@ import httpx
 
 from services.portal.sign_in import SignIn
 from services.signin.protocol import PREFIX
-from services.signin.signer import PAGES
+from services.signin.signer import DEFAULT_CLIENT_ID
 from shared.settings import SuiteSettings
 
 
-def sign_in_of(
+def create_sign_in(
     suite: SuiteSettings, http: httpx.AsyncClient, api: httpx.AsyncClient, *, is_own: bool
 ) -> SignIn | None:
     """Build the portal's sign-in client, or return None if no provider is configured.
@@ -24,7 +24,7 @@ def sign_in_of(
         api,
         provider=f"{url}{PREFIX}" if is_own else suite.issuer,
         inside=str(api.base_url.join(PREFIX)) if is_own else "",
-        client_id=suite.client_id or PAGES,
+        client_id=suite.client_id or DEFAULT_CLIENT_ID,
         audience=suite.audience,
         url=url,
         roles_claim=suite.roles_claim,

@@ -21,8 +21,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 FORMAT = "gongyue-ballot-record/2"
-MOST_ERRORS_SHOWN = 20
-PIECE = 2**20
+MAX_ERRORS_SHOWN = 20
+CHUNK_BYTES = 2**20
 """Approximate size in bytes of the chunk of votes that one process checks. Chunks run on all cores."""
 
 
@@ -47,12 +47,12 @@ _RECORD = _all(str, "format seal") | {"opening": _OPENING, "closing": _CLOSING}
 _RECEIPT = ["proposal_id", "unit", "choice", "acted_at", "mandate", "salt", "leaf", "opening"]
 
 # These patterns are loose because the hashes verify the values anyway. Stricter ones would take twice as long.
-_CALLED = re.compile(r'\{"choice":(?:null|"(for|against|abstain)"),"unit":"([^"]+)"\}')
+_ROLL_CALL_ITEM = re.compile(r'\{"choice":(?:null|"(for|against|abstain)"),"unit":"([^"]+)"\}')
 _VOTE = re.compile(
     r'\{"acted_at":"([0-9T:.-]{26}Z)","choice":"(for|against|abstain)","head":"([^"]+)",'
     r'"leaf":"([^"]+)","mandate":"([^"]+)","salt":"([^"]+)","sequence":([0-9]+),"unit":"([^"]+)"\}'
 )
-_LISTS = {"roll_call": _CALLED, "votes": _VOTE}
+_LISTS = {"roll_call": _ROLL_CALL_ITEM, "votes": _VOTE}
 _encode_sorted = json.JSONEncoder(
     ensure_ascii=False, separators=(",", ":"), sort_keys=True, allow_nan=False
 ).encode
@@ -100,12 +100,12 @@ class Verdict:
 
     def blame(self, error: str) -> None:
         """Record a verification error. Errors beyond ``MAX_ERRORS_SHOWN`` are dropped."""
-        if len(self.errors) < MOST_ERRORS_SHOWN:
+        if len(self.errors) < MAX_ERRORS_SHOWN:
             self.errors.append(error)
 
-    def check(self, is_so: bool, error: str) -> None:
+    def check(self, condition: bool, error: str) -> None:
         """Record ``error`` unless ``condition`` is true."""
-        if not is_so:
+        if not condition:
             self.blame(error)
 
 
@@ -115,7 +115,7 @@ def read(content: bytes) -> Record:
     Raise ``Unreadable`` if the content is not a JSON object, or records a change made without a ballot.
     """
     try:
-        return _cut(content)
+        return _parse_fast(content)
     except (ValueError, Unreadable):  # another program may have reformatted the JSON
         facts = dict(parse(content))
     if facts.get("format") == "gongyue-entry-record/1":
@@ -125,7 +125,7 @@ def read(content: bytes) -> Record:
     return Record(facts, *(text.encode(errors="replace") for text in texts))
 
 
-def _cut(content: bytes) -> Record:
+def _parse_fast(content: bytes) -> Record:
     """Parse a ballot record but leave its two long lists as raw bytes, because parsing them as JSON is slow.
 
     Raise ``ValueError`` if the lists are not formatted as the service writes them.
@@ -175,7 +175,7 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
     if facts["format"] != FORMAT:
         verdict.blame("unknown record format")
         return
-    for error in _misshapen(facts, _RECORD):
+    for error in _shape_errors(facts, _RECORD):
         verdict.blame(error)
     if not verdict.holds:
         return
@@ -192,17 +192,17 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
     _check_receipts(receipts, record, begin.hex(), verdict)
 
 
-def _misshapen(value: Any, shape: Any, at: str = "record") -> Iterator[str]:
+def _shape_errors(value: Any, shape: Any, at: str = "record") -> Iterator[str]:
     """Yield an error for each location where ``value`` does not have exactly the fields and types of ``shape``."""
     if isinstance(shape, dict):
         if type(value) is not dict or value.keys() != shape.keys():
             yield f"{at}: must have exactly the fields {', '.join(shape)}"
         else:
             for key, part in shape.items():
-                yield from _misshapen(value[key], part, f"{at}.{key}")
+                yield from _shape_errors(value[key], part, f"{at}.{key}")
     elif isinstance(shape, list) and type(value) is list:
         for place, item in enumerate(value, 1):
-            yield from _misshapen(item, shape[0], f"{at} {place}")
+            yield from _shape_errors(item, shape[0], f"{at} {place}")
     elif type(value) not in (shape if isinstance(shape, tuple) else (shape,)):
         yield f"{at}: wrong type"
 
@@ -224,7 +224,7 @@ def _columns(item: re.Pattern[str], items: bytes) -> list[list[Any]]:
     return [parts[field :: item.groups + 1] for field in range(1, item.groups + 1)]
 
 
-class Piece(NamedTuple):
+class VoteChunk(NamedTuple):
     """A chunk of consecutive votes.
 
     ``place`` is the sequence number of the first vote. ``head`` and ``at`` are the chain hash and the timestamp of the
@@ -239,12 +239,12 @@ class Piece(NamedTuple):
 
 def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes, dict[str, str]]:
     """Verify the votes and their hash chain. Return the final hash of the chain and each member's last choice."""
-    before = Piece(b"", 1, begin.hex(), record.facts["opening"]["opened_at"])
-    *pieces, end = _pieces(record.votes, before)
-    check = partial(_check_piece, begin.hex(), record.facts["closing"]["closed_at"])
+    before = VoteChunk(b"", 1, begin.hex(), record.facts["opening"]["opened_at"])
+    *chunks, end = _split_votes(record.votes, before)
+    check = partial(_check_chunk, begin.hex(), record.facts["closing"]["closed_at"])
     last: dict[str, str] = {}
-    with ProcessPoolExecutor() if len(pieces) > 1 else nullcontext() as pool:
-        for errors, units, choices in (pool.map if pool else map)(check, pieces):
+    with ProcessPoolExecutor() if len(chunks) > 1 else nullcontext() as pool:
+        for errors, units, choices in (pool.map if pool else map)(check, chunks):
             for error in errors:
                 verdict.blame(error)
             last.update(zip(units.split(), choices.split(), strict=True))
@@ -252,29 +252,29 @@ def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes,
     return bytes.fromhex(end.head), last
 
 
-def _pieces(votes: bytes, before: Piece) -> Iterator[Piece]:
+def _split_votes(votes: bytes, before: VoteChunk) -> Iterator[VoteChunk]:
     """Split the votes into chunks that can be verified independently. The last chunk is empty."""
     begin = 0
     while begin < len(votes):
-        end = votes.find(b"},{", begin + PIECE) + 1 or len(votes)
+        end = votes.find(b"},{", begin + CHUNK_BYTES) + 1 or len(votes)
         yield before._replace(votes=votes[begin:end])
         final = _VOTE.fullmatch(_item_at(votes, votes.rindex(b"{", begin, end)))
         if final is None:
             raise ValueError(f"the vote before character {end} has another form")
         at, _, head, *_, sequence, _ = final.groups()
-        before, begin = Piece(b"", int(sequence) + 1, head, at), end + 1
+        before, begin = VoteChunk(b"", int(sequence) + 1, head, at), end + 1
     yield before
 
 
-def _check_piece(opening: str, closed_at: str, piece: Piece) -> tuple[Sequence[str], str, str]:
+def _check_chunk(opening: str, closed_at: str, chunk: VoteChunk) -> tuple[Sequence[str], str, str]:
     """Verify a chunk of votes and its hash chain.
 
     Return the first error of each kind, the member ids and their choices. The ids and choices are space-separated
     strings, which pass between processes much faster than lists.
     """
-    columns = _columns(_VOTE, piece.votes)
+    columns = _columns(_VOTE, chunk.votes)
     ats, choices, heads, leaves, mandates, salts, sequences, units = columns
-    sha256, head = hashlib.sha256, bytes.fromhex(piece.head)
+    sha256, head = hashlib.sha256, bytes.fromhex(chunk.head)
     true_leaves, true_heads = [], []
     for at, choice, mandate, salt, unit in zip(ats, choices, mandates, salts, units, strict=True):
         content = (
@@ -285,12 +285,12 @@ def _check_piece(opening: str, closed_at: str, piece: Piece) -> tuple[Sequence[s
         head = sha256(head + leaf).digest()
         true_leaves.append(leaf.hex())
         true_heads.append(head.hex())
-    places = range(piece.place, piece.place + len(units))
+    places = range(chunk.place, chunk.place + len(units))
     compared = {
         "wrong sequence number": (sequences, list(map(str, places))),
         "the hash does not match the content": (leaves, true_leaves),
         "the hash chain is broken": (heads, true_heads),
-        "earlier than the vote before": (ats, sorted([piece.at, *ats])[1:]),
+        "earlier than the vote before": (ats, sorted([chunk.at, *ats])[1:]),
         "after the close": (ats, [at if at < closed_at else "" for at in ats]),
     }
     errors = [
@@ -306,7 +306,7 @@ def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
 
     ``last`` maps each member id to the choice of its last vote.
     """
-    choices, units = _columns(_CALLED, record.roll_call)
+    choices, units = _columns(_ROLL_CALL_ITEM, record.roll_call)
     certified = record.facts["opening"]["roll"]
     verdict.check(len(set(units)) == len(units), "a unit is on the roll twice")
     verdict.check(len(units) == certified["count"], f"the roll has {len(units)} units")
@@ -424,9 +424,9 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("record", type=Path)
     parser.add_argument("receipt", type=Path, nargs="*")
     parser.add_argument("--seal", help="expected seal (hash), from the notice of the result")
-    given = parser.parse_args(arguments)
-    receipts = [path.read_bytes() for path in given.receipt]
-    is_valid, lines = run(given.record.read_bytes(), receipts, given.seal)
+    args = parser.parse_args(arguments)
+    receipts = [path.read_bytes() for path in args.receipt]
+    is_valid, lines = run(args.record.read_bytes(), receipts, args.seal)
     sys.stdout.write("\n".join(lines) + "\n")
     return 0 if is_valid else 1
 

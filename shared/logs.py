@@ -15,7 +15,7 @@ traceparent: ContextVar[str | None] = ContextVar("traceparent", default=None)
 
 
 @contextmanager
-def origin(request: str | None, trace: str | None = None) -> Iterator[None]:
+def request_context(request: str | None, trace: str | None = None) -> Iterator[None]:
     """Attach a request id and a W3C ``traceparent`` to all log lines and events emitted within the block."""
     tokens = request_id.set(request), traceparent.set(trace)
     try:
@@ -67,7 +67,7 @@ class _Formatter(structlog.stdlib.ProcessorFormatter):
         return str(record.msg) if hasattr(record, "is_rendered") else super().format(record)
 
 
-def _pass_on(_logger: object, _name: str, line: Any) -> tuple[tuple[Any], dict[str, Any]]:
+def _to_stdlib(_logger: object, _name: str, line: Any) -> tuple[tuple[Any], dict[str, Any]]:
     """Hand a rendered log line to the standard ``logging`` module, flagged so that it is not rendered again."""
     return (line,), {"extra": {"is_rendered": True}}
 
@@ -99,7 +99,7 @@ def configure(*, json: bool, level: str = "INFO") -> None:
         )
     )
     structlog.configure(
-        processors=[structlog.stdlib.filter_by_level, *shared, renderer, _pass_on],
+        processors=[structlog.stdlib.filter_by_level, *shared, renderer, _to_stdlib],
         logger_factory=structlog.stdlib.LoggerFactory(),
         wrapper_class=structlog.stdlib.BoundLogger,
         cache_logger_on_first_use=True,
@@ -116,10 +116,10 @@ def configure(*, json: bool, level: str = "INFO") -> None:
     root.setLevel(level)
     for noisy in ("uvicorn.access", "httpx", "aiormq", "aio_pika"):
         logging.getLogger(noisy).setLevel(logging.WARNING)
-    logging.getLogger("uvicorn.error").addFilter(_is_no_offer)
+    logging.getLogger("uvicorn.error").addFilter(_is_not_upgrade_warning)
 
 
-def _is_no_offer(record: logging.LogRecord) -> bool:
+def _is_not_upgrade_warning(record: logging.LogRecord) -> bool:
     """Filter out the two warnings that uvicorn logs for each request with an ``Upgrade`` header.
 
     Java's HTTP client always sends that header.

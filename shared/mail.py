@@ -17,9 +17,14 @@ from aiosmtplib import (
     SMTPSenderRefused,
 )
 
-from shared.kernel.mailbox import WRONG_PASSWORD, MailboxFault, decoded, fault_in
+from shared.kernel.mailbox import (
+    WRONG_PASSWORD,
+    MailboxFault,
+    classify_smtp_error,
+    decode_smtp_reply,
+)
 
-_AT_STEP: dict[type, MailboxFault | None] = {
+_DEFAULT_FAULT_BY_ERROR: dict[type, MailboxFault | None] = {
     SMTPAuthenticationError: MailboxFault.PASSWORD,
     SMTPSenderRefused: MailboxFault.SENDER,
     SMTPRecipientRefused: None,
@@ -60,8 +65,12 @@ class MailConnection(SMTP):
         for method in methods:
             try:
                 return await method(*credentials, **options)
-            except SMTPAuthenticationError as refusal:
-                if refusal.code == WRONG_PASSWORD or method is methods[-1] or not self.is_connected:
+            except SMTPAuthenticationError as rejection:
+                if (
+                    rejection.code == WRONG_PASSWORD
+                    or method is methods[-1]
+                    or not self.is_connected
+                ):
                     raise
         raise SMTPException("The mail server does not support password authentication.")
 
@@ -77,9 +86,9 @@ class MailConnection(SMTP):
         with _readable_errors():
             try:
                 _, reply = await self.sendmail(sender, [recipient], email)
-            except SMTPRecipientsRefused as refusal:
-                raise refusal.recipients[0] from None
-        return decoded(reply)
+            except SMTPRecipientsRefused as rejection:
+                raise rejection.recipients[0] from None
+        return decode_smtp_reply(reply)
 
 
 @contextmanager
@@ -87,12 +96,12 @@ def _readable_errors() -> Iterator[None]:
     try:
         yield
     except SMTPResponseException as error:
-        error.message = decoded(error.message)
+        error.message = decode_smtp_reply(error.message)
         error.args = (error.code, error.message, *error.args[2:])
         raise
 
 
-def reason_of(error: Exception) -> str:
+def loggable_reason(error: Exception) -> str:
     """Return a description of a mail error that is safe to log.
 
     This is usually just the class name, because messages from servers and libraries can contain an e-mail address.
@@ -100,7 +109,7 @@ def reason_of(error: Exception) -> str:
     return str(error) if isinstance(error, PasswordNeedsTls) else type(error).__name__
 
 
-def fault_of(error: Exception, recipient: str) -> MailboxFault | None:
+def classify_send_error(error: Exception, recipient: str) -> MailboxFault | None:
     """Classify a send error as a problem with our own mail account or server.
 
     Return None if the error concerns only one recipient or one message.
@@ -108,8 +117,10 @@ def fault_of(error: Exception, recipient: str) -> MailboxFault | None:
     if not isinstance(error, SMTPResponseException):
         return MailboxFault.PASSWORD if isinstance(error, PasswordNeedsTls) else MailboxFault.AWAY
     # Third parties choose the recipient address and the server may echo it, so strip it before matching keywords.
-    words = re.sub(re.escape(recipient), "", error.message, flags=re.IGNORECASE)
-    return fault_in(error.code, words, _AT_STEP.get(type(error), MailboxFault.AWAY))
+    reply_text = re.sub(re.escape(recipient), "", error.message, flags=re.IGNORECASE)
+    return classify_smtp_error(
+        error.code, reply_text, _DEFAULT_FAULT_BY_ERROR.get(type(error), MailboxFault.AWAY)
+    )
 
 
 def is_before_recipient(error: Exception) -> bool:

@@ -8,8 +8,8 @@ from functools import partial
 
 from aiosmtplib import SMTPException, SMTPResponseException, SMTPServerDisconnected
 
-from shared.mail import MailConnection, fault_of
-from shared.settings import mail_server
+from shared.mail import MailConnection, classify_send_error
+from shared.settings import parse_smtp_url
 
 DEFAULT_CONNECTIONS = 3
 """Default size of the SMTP connection pool. Exchange Online allows three concurrent connections."""
@@ -22,7 +22,7 @@ IDLE_SECONDS = 5
 """How long an idle SMTP connection stays open. Idle connections count toward the provider's limit."""
 
 TOO_MANY_CONNECTIONS = 432
-BUSY_PAUSES = (0.5, 1, 2)
+BUSY_RETRY_DELAYS = (0.5, 1, 2)
 """Retry delays in seconds when the provider's connection limit is reached, for example by another process."""
 
 
@@ -41,7 +41,7 @@ class MailPool:
         self, url: str, tls: ssl.SSLContext | None = None, connections: int = DEFAULT_CONNECTIONS
     ) -> None:
         self._new_connection = partial(
-            MailConnection, **mail_server(url), tls_context=tls, timeout=TIMEOUT_SECONDS
+            MailConnection, **parse_smtp_url(url), tls_context=tls, timeout=TIMEOUT_SECONDS
         )
         self.bulk_connections = max(1, connections - 1)
         self._all = asyncio.Semaphore(connections)
@@ -55,11 +55,11 @@ class MailPool:
         failure.
         """
         async with self._place(is_urgent=is_urgent):
-            for pause in BUSY_PAUSES:
+            for pause in BUSY_RETRY_DELAYS:
                 try:
                     return await self._send(sender, recipient, email)
-                except SMTPResponseException as refusal:
-                    if refusal.code != TOO_MANY_CONNECTIONS:
+                except SMTPResponseException as rejection:
+                    if rejection.code != TOO_MANY_CONNECTIONS:
                         raise
                 await asyncio.sleep(pause)
             return await self._send(sender, recipient, email)
@@ -138,4 +138,4 @@ def _ends_connection(error: BaseException, recipient: str) -> bool:
     """
     if not isinstance(error, SMTPResponseException):
         return True
-    return error.code == TOO_MANY_CONNECTIONS or fault_of(error, recipient) is not None
+    return error.code == TOO_MANY_CONNECTIONS or classify_send_error(error, recipient) is not None

@@ -6,12 +6,12 @@ _DEFAULT_PORTS = {"http": 80, "https": 443}
 _SPECIAL = ("*", "null")
 
 
-def entries_in(setting: str) -> list[str]:
+def split_origins(setting: str) -> list[str]:
     """Split a space- or comma-separated list of origins into lowercase entries without trailing slashes."""
     return [entry.rstrip("/").lower() for entry in setting.replace(",", " ").split()]
 
 
-def serialized(entry: str) -> str | None:
+def normalize_origin(entry: str) -> str | None:
     """Normalize an origin to the form that browsers send: an ASCII host name and no default port.
 
     Return None if ``entry`` is not a valid origin.
@@ -30,15 +30,17 @@ def serialized(entry: str) -> str | None:
     return f"{url.scheme}://{host}" if is_default else f"{url.scheme}://{host}:{port}"
 
 
-def origins_in(setting: str) -> list[str]:
+def parse_origins(setting: str) -> list[str]:
     """Return the origins listed in a setting, each in both its normalized and its original spelling.
 
     Browsers send the normalized form, but a ``redirect_uri`` may use the original one.
     """
-    spellings = (one for entry in entries_in(setting) for one in (serialized(entry), entry) if one)
+    spellings = (
+        one for entry in split_origins(setting) for one in (normalize_origin(entry), entry) if one
+    )
     return list(dict.fromkeys(spellings))
 
 
-def malformed_in(setting: str) -> list[str]:
+def malformed_origins(setting: str) -> list[str]:
     """Return the entries of a setting that are not valid web origins."""
-    return [entry for entry in entries_in(setting) if serialized(entry) is None]
+    return [entry for entry in split_origins(setting) if normalize_origin(entry) is None]

@@ -19,26 +19,26 @@ from shared import logs
 from shared.db.database import Database
 from shared.http.docs.site import docs_routes
 from shared.http.server.framing import Framing
-from shared.http.server.metrics import count_together
+from shared.http.server.metrics import enable_multiprocess_metrics
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service, create_app
-from shared.settings import ending_if_refused
+from shared.settings import exit_on_invalid_settings
 from shared.tracing import export_traces
 
 IS_ADVANCED = text("SELECT EXISTS (SELECT FROM test_clock WHERE advance <> interval '0')")
 """Query that checks whether the database's test clock has been advanced."""
 
-MEMORY = "/dev/shm"  # noqa: S108 - the folder in it is ours
+SHARED_MEMORY_DIR = "/dev/shm"  # noqa: S108 - the folder in it is ours
 """A memory-backed directory that is writable even in a container with a read-only file system."""
 
 GRACE_SECONDS = 30
-SILENT_SECONDS = 60
+WORKER_TIMEOUT_SECONDS = 60
 """How long a worker process can be unresponsive before it is replaced.
 
 This must cover the time that a new worker needs to import its code.
 """
 
-HEADER_BYTES = 128 * 1024
+MAX_HEADER_BYTES = 128 * 1024
 """The server's limit on request header size, larger than any client needs.
 
 The applications enforce a much lower limit and return an explanatory error.
@@ -56,14 +56,14 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
 
     The ``--parts`` option selects the components (API, relay, timers and so on) that each process runs.
     """
-    options = options_in(arguments)
+    options = parse_options(arguments)
     parts = frozenset(Part(part) for part in options.parts.split(","))
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         service = declare()
         service.suite.broker()  # rejects an empty URL, which would default to localhost
         if service.suite.ca_file:
             service.suite.tls()  # fails early if the CA file is unreadable
-        asyncio.run(refuse_advanced_clock(service))
+        asyncio.run(reject_advanced_clock(service))
     create = partial(standalone, declare, parts)
     address = {"host": options.host, "port": options.port}
     if options.workers == 1:
@@ -71,12 +71,14 @@ def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None)
     else:
         logs.configure(json=service.suite.log_json)  # the parent process logs worker exits
         config = _config(create, workers=options.workers, **address)
-        with TemporaryDirectory(dir=MEMORY if Path(MEMORY).is_dir() else None) as folder:
-            count_together(folder)
+        with TemporaryDirectory(
+            dir=SHARED_MEMORY_DIR if Path(SHARED_MEMORY_DIR).is_dir() else None
+        ) as folder:
+            enable_multiprocess_metrics(folder)
             Multiprocess(config, [config.bind_socket()]).run()
 
 
-def options_in(arguments: Sequence[str] | None) -> argparse.Namespace:
+def parse_options(arguments: Sequence[str] | None) -> argparse.Namespace:
     """Parse the server's command-line options from ``arguments``, or from ``sys.argv`` if it is None."""
     parser = argparse.ArgumentParser()
     parser.add_argument("--host", default="127.0.0.1")
@@ -86,7 +88,7 @@ def options_in(arguments: Sequence[str] | None) -> argparse.Namespace:
     return parser.parse_args(arguments)
 
 
-async def refuse_advanced_clock(service: Service) -> None:
+async def reject_advanced_clock(service: Service) -> None:
     """Raise ``ValueError`` in production if the database's test clock has been advanced, which falsifies deadlines."""
     if service.suite.environment != "production":
         return
@@ -112,11 +114,11 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
     bus = RabbitBus(service.suite.broker())
     app = create_app(service, bus, parts=parts)
     app.router.routes.extend(docs_routes([app]))
-    keep_what_exists()
+    freeze_gc()
     return app
 
 
-def keep_what_exists() -> None:
+def freeze_gc() -> None:
     """Exempt all existing objects from garbage collection.
 
     Call this once the applications are built, since they live as long as the process. Otherwise each full collection
@@ -142,7 +144,7 @@ def _config(create: Callable[[], ASGIApp], **options: Any) -> uvicorn.Config:
         factory=True,
         loop="uvloop",
         http="h11",
-        h11_max_incomplete_event_size=HEADER_BYTES,
+        h11_max_incomplete_event_size=MAX_HEADER_BYTES,
         ws="none",
         lifespan="on",
         log_config=None,
@@ -150,7 +152,7 @@ def _config(create: Callable[[], ASGIApp], **options: Any) -> uvicorn.Config:
         server_header=False,
         timeout_graceful_shutdown=GRACE_SECONDS,
         timeout_keep_alive=KEEP_ALIVE_SECONDS,
-        timeout_worker_healthcheck=SILENT_SECONDS,
+        timeout_worker_healthcheck=WORKER_TIMEOUT_SECONDS,
         **options,
     )
 

@@ -16,8 +16,8 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-FIRST_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 1.0, 15.0
-PATIENCE_SECONDS = 60.0
+FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 1.0, 15.0
+FAILING_AFTER_SECONDS = 60.0
 """How long a background task must keep failing before it is reported as failing.
 
 Databases and brokers restart in less time.
@@ -38,7 +38,7 @@ class Worker:
     run: Callable[[Database], Coroutine[None, None, None]]
 
 
-class Failures:
+class FailureTracker:
     """Tracks the failures of one background task and computes its retry delay. ``clock`` returns seconds."""
 
     def __init__(
@@ -52,7 +52,7 @@ class Failures:
     @property
     def are_lasting(self) -> bool:
         """Whether the task has been failing repeatedly for at least a minute, without a failure-free minute since."""
-        return not self._are_over() and self._last - self._first >= PATIENCE_SECONDS
+        return not self._are_over() and self._last - self._first >= FAILING_AFTER_SECONDS
 
     def add(self, error: Exception) -> float:
         """Log and count a failure, and return the number of seconds to wait before retrying.
@@ -62,7 +62,7 @@ class Failures:
         if self._are_over():
             self._first = self._clock()
         self._last = self._clock()
-        pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), LONGEST_PAUSE_SECONDS)
+        pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), MAX_PAUSE_SECONDS)
         pause *= random.uniform(0.8, 1.2)
         reason = f"{type(error).__name__}: {error}"
         again_in = round(pause, 1)
@@ -71,10 +71,10 @@ class Failures:
         return pause
 
     def _are_over(self) -> bool:
-        return self._clock() - self._last > LONGEST_PAUSE_SECONDS + PATIENCE_SECONDS
+        return self._clock() - self._last > MAX_PAUSE_SECONDS + FAILING_AFTER_SECONDS
 
 
-_failures: ContextVar[Failures | None] = ContextVar("failures", default=None)
+_failures: ContextVar[FailureTracker | None] = ContextVar("failures", default=None)
 """The failure tracker of the current background task."""
 
 
@@ -83,7 +83,7 @@ def part_failed(error: Exception) -> float:
 
     Use this in tasks that retry by themselves instead of raising.
     """
-    failures = _failures.get() or Failures("without a keeper", lambda _part, _count: None)
+    failures = _failures.get() or FailureTracker("without a keeper", lambda _part, _count: None)
     return failures.add(error)
 
 
@@ -96,7 +96,7 @@ class Supervisor:
 
     def __init__(self, count: Count) -> None:
         self._count = count
-        self._parts: list[Failures] = []
+        self._parts: list[FailureTracker] = []
         self._tasks: list[asyncio.Task[None]] = []
 
     @property
@@ -107,7 +107,7 @@ class Supervisor:
     def start(self, name: str, run: Run) -> None:
         """Start a background task, and restart it whenever it ends."""
         self._count(name, 0)
-        self._parts.append(Failures(name, self._count))
+        self._parts.append(FailureTracker(name, self._count))
         self._tasks.append(asyncio.create_task(_supervise(run, self._parts[-1]), name=name))
 
     async def close(self) -> None:
@@ -117,7 +117,7 @@ class Supervisor:
             await asyncio.wait([task], timeout=10)
 
 
-async def _supervise(run: Run, failures: Failures) -> None:
+async def _supervise(run: Run, failures: FailureTracker) -> None:
     _failures.set(failures)  # inherited by child tasks
     task = asyncio.current_task()
     while True:

@@ -8,7 +8,7 @@ import pytest
 from shared import logs
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
-from tests.support.declared_responses import Received, recording, undeclared
+from tests.support.declared_responses import Received, declaration_mismatch, record_responses
 from tests.support.postgres import ZONE, TestPostgres
 
 logs.configure(json=False, level="WARNING")
@@ -24,7 +24,7 @@ def postgres() -> Iterator[TestPostgres]:
 
 
 @pytest.fixture(autouse=True)
-def _databases_end_with_their_test(request: pytest.FixtureRequest) -> Iterator[None]:
+def _release_databases(request: pytest.FixtureRequest) -> Iterator[None]:
     if "postgres" not in request.fixturenames:
         yield
         return
@@ -35,16 +35,16 @@ def _databases_end_with_their_test(request: pytest.FixtureRequest) -> Iterator[N
 
 @pytest.fixture(scope="session", autouse=True)
 def received_responses() -> Iterator[set[Received]]:
-    with recording() as received:
+    with record_responses() as received:
         yield received
 
 
 @pytest.fixture(autouse=True)
 def _responses_are_declared(received_responses: set[Received]) -> Iterator[None]:
     yield
-    differences = {undeclared(received_responses.pop()) for _ in range(len(received_responses))} - {
-        None
-    }
+    differences = {
+        declaration_mismatch(received_responses.pop()) for _ in range(len(received_responses))
+    } - {None}
     assert not differences, "correct the @declares of these routes"
 
 

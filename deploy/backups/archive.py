@@ -23,8 +23,14 @@ import sqlalchemy as sa
 
 from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.docker.databases import make_databases, migrate
-from deploy.keys import WEBHOOK_KEYS, checks_of, not_set, others_than, refuse_other_webhook_keys
-from shared.db.acts import BACKUPS, record_act
+from deploy.keys import (
+    WEBHOOK_KEYS,
+    key_check_values,
+    mismatched_key_settings,
+    missing_key_settings,
+    require_matching_webhook_keys,
+)
+from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
 from shared.serve import IS_ADVANCED
@@ -42,7 +48,7 @@ WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND relname <> 'al
 """
 _REVISION = "SELECT version_num FROM alembic_version"
 _MARK = "SELECT obj_description(to_regclass('alembic_version'))"
-_COUNTED = """
+_SEQUENCE_COLUMNS = """
 SELECT quote_ident(relname), quote_ident(attname), pg_get_serial_sequence(quote_ident(relname), attname)
 FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
 WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND attnum > 0 AND NOT attisdropped
@@ -90,13 +96,13 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
                 for (table,) in await connection.fetch(_TABLES):
                     with archive.open(f"{name}/{table}", "w", force_zip64=True) as rows:
                         await connection.copy_from_table(table, output=rows, format="binary")
-        await _enter_act(services)
-        archive.writestr(KEYS, json.dumps(checks_of(services)))
+        await _record_backup(services)
+        archive.writestr(KEYS, json.dumps(key_check_values(services)))
         archive.writestr(REVISIONS, json.dumps({name: r for name, (_, r) in copies.items()}))
     return is_advanced
 
 
-async def _enter_act(services: Sequence[Service]) -> None:
+async def _record_backup(services: Sequence[Service]) -> None:
     """Record the backup in the audit log of the membership service.
 
     The entry shows that a full copy of the data exists. The service exposes its age as a metric.
@@ -107,7 +113,7 @@ async def _enter_act(services: Sequence[Service]) -> None:
             database = Database(url, zone=service.suite.organ_zone, pool_size=1)
             try:
                 async with database.begin() as tx:
-                    await record_act(tx, OPERATOR, "backup", BACKUPS, None)
+                    await record_act(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
             finally:
                 await database.close()
 
@@ -130,7 +136,7 @@ def restore(
     All events are published again, because the message broker has lost those that were in transit. Consumers ignore
     duplicates.
     """
-    with _opened(file) as archive:
+    with _open_backup(file) as archive:
         revisions = _known_revisions(archive, services)
         # Backups of an earlier release have no key checks. Their keys are verified by decrypting the webhook secrets.
         checks = json.loads(archive.read(KEYS)) if KEYS in archive.namelist() else {}
@@ -138,8 +144,8 @@ def restore(
             _refuse_other_keys(checks, services)
         if administrator is not None:
             asyncio.run(make_databases(administrator, services))
-        mark = _mark_of(archive)
-        empty = asyncio.run(_empty(services, mark))
+        mark = _backup_marker(archive)
+        empty = asyncio.run(_empty_services(services, mark))
         done = [service.name for service in services if service not in empty]
         for service in reversed(empty):  # notifications first, because its rows reveal wrong keys
             fill = partial(
@@ -153,7 +159,7 @@ def restore(
                 migrate(service, administrator, revisions[service.name], fill)
             except Exception as error:
                 raise NotRestored(
-                    f"The restoration of {service.name} failed, and its database is still empty: {reason(error)}\n"
+                    f"The restoration of {service.name} failed, and its database is still empty: {error_summary(error)}\n"
                     f"Restored: {', '.join(done) or 'none'}. You can run the command again: it restores only what is missing."
                 ) from error
             done.append(service.name)
@@ -162,10 +168,10 @@ def restore(
             migrate(service, administrator)
         except Exception as error:
             raise NotRestored(
-                f"All databases are restored, but the migration of {service.name} failed: {reason(error)}\n"
+                f"All databases are restored, but the migration of {service.name} failed: {error_summary(error)}\n"
                 "Run `gongyue migrate`: it does only what is missing."
             ) from error
-    return not_set(checks, services)
+    return missing_key_settings(checks, services)
 
 
 def _restore_rows(
@@ -183,10 +189,10 @@ def _restore_rows(
             connection.exec_driver_sql(table.info[AFTER_RESTORE])
     _refuse_advanced_clock(connection, service)
     if check_webhook_keys:
-        refuse_other_webhook_keys(connection, service)
+        require_matching_webhook_keys(connection, service)
 
 
-async def officers_of(membership: Service) -> list[str]:
+async def describe_officers(membership: Service) -> list[str]:
     """Return one line of text per active officer (staff member), with name, account and roles."""
     async with AsyncExitStack() as stack:
         rows = await (await _connect(membership, stack)).fetch(
@@ -198,7 +204,7 @@ async def officers_of(membership: Service) -> list[str]:
     ]
 
 
-def reason(error: BaseException) -> str:
+def error_summary(error: BaseException) -> str:
     """Return the first line of an exception's message, or its class name if the message is empty."""
     return str(error).partition("\n")[0] or type(error).__name__
 
@@ -218,7 +224,7 @@ def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) 
     for table in tables:
         with archive.open(f"{service}/{table}") as rows:
             driver.run_async(methodcaller("copy_to_table", table, source=rows, format="binary"))
-    for table, column, sequence in connection.exec_driver_sql(_COUNTED).all():
+    for table, column, sequence in connection.exec_driver_sql(_SEQUENCE_COLUMNS).all():
         # COPY leaves the sequence at 1, so new rows would get lower numbers than the restored ones.
         highest = f"SELECT max({column}) FROM {table}"  # noqa: S608 - quoted names
         connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
@@ -228,7 +234,7 @@ def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) 
 
 
 @contextmanager
-def _opened(file: Path) -> Iterator[ZipFile]:
+def _open_backup(file: Path) -> Iterator[ZipFile]:
     """Open a backup and verify its checksums. Raises ``NotRestored`` if the file is unusable."""
     try:
         archive = BackupFile(file)
@@ -240,7 +246,7 @@ def _opened(file: Path) -> Iterator[ZipFile]:
         try:
             damaged = archive.testzip()
         except (BadZipFile, EOFError, zlib.error) as error:
-            damaged = reason(error)
+            damaged = error_summary(error)
         except RuntimeError:  # also NotImplementedError
             raise NotRestored(
                 f"{file} is password-protected or uses unsupported compression. Extract it and repack it as a plain zip file."
@@ -273,7 +279,7 @@ def _known_revisions(archive: ZipFile, services: Sequence[Service]) -> Mapping[s
 
 
 def _refuse_other_keys(checks: Mapping[str, str], services: Sequence[Service]) -> None:
-    if others := others_than(checks, services):
+    if others := mismatched_key_settings(checks, services):
         raise NotRestored(
             f"The backup was made with another value of {' and '.join(others)}, so nothing was restored."
             " Set the original value. If it is lost or has been replaced since, add --other-keys."
@@ -287,13 +293,13 @@ def _refuse_advanced_clock(connection: sa.Connection, service: Service) -> None:
         )
 
 
-def _mark_of(archive: ZipFile) -> str:
+def _backup_marker(archive: ZipFile) -> str:
     """Return a text that identifies the backup, so that a retried restore recognizes the databases it has filled."""
     content = [(entry.filename, entry.CRC) for entry in archive.infolist()]
     return f"restored from backup {hashlib.sha256(repr(content).encode()).hexdigest()}"
 
 
-async def _empty(services: Sequence[Service], mark: str) -> list[Service]:
+async def _empty_services(services: Sequence[Service], mark: str) -> list[Service]:
     """Return the services whose databases are still empty.
 
     Raises ``NotEmpty`` if no database is empty, or if a database has tables that were not restored from the backup
@@ -306,7 +312,7 @@ async def _empty(services: Sequence[Service], mark: str) -> list[Service]:
                 connection = await _connect(service, stack)
             except (OSError, asyncpg.PostgresError) as error:
                 raise NotRestored(
-                    f"The database of {service.name} cannot be opened, and nothing has changed: {reason(error)}"
+                    f"The database of {service.name} cannot be opened, and nothing has changed: {error_summary(error)}"
                 ) from error
             if not await connection.fetch(_TABLES):
                 empty.append(service)

@@ -6,7 +6,7 @@ from pathlib import Path
 from zipfile import BadZipFile, ZipFile
 
 REVISIONS = "revisions.json"
-LAST_KEPT = 3
+MIN_BACKUPS_RETAINED = 3
 """Number of recent backups that are retained regardless of age.
 
 The clock may be wrong, or the server may have been off for weeks.
@@ -25,7 +25,7 @@ class BackupFile(ZipFile):
     def __init__(self, file: Path) -> None:
         super().__init__(file)
         entries = {entry.filename.replace("\\", "/"): entry for entry in self.filelist}
-        tops = [name.removesuffix(REVISIONS) for name in entries if _last(name) == REVISIONS]
+        tops = [name.removesuffix(REVISIONS) for name in entries if _basename(name) == REVISIONS]
         if len(tops) != 1:
             self.close()
             raise BadZipFile(f"{len(tops)} backups")
@@ -39,7 +39,7 @@ class BackupFile(ZipFile):
         self.filelist = list(self.NameToInfo.values())
 
 
-def day_of(file: Path) -> date | None:
+def backup_date(file: Path) -> date | None:
     """Return the date on which a backup was made, or None if ``file`` is not a backup.
 
     The date is read from inside the archive, so copying the file does not change it.
@@ -54,14 +54,16 @@ def older_than(days: int, newest: Path) -> list[Path]:
 
     The three most recent backups are never included.
     """
-    today = day_of(newest)
-    made = sorted((day, file) for file in newest.parent.glob("*.zip") if (day := day_of(file)))
-    return [file for day, file in made[:-LAST_KEPT] if today and (today - day).days >= days]
+    today = backup_date(newest)
+    made = sorted((day, file) for file in newest.parent.glob("*.zip") if (day := backup_date(file)))
+    return [
+        file for day, file in made[:-MIN_BACKUPS_RETAINED] if today and (today - day).days >= days
+    ]
 
 
-def _last(name: str) -> str:
+def _basename(name: str) -> str:
     return name.rpartition("/")[2]
 
 
 def _is_extra(name: str) -> bool:
-    return _last(name).lower() in _EXTRAS or _last(name).startswith("._")
+    return _basename(name).lower() in _EXTRAS or _basename(name).startswith("._")

@@ -56,7 +56,7 @@ def backup(
     try:
         with _services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
-            deleted = asyncio.run(deletions.made_in(services))
+            deleted = asyncio.run(deletions.export_deletions(services))
             needs_later_release = archive.needs_later_release(file, services)
             keys = [
                 k.setting if k.is_set else f"{k.setting} (not set here)" for k in keys_of(services)
@@ -66,7 +66,7 @@ def backup(
     console.print(
         f"[green]✓[/] {file}, {decimal(file.stat().st_size)}. It contains confidential data."
     )
-    _tidy_folder(file, deleted, keep_days)
+    _update_backup_folder(file, deleted, keep_days)
     if needs_later_release:
         console.print(
             "A later release has migrated these databases. Restore the file with that release, not with this one."
@@ -86,16 +86,16 @@ def backup(
     console.print("\n".join(f"  {line}" for line in lines), markup=False)
 
 
-def _tidy_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> None:
+def _update_backup_folder(file: Path, deleted: Sequence[str], keep_days: int | None) -> None:
     from deploy.backups import deletion_list
 
-    beside = file.with_name(deletion_list.LIST)
+    list_file = file.with_name(deletion_list.LIST)
     try:
-        deletion_list.add(beside, deleted)
+        deletion_list.add(list_file, deleted)
         for old in older_than(keep_days, file) if keep_days else ():
             old.unlink()
             console.print(f"Deleted: {old}", markup=False)
-        deletion_list.read(beside)
+        deletion_list.read(list_file)
     except ValueError as error:
         console.print(f"A restore would fail because {error}.", markup=False)
     except OSError as error:
@@ -128,17 +128,19 @@ def restore(
     """
     from deploy.backups import archive, deletion_list
 
-    beside = file.with_name(deletion_list.LIST)
-    listed = _read_list(beside)
+    list_file = file.with_name(deletion_list.LIST)
+    listed = _read_list(list_file)
     with _services(data, is_new=True) as services:
         unset = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
-        kept = (service for service in services if service.name == "membership")
-        officers = [line for one in kept for line in asyncio.run(archive.officers_of(one))]
+        selected = (service for service in services if service.name == "membership")
+        officers = [
+            line for one in selected for line in asyncio.run(archive.describe_officers(one))
+        ]
         console.print("[green]✓[/] All databases are restored.")
-        if beside.exists():
-            _repeat(services, listed, beside)
+        if list_file.exists():
+            _repeat(services, listed, list_file)
         else:
             console.print(
                 f"No {deletion_list.LIST} lies beside the backup. If personal data were deleted since it was made,"
@@ -188,7 +190,7 @@ def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: P
         count = asyncio.run(deletions.repeat(services, listed))
     except Exception as error:
         sys.exit(
-            f"The deletions were not repeated: {archive.reason(error)}\n"
+            f"The deletions were not repeated: {archive.error_summary(error)}\n"
             f"Before people use the suite, run: gongyue repeat-deletions {file}"
         )
     console.print(f"[green]✓[/] Deletions of personal data that were repeated: {count}")
@@ -199,19 +201,19 @@ def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[
     """Yield the services configured in the environment, or those of the data folder ``data`` if it is given."""
     if data is None:
         from deploy.declared import services
-        from shared.settings import reasons
+        from shared.settings import settings_error_messages
 
         try:
             declared = services()
-        except ValueError as refusal:
-            sys.exit(f"Nothing was done: {'; '.join(reasons(refusal))}")
+        except ValueError as settings_error:
+            sys.exit(f"Nothing was done: {'; '.join(settings_error_messages(settings_error))}")
         yield declared
     else:
         from deploy.postgres.data_folder import PostgresUnavailable
-        from deploy.trial.suite import stored
+        from deploy.trial.suite import open_data_folder
 
         try:
-            with stored(data, is_new=is_new) as kept:
-                yield kept
+            with open_data_folder(data, is_new=is_new) as selected:
+                yield selected
         except PostgresUnavailable as error:
             sys.exit(f"Nothing was done: {error}")

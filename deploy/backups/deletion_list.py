@@ -73,9 +73,9 @@ def add(file: Path, lines: Iterable[str]) -> None:
     """
     known = lines_in(file)
     if new := sorted(set(lines) - {*known, ""}):
-        kept = [k for k in known if k.endswith("}") or not any(n.startswith(k) for n in new)]
+        retained = [k for k in known if k.endswith("}") or not any(n.startswith(k) for n in new)]
         with NamedTemporaryFile("w", encoding="utf-8", dir=file.parent, delete=False) as draft:
-            draft.writelines(f"{line}\n" for line in (*kept, *new))
+            draft.writelines(f"{line}\n" for line in (*retained, *new))
             draft.flush()
             os.fsync(draft.fileno())
         Path(draft.name).replace(file)

@@ -10,7 +10,7 @@ from shared.kernel.personal import ListedDeletion
 from shared.service import Service
 
 
-async def made_in(services: Sequence[Service]) -> list[str]:
+async def export_deletions(services: Sequence[Service]) -> list[str]:
     """Return a JSON line for each completed or promised deletion of personal data.
 
     The result is empty for databases of an earlier release, which have no ``deletions`` table.
@@ -43,8 +43,8 @@ async def repeat(services: Sequence[Service], listed: Sequence[Deletion]) -> int
 
     Only the service that records deletions is changed directly. The other services catch up when they run.
     """
-    keeper, delete = next((one, one.repeat_deletions) for one in services if one.repeat_deletions)
-    database = _database(keeper)
+    owner, delete = next((one, one.repeat_deletions) for one in services if one.repeat_deletions)
+    database = _database(owner)
     try:
         async with database.begin() as tx:
             places = [ListedDeletion(**dict(one)) for one in listed]

@@ -8,10 +8,10 @@ from rich.console import Console
 from rich.text import Text
 
 from deploy import verify
-from deploy.demo.caller import Caller, Unexpected
-from deploy.demo.published import published
+from deploy.demo.caller import Caller, UnexpectedResponse
+from deploy.demo.published import convention_import_body
 
-CHANGED = "art_27"
+AMENDED_ARTICLE = "art_27"
 INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
 ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
 NOTICE_DAYS, VOTING_DAYS = 16, 31
@@ -19,7 +19,7 @@ NOTICE_DAYS, VOTING_DAYS = 16, 31
 ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
 
 
-class Amending:
+class AmendmentScenario:
     """Demo scenario in which the members adopt one amendment and reject another.
 
     ``representatives`` maps each member id to an API client for the member's representative. ``for_each(title, act)``
@@ -56,7 +56,7 @@ class Amending:
 
     async def import_the_convention(self) -> None:
         """Import the convention's published text as version 1."""
-        body = published(await self._secretary.get("/v1/convention"))
+        body = convention_import_body(await self._secretary.get("/v1/convention"))
         if self._text is not None:
             body["text"] = self._text.decode()
         imported = await self._secretary.post("/v1/convention/imports", body, expect=201)
@@ -73,7 +73,7 @@ class Amending:
                 "changes": [
                     {
                         "kind": "replace",
-                        "id": CHANGED,
+                        "id": AMENDED_ARTICLE,
                         "texts": _three_quarters(await self._article_27()),
                     }
                 ],
@@ -103,7 +103,7 @@ class Amending:
             {
                 "base_version": 2,
                 "changes": [
-                    {"kind": "replace", "id": CHANGED, "texts": _with_new_sentence(article)}
+                    {"kind": "replace", "id": AMENDED_ARTICLE, "texts": _with_new_sentence(article)}
                 ],
                 "rule_changes": [INITIATIVE, ADOPTION],
                 "title": {"zh": "再次修改第二十七条", "en": "To change Art. 27 once more"},
@@ -114,7 +114,7 @@ class Amending:
         decided = await self._ballot(proposal, short_by=1)
         tally = decided["tally"]
         if decided["status"] != "rejected" or tally["needed"] - tally["consenting"] != 1:
-            raise Unexpected(f"a ballot that was one vote short ended with {decided}")
+            raise UnexpectedResponse(f"a ballot that was one vote short ended with {decided}")
         self._tell(
             f"A second amendment failed by one vote: {tally['consenting']} of {tally['units']} voted in "
             f"favour, and the new rule requires {tally['needed']}"
@@ -131,10 +131,12 @@ class Amending:
         path, needed = f"/v1/proposals/{proposal['id']}", proposal["needed"]
         for _ in range(needed["needed"] - 1):
             if proposal["status"] != "gathering":
-                raise Unexpected("a ballot was called before the proposal had enough support")
+                raise UnexpectedResponse(
+                    "a ballot was called before the proposal had enough support"
+                )
             proposal = await next(units).put(f"{path}/supports")
         if proposal["status"] != "notice":
-            raise Unexpected("no ballot was called for a proposal with enough support")
+            raise UnexpectedResponse("no ballot was called for a proposal with enough support")
         self._tell(
             f"Members proposed to amend Art. 27. The required tenth of them supports it "
             f"({proposal['supporters']} of {needed['of']}), so a ballot was called"
@@ -147,7 +149,7 @@ class Amending:
         await self._advance(NOTICE_DAYS)
         opened = await self._secretary.get(path)
         if opened["status"] != "open":
-            raise Unexpected(f"a ballot did not open; its status is {opened['status']}")
+            raise UnexpectedResponse(f"a ballot did not open; its status is {opened['status']}")
         agreeing = set(list(self._representatives)[: opened["needed"]["needed"] - short_by])
 
         async def vote(member_id: str) -> None:
@@ -162,9 +164,9 @@ class Amending:
         """Recount the ballot's public record with the independent verifier in ``deploy/verify.py``."""
         record = await self._secretary.get(f"/v1/proposals/{decided['id']}/record")
         content = json.dumps(record, ensure_ascii=False).encode()
-        holds, lines = verify.run(content, seal=decided["seal"])
-        if not holds:
-            raise Unexpected("\n".join(lines))
+        is_valid, lines = verify.run(content, seal=decided["seal"])
+        if not is_valid:
+            raise UnexpectedResponse("\n".join(lines))
         self._tell(
             f"An independent program recounted the ballot from its public record. {lines[-1]}"
         )

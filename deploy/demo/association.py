@@ -22,9 +22,9 @@ CONDUCT = {
 RESPONSE_DAYS, HEARING_DAYS = 16, 15
 
 
-def finding(allegation: int, **but: bool) -> dict[str, Any]:
+def finding(allegation: int, **overrides: bool) -> dict[str, Any]:
     """Build a finding that meets all three conditions of Art. 23, unless ``overrides`` changes them."""
-    conditions = {"breach": True, "adverse": True, "verified": True, **but}
+    conditions = {"breach": True, "adverse": True, "verified": True, **overrides}
     return {"allegation": allegation, "reasons": "证据确凿。It is proved.", **conditions}
 
 
@@ -53,9 +53,9 @@ class Association:
         """Return an API client authenticated as ``sub`` with ``roles``, optionally acting for ``member``."""
         return Caller(self._http, self._issuer.token(sub=sub, roles=roles), member)
 
-    def unit(self, place: int) -> Caller:
+    def unit(self, index: int) -> Caller:
         """Return an API client for the representative of the member ``units[index]``."""
-        unit = self.units[place]
+        unit = self.units[index]
         return self.as_(f"dev:{unit}", member=unit)
 
     def officer(self, number: int = 1) -> Caller:
@@ -74,10 +74,10 @@ class Association:
         """Advance the test clock by ``days`` days."""
         await self._advance(days)
 
-    async def dispute(self, *places: int) -> Matter:
+    async def dispute(self, *indexes: int) -> Matter:
         """File a dispute between the members at the given positions in ``units``. The first of them is the filer."""
-        filer, *others = places
-        body = {"parties": [self.units[place] for place in others], "text": TEXT}
+        filer, *others = indexes
+        body = {"parties": [self.units[index] for index in others], "text": TEXT}
         filed: Matter = await self.unit(filer).post("/v1/disputes", body, expect=201)
         return filed
 
@@ -93,13 +93,13 @@ class Association:
         filed: Matter = await self.unit(reporter).post("/v1/reports", body, expect=201)
         return filed
 
-    async def case(self, respondent: int, **but: Any) -> Matter:
+    async def case(self, respondent: int, **overrides: Any) -> Matter:
         """Open a violation case without a report, as officer 3. ``overrides`` replaces fields of the request body."""
         opening = {
             "respondent": self.units[respondent],
             "text": "抽查发现。An inspection found it.",
             "allegations": [CONDUCT],
-            **but,
+            **overrides,
         }
         opened: Matter = await self.officer(3).post("/v1/violation-cases", opening, expect=201)
         return opened
@@ -117,8 +117,8 @@ class Association:
     ) -> Matter:
         """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
         await self.take(officer, case, "investigator")
-        asked = {"text": "请陈述意见。Please answer."}
-        await self.officer(officer).act(case, "service", asked)
+        request_body = {"text": "请陈述意见。Please answer."}
+        await self.officer(officer).act(case, "service", request_body)
         await self.days(RESPONSE_DAYS)
         body = {
             "text": "调查结束。Complete.",

@@ -8,7 +8,7 @@ import httpx
 from shared.http.access import MEMBER_HEADER
 
 
-class Unexpected(AssertionError):
+class UnexpectedResponse(AssertionError):
     """The API did not respond as the scenario expects."""
 
 
@@ -19,7 +19,7 @@ class Caller:
         self, http: httpx.AsyncClient, bearer: str | None = None, member: str | None = None
     ) -> None:
         self._http = http
-        self._headers = signed_in(bearer, member)
+        self._headers = auth_headers(bearer, member)
 
     async def ask(
         self,
@@ -37,12 +37,12 @@ class Caller:
         """
         if json is not None:
             options["json"] = json
-        answer = await self._http.request(
+        response = await self._http.request(
             method, path, headers={**self._headers, **(headers or {})}, **options
         )
-        if expect is not None and answer.status_code != expect:
-            raise Unexpected(f"{method} {path}: {answer.status_code} {answer.text}")
-        return answer
+        if expect is not None and response.status_code != expect:
+            raise UnexpectedResponse(f"{method} {path}: {response.status_code} {response.text}")
+        return response
 
     async def get(self, path: str, expect: int = 200, **options: Any) -> Any:
         """Send a GET request and return the JSON body."""
@@ -84,7 +84,7 @@ class Caller:
             url = url.copy_set_param("cursor", page["next_cursor"])
 
 
-def signed_in(bearer: str | None, member: str | None = None) -> dict[str, str]:
+def auth_headers(bearer: str | None, member: str | None = None) -> dict[str, str]:
     """Return the request headers that authenticate with the token ``bearer`` and act for ``member``."""
     headers = {} if bearer is None else {"Authorization": f"Bearer {bearer}"}
     return headers if member is None else {**headers, MEMBER_HEADER: member}

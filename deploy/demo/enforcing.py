@@ -6,8 +6,8 @@ from pathlib import Path
 from rich.console import Console
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, Association
-from deploy.demo.caller import Caller, Unexpected, path_of
-from deploy.oversight import open_report, read_key
+from deploy.demo.caller import Caller, UnexpectedResponse, path_of
+from deploy.oversight import decrypt_report, read_key
 from shared.kernel.actor import Role
 
 Until = Callable[[Callable[[], Awaitable[bool]], str], Awaitable[None]]
@@ -15,7 +15,7 @@ Until = Callable[[Callable[[], Awaitable[bool]], str], Awaitable[None]]
 NOTICE_DAYS = 16
 
 
-class Enforcing:
+class EnforcementScenario:
     """Demo scenario with a dispute, two violation cases and a complaint to the supervising authority.
 
     ``people`` is an association with four members. ``until(condition, error)`` polls until the condition is true,
@@ -59,7 +59,7 @@ class Enforcing:
         for party in parties:
             settled = await party.act(dispute, "acceptance", {"offer": number})
         if settled["status"] != "settled":
-            raise Unexpected(
+            raise UnexpectedResponse(
                 f"both parties accepted an offer, but the dispute is {settled['status']}"
             )
         self._tell(
@@ -103,10 +103,10 @@ class Enforcing:
             return [effect["outcome"] for effect in effects] == ["ended"]
 
         await self._until(has_effect, "the membership did not end after its cancellation")
-        shown = await self._public.get(f"/v1/members/{self._people.units[3]}")
-        if shown["status"] == "member":
-            raise Unexpected(
-                f"the membership was cancelled, but the register shows {shown['status']}"
+        member = await self._public.get(f"/v1/members/{self._people.units[3]}")
+        if member["status"] == "member":
+            raise UnexpectedResponse(
+                f"the membership was cancelled, but the register shows {member['status']}"
             )
         self._tell(
             "In another case a membership was cancelled; the public register does not show the reason"
@@ -134,8 +134,8 @@ class Enforcing:
             self._tell("A complaint about an officer was encrypted for the supervising authority")
             return
         key = read_key(self._authority_key)
-        if [open_report(report, key)[0] for report in reports["items"]] != [complaint]:
-            raise Unexpected("the supervising authority could not decrypt a report")
+        if [decrypt_report(report, key)[0] for report in reports["items"]] != [complaint]:
+            raise UnexpectedResponse("the supervising authority could not decrypt a report")
         self._tell(
             "A complaint about an officer was encrypted; only the supervising authority can read it"
         )

@@ -5,10 +5,10 @@ import io
 from collections.abc import Mapping
 from typing import Any
 
-from deploy.demo.amending import Amending
+from deploy.demo.amending import AmendmentScenario
 from deploy.demo.association import NO_CONFLICT, Association
 from deploy.demo.caller import Caller, path_of
-from deploy.demo.enforcing import Enforcing
+from deploy.demo.enforcing import EnforcementScenario
 from deploy.demo.meeting import invite
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.scenario import Demo
@@ -39,7 +39,7 @@ OFFICERS = {
 }
 """Fictitious names of the officers in the demo's user switcher, by login hint."""
 
-NAMED = (
+MEMBER_A_B_NAMES = (
     ("北京成员甲网络科技有限公司", "Member A Network Technology Co., Ltd."),
     ("上海成员乙数据服务有限公司", "Member B Data Services Co., Ltd."),
 )
@@ -55,14 +55,14 @@ CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please revie
 def example_members() -> bytes:
     """Return the example's member list as CSV. The first two rows are members A and B of the demo's user switcher."""
     rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
-    for row, names in zip(rows[1:], NAMED, strict=False):
+    for row, names in zip(rows[1:], MEMBER_A_B_NAMES, strict=False):
         row[:2] = names
     out = io.StringIO()
     csv.writer(out).writerows(rows)
     return out.getvalue().encode()
 
 
-class _PeopleOfTheBar(Association):
+class _SwitchableUsers(Association):
     """An ``Association`` whose officers and mediators are the accounts offered in the demo's user switcher."""
 
     def officer(self, number: int = 1) -> Caller:
@@ -91,9 +91,9 @@ class Example(Demo):
                 await self._secretary.ask("POST", "/v1/officers", officer)
             await self.import_members()
             self._units = list(self._representatives)
-            self._people = _PeopleOfTheBar(self._http, self._issuer, self._units, self._advance)
+            self._people = _SwitchableUsers(self._http, self._issuer, self._units, self._advance)
             await self._connect_a_system()
-            amending = Amending(
+            amending = AmendmentScenario(
                 self._secretary,
                 self._as("dev:secretary-2", Role.SECRETARY),
                 self._representatives,
@@ -104,8 +104,8 @@ class Example(Demo):
             )
             await amending.import_the_convention()
             await amending.adopt_another_majority()
-            others = _PeopleOfTheBar(self._http, self._issuer, self._units[-4:], self._advance)
-            enforcing = Enforcing(
+            others = _SwitchableUsers(self._http, self._issuer, self._units[-4:], self._advance)
+            enforcing = EnforcementScenario(
                 others, self._public, self._until, self._console, self._authority_key
             )
             await enforcing.settle_a_dispute()

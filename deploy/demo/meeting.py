@@ -23,6 +23,6 @@ async def invite(secretary: Caller, replying: Sequence[Caller]) -> None:
     circular = await secretary.post("/v1/circulars", INVITATION, expect=201)
     await secretary.act(circular, "issue")
     (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
-    for place, unit in enumerate(replying):
-        reply = {"answers": REPLIES[place % len(REPLIES)]}
+    for index, unit in enumerate(replying):
+        reply = {"answers": REPLIES[index % len(REPLIES)]}
         await unit.ask("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)

@@ -39,10 +39,10 @@ COLUMNS = (
 )
 
 
-def invented_identifier(draw: random.Random) -> str:
+def invented_identifier(rng: random.Random) -> str:
     """Generate a random unified social credit code: 18 characters, with a valid check digit."""
-    body = "".join(draw.choice(CODE_CHARACTERS) for _ in range(9))
-    stem = f"91{draw.choice(DISTRICTS)}{body}"
+    body = "".join(rng.choice(CODE_CHARACTERS) for _ in range(9))
+    stem = f"91{rng.choice(DISTRICTS)}{body}"
     return stem + str(uscc.calc_check_digit(stem))
 
 
@@ -51,24 +51,24 @@ def invented_member_list(count: int, seed: int = SEED) -> bytes:
 
     Lists generated from different seeds have no company name in common.
     """
-    draw = random.Random(seed)
+    rng = random.Random(seed)
     out = io.StringIO()
     writer = csv.writer(out)
     writer.writerow(COLUMNS)
     for number in range(1, count + 1):
-        sector, form_zh, form_en = draw.choice(SECTORS)
-        city_zh, city_en = draw.choice(CITIES)
-        first, second = draw.choice(NAMES), draw.choice(NAMES)
-        mark = f"{number:04}" if seed == SEED else f"{number:04}S{seed}"
+        sector, form_zh, form_en = rng.choice(SECTORS)
+        city_zh, city_en = rng.choice(CITIES)
+        first, second = rng.choice(NAMES), rng.choice(NAMES)
+        serial = f"{number:04}" if seed == SEED else f"{number:04}S{seed}"
         writer.writerow(
             (
-                f"{city_zh}{first[0]}{second[0]}{mark}{form_zh}",
-                f"{city_en} {(first[1] + second[1]).capitalize()} {mark} {form_en}",
-                invented_identifier(draw),
+                f"{city_zh}{first[0]}{second[0]}{serial}{form_zh}",
+                f"{city_en} {(first[1] + second[1]).capitalize()} {serial} {form_en}",
+                invented_identifier(rng),
                 sector,
-                draw.choice(PEOPLE),
+                rng.choice(PEOPLE),
                 f"liaison{number:04}@unit{number:04}.example",
-                f"{draw.randint(2002, 2025)}-{draw.randint(1, 12):02}-{draw.randint(1, 28):02}",
+                f"{rng.randint(2002, 2025)}-{rng.randint(1, 12):02}-{rng.randint(1, 28):02}",
             )
         )
     return out.getvalue().encode()

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 
-def published(convention: Mapping[str, Any]) -> dict[str, Any]:
+def convention_import_body(convention: Mapping[str, Any]) -> dict[str, Any]:
     """Build the request body that imports ``convention`` as plain text.
 
     The English text precedes the Chinese text, with one provision per line.

@@ -12,19 +12,19 @@ import httpx
 from rich.console import Console
 from rich.progress import BarColumn, Progress, TaskProgressColumn, TextColumn, TimeElapsedColumn
 
-from deploy.demo.amending import Amending
+from deploy.demo.amending import AmendmentScenario
 from deploy.demo.association import Association
-from deploy.demo.caller import Caller, Unexpected
-from deploy.demo.enforcing import Enforcing
+from deploy.demo.caller import Caller, UnexpectedResponse
+from deploy.demo.enforcing import EnforcementScenario
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.demo.systems import MembersSystems
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 
 INVENTED_MEMBERS = 300
-AT_ONCE = 8
+CONCURRENCY = 8
 SYSTEMS = 5
-PATIENCE_SECONDS = 30
+TIMEOUT_SECONDS = 30
 SECTOR = "venue_operator"
 
 
@@ -114,7 +114,7 @@ class Demo:
             subject = f"dev:{member['id']}"
             self._representatives[member["id"]] = self._as(subject, member=member["id"])
 
-    async def _import(self, file: bytes, what: str, *, dry_run: bool) -> Any:
+    async def _import(self, file: bytes, description: str, *, dry_run: bool) -> Any:
         job = await self._registrar.post(
             "/v1/imports",
             expect=202,
@@ -122,7 +122,7 @@ class Demo:
             headers={"Content-Type": "text/csv"},
             params={"dry_run": dry_run},
         )
-        bar = self._progress.add_task(what, total=None)
+        bar = self._progress.add_task(description, total=None)
         while job["status"] in ("queued", "checking"):
             await asyncio.sleep(0.05)
             job = await self._registrar.get(f"/v1/imports/{job['id']}")
@@ -141,7 +141,7 @@ class Demo:
         """
         returned = await self._apply("acceding", 1)
         missing = {"missing": ["营业执照副本 · A copy of the business licence"]}
-        answer = await self._registrar.act(returned, "returning", missing)
+        response = await self._registrar.act(returned, "returning", missing)
         again = self._application("acceding", 1)
         again.pop("identifier")
         await self._as("dev:applicant-1").act(returned, "resubmission", again)
@@ -151,7 +151,7 @@ class Demo:
         self._representatives[newcomer] = self._as("dev:legal-1", member=newcomer)
         self._tell(
             f"A company applied for membership, sent a missing document "
-            f"(“{answer['missing'][0]}”) and became a member"
+            f"(“{response['missing'][0]}”) and became a member"
         )
 
         refused = await self._apply("refused", 2)
@@ -227,8 +227,8 @@ class Demo:
 
         The notifications service learns of new members through events, so their inboxes appear with a short delay.
         """
-        answers = [await who.ask("GET", "/v1/inbox") for who in self._representatives.values()]
-        return all(answer.is_success for answer in answers)
+        responses = [await who.ask("GET", "/v1/inbox") for who in self._representatives.values()]
+        return all(response.is_success for response in responses)
 
     async def _all_are_active(self) -> bool:
         endpoints = [
@@ -244,7 +244,7 @@ class Demo:
         (failed,) = (webhook for webhook in received if webhook.status == 500)
         again = sum(webhook.webhook_id == failed.webhook_id for webhook in received) - 1
         if again != 1 or len({w.webhook_id for w in received}) != len(received) - 1:
-            raise Unexpected("a system received a webhook twice without a failure")
+            raise UnexpectedResponse("a system received a webhook twice without a failure")
         self._tell(
             f"The members' systems received {len(received)} signed webhooks; one failed at first (status 500) "
             f"and was sent again with the same id"
@@ -271,13 +271,13 @@ class Demo:
         ]
         return all(delivery["status"] == "delivered" for log in logs for delivery in log)
 
-    async def _until(self, holds: Callable[[], Awaitable[bool]], broken: str) -> None:
+    async def _until(self, condition: Callable[[], Awaitable[bool]], error_message: str) -> None:
         try:
-            async with asyncio.timeout(PATIENCE_SECONDS):
-                while not await holds():  # noqa: ASYNC110 - polls the API
+            async with asyncio.timeout(TIMEOUT_SECONDS):
+                while not await condition():  # noqa: ASYNC110 - polls the API
                     await asyncio.sleep(0.1)
         except TimeoutError:
-            raise Unexpected(broken) from None
+            raise UnexpectedResponse(error_message) from None
 
     async def publish_a_bulletin(self) -> None:
         """Advance the clock by a month, so that a bulletin of membership changes is published."""
@@ -336,7 +336,7 @@ class Demo:
             inbox = await representative.pages("/v1/inbox")
             own = Counter(notice["link"] for notice in inbox if notice["link"] in links)
             if max(own.values(), default=0) > 1:
-                raise Unexpected("a member has the same notice twice")
+                raise UnexpectedResponse("a member has the same notice twice")
             received.update(own)
             if int(member_id[-2:], 16) % 4:
                 first = next(n for n in inbox if n["link"] == self._to_all["url"])
@@ -351,7 +351,7 @@ class Demo:
             self._to_sector["url"]: in_sector["addressed"],
         }
         if dict(received) != expected or outstanding["addressed"] != len(self._representatives):
-            raise Unexpected(f"the inboxes have {dict(received)}, expected {expected}")
+            raise UnexpectedResponse(f"the inboxes have {dict(received)}, expected {expected}")
         self._tell(
             f"Both circulars reached each recipient exactly once: {outstanding['addressed']} and "
             f"{in_sector['addressed']} members have them in their inboxes"
@@ -361,8 +361,8 @@ class Demo:
             f"{outstanding['outstanding']} did not, for example {outstanding['items'][0]['legal_name_zh']}"
         )
 
-    async def _for_each(self, what: str, act: Callable[[str], Awaitable[None]]) -> None:
-        bar = self._progress.add_task(what, total=len(self._representatives))
+    async def _for_each(self, description: str, act: Callable[[str], Awaitable[None]]) -> None:
+        bar = self._progress.add_task(description, total=len(self._representatives))
         waiting = iter(list(self._representatives))
 
         async def work() -> None:
@@ -370,7 +370,7 @@ class Demo:
                 await act(member_id)
                 self._progress.advance(bar)
 
-        await asyncio.gather(*(work() for _ in range(AT_ONCE)))
+        await asyncio.gather(*(work() for _ in range(CONCURRENCY)))
         self._progress.remove_task(bar)
 
     async def look_at_the_register(self) -> None:
@@ -385,7 +385,7 @@ class Demo:
 
     async def change_the_convention(self) -> None:
         """Run the amendment scenario, in which the members adopt one amendment and reject another."""
-        await Amending(
+        await AmendmentScenario(
             self._secretary,
             self._as("dev:second-secretary", Role.SECRETARY),
             self._representatives,
@@ -399,7 +399,7 @@ class Demo:
         """Run the enforcement scenario: a dispute, two violation cases, and a complaint about the association."""
         # The newest member's representative is not dev:<id>.
         units = list(self._representatives)[-5:-1]
-        await Enforcing(
+        await EnforcementScenario(
             Association(self._http, self._issuer, units, self._advance),
             self._public,
             self._until,

@@ -23,7 +23,7 @@ TOLERANCE_SECONDS = 300
 VERIFICATION = "notifications.endpoint.verification_requested.v1"
 
 
-class NotGenuine(Exception):
+class InvalidWebhook(Exception):
     """The webhook's signature is invalid, or its timestamp is outside the tolerance."""
 
 
@@ -84,7 +84,7 @@ class MembersSystems:
         body = await request.body()
         try:
             check_signature(await self._secrets[system], request.headers, body)
-        except NotGenuine:
+        except InvalidWebhook:
             return Response(status_code=401)
         event = json.loads(body)
         if event["type"] == VERIFICATION:
@@ -101,9 +101,9 @@ def check_signature(key: bytes, headers: Any, body: bytes) -> None:
     webhook_id, timestamp = headers.get("webhook-id", ""), headers.get("webhook-timestamp", "")
     now = datetime.now(UTC).timestamp()  # noqa: TID251 - a receiver does not use the test clock
     if not timestamp.isdigit() or abs(now - int(timestamp)) > TOLERANCE_SECONDS:
-        raise NotGenuine
+        raise InvalidWebhook
     signed = f"{webhook_id}.{timestamp}.".encode() + body
     expected = "v1," + base64.b64encode(hmac.digest(key, signed, hashlib.sha256)).decode()
     signatures = headers.get("webhook-signature", "").split(" ")
     if not any(hmac.compare_digest(expected, signature) for signature in signatures):
-        raise NotGenuine
+        raise InvalidWebhook

@@ -3,7 +3,7 @@
 from contextlib import AsyncExitStack
 from datetime import timedelta
 
-from deploy.clock import TestClock, Timed
+from deploy.clock import ClockedService, TestClock
 from deploy.declared import services
 from shared.db.database import Database
 
@@ -16,7 +16,7 @@ async def advance_deployed(days: int) -> str:
             url = service.settings.database_url.get_secret_value()
             database = Database(url, zone=service.suite.organ_zone)
             stack.push_async_callback(database.close)
-            timed.append(Timed(service, database))
+            timed.append(ClockedService(service, database))
         clock = TestClock(timed)
         now = await clock.advance_to(await clock.now() + timedelta(days=days))
     return now.isoformat()

@@ -49,7 +49,7 @@ def topics_of(service: str) -> dict[str, str]:
     }
 
 
-def suffice(service: str, rights: Rights, topics: Rights) -> bool:
+def permissions_suffice(service: str, rights: Rights, topics: Rights) -> bool:
     """Check whether the given RabbitMQ permissions cover everything that ``service`` needs in this release.
 
     They may have been granted by a different release.
@@ -80,7 +80,7 @@ async def make_broker_users(management: str, vhost: str, services: Sequence[str]
 
     ``management`` is the URL of the management API. Raises ``HTTPStatusError`` if a request to it fails.
     """
-    within = quote(vhost, safe="")
+    quoted_vhost = quote(vhost, safe="")
     async with management_api(management) as http:
         for service in services:
             user = BrokerUser(_env_prefix=f"{service.upper()}_BROKER_")
@@ -89,8 +89,8 @@ async def make_broker_users(management: str, vhost: str, services: Sequence[str]
                     "password": user.password.get_secret_value(),
                     "tags": "",
                 },
-                f"/api/permissions/{within}/{service}": rights_of(service),
-                f"/api/topic-permissions/{within}/{service}": topics_of(service),
+                f"/api/permissions/{quoted_vhost}/{service}": rights_of(service),
+                f"/api/topic-permissions/{quoted_vhost}/{service}": topics_of(service),
             }
             for path, body in wanted.items():
                 (await http.put(path, json=body)).raise_for_status()
@@ -101,24 +101,32 @@ async def users_lacking_rights(management: str, vhost: str, services: Sequence[s
 
     Raises ``HTTPStatusError`` if a request to the management API fails.
     """
-    within = quote(vhost, safe="")
+    quoted_vhost = quote(vhost, safe="")
     lacking = []
     async with management_api(management) as http:
         for service in services:
-            rights = await _found(http, f"/api/permissions/{within}/{service}")
-            of_topics = await _found(http, f"/api/topic-permissions/{within}/{service}") or []
+            rights = await _get_or_none(http, f"/api/permissions/{quoted_vhost}/{service}")
+            of_topics = (
+                await _get_or_none(http, f"/api/topic-permissions/{quoted_vhost}/{service}") or []
+            )
             of_events = [topics for topics in of_topics if topics["exchange"] == EVENTS_EXCHANGE]
             # Without topic permissions, all topics are allowed.
             unlimited = {"write": "", "read": ""}
-            if not rights or not suffice(service, rights, (of_events or [unlimited])[0]):
+            if not rights or not permissions_suffice(
+                service, rights, (of_events or [unlimited])[0]
+            ):
                 lacking.append(service)
     return lacking
 
 
-async def _found(http: httpx.AsyncClient, path: str) -> Any:
+async def _get_or_none(http: httpx.AsyncClient, path: str) -> Any:
     """Return the JSON response of a GET request to ``path``, or None on a 404."""
-    answer = await http.get(path)
-    return None if answer.status_code == httpx.codes.NOT_FOUND else answer.raise_for_status().json()
+    response = await http.get(path)
+    return (
+        None
+        if response.status_code == httpx.codes.NOT_FOUND
+        else response.raise_for_status().json()
+    )
 
 
 def _one_of(names: Iterable[str]) -> str:

@@ -136,7 +136,7 @@ async def _make_database(
     await _execute(connection, "REVOKE ALL ON DATABASE %I FROM PUBLIC", name)
 
 
-async def _execute(connection: asyncpg.Connection, statement: str, *words: str | None) -> None:
+async def _execute(connection: asyncpg.Connection, statement: str, *values: str | None) -> None:
     """Execute a statement that cannot take bind parameters, quoting ``values`` with PostgreSQL's ``format()``."""
-    quoted = await connection.fetchval("SELECT format($1, VARIADIC $2::text[])", statement, words)
+    quoted = await connection.fetchval("SELECT format($1, VARIADIC $2::text[])", statement, values)
     await connection.execute(quoted)

@@ -8,7 +8,7 @@ import httpx
 from rich.console import Console
 
 from deploy.declared import services
-from deploy.demo.caller import Caller, Unexpected
+from deploy.demo.caller import Caller, UnexpectedResponse
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.docker.advancing import advance_deployed
@@ -18,13 +18,13 @@ from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from shared.settings import SuiteSettings
 
-PATIENCE_SECONDS = 120
+RETRY_TIMEOUT_SECONDS = 120
 PAUSE_SECONDS = 0.5
-TEMPORARY = (502, 503, 504)
+RETRYABLE_STATUSES = (502, 503, 504)
 """HTTP status codes that the gateway or a service returns while one of its dependencies is down."""
 
 
-class Persistent(httpx.AsyncHTTPTransport):
+class RetryingTransport(httpx.AsyncHTTPTransport):
     """An HTTP transport that retries requests during an outage.
 
     Each POST gets an idempotency key, so it takes effect only once.
@@ -33,17 +33,17 @@ class Persistent(httpx.AsyncHTTPTransport):
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if request.method == "POST":
             request.headers[HEADER] = new_id("key")
-        async with asyncio.timeout(PATIENCE_SECONDS):
+        async with asyncio.timeout(RETRY_TIMEOUT_SECONDS):
             while True:
                 try:
-                    answer = await super().handle_async_request(request)
-                    await answer.aread()
+                    response = await super().handle_async_request(request)
+                    await response.aread()
                 except httpx.TransportError:
                     await asyncio.sleep(PAUSE_SECONDS)
                     continue
-                is_in_progress = answer.status_code == 409 and "retry-after" in answer.headers
-                if answer.status_code not in TEMPORARY and not is_in_progress:
-                    return answer
+                is_in_progress = response.status_code == 409 and "retry-after" in response.headers
+                if response.status_code not in RETRYABLE_STATUSES and not is_in_progress:
+                    return response
                 await asyncio.sleep(PAUSE_SECONDS)
 
 
@@ -60,7 +60,7 @@ async def play(
     suite = SuiteSettings()
     issuer = DevelopmentIssuer(key_file, issuer=suite.issuer, environment=suite.environment)
     async with (
-        httpx.AsyncClient(transport=Persistent(), base_url=url, timeout=60) as http,
+        httpx.AsyncClient(transport=RetryingTransport(), base_url=url, timeout=60) as http,
         MembersSystems(host="0.0.0.0", name=socket.gethostname()) as systems,  # noqa: S104 - runs in a container
     ):
         operator = Caller(http, issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
@@ -88,4 +88,4 @@ async def _check_all_events_handled(operator: Caller) -> None:
             path = f"/operations/{service.name}/incoming-events?status={status}"
             left += await operator.pages(path)
         if left:
-            raise Unexpected(f"{service.name} has unhandled events: {left[:3]}")
+            raise UnexpectedResponse(f"{service.name} has unhandled events: {left[:3]}")

@@ -14,13 +14,13 @@ from pathlib import Path
 
 from deploy.postgres.binaries import binaries, installations
 from deploy.postgres.data_folder import (
-    PATIENCE_SECONDS,
+    SERVER_TIMEOUT_SECONDS,
     Account,
     PostgresUnavailable,
     account_for,
-    end_orphan,
     lines_of,
     make_sockets,
+    stop_orphaned_server,
 )
 
 _LOCALE = ["--encoding=UTF8", "--locale=C", "--locale-provider=builtin", "--builtin-locale=C.UTF-8"]
@@ -29,7 +29,7 @@ _SPARE_BYTES = 256 * 1024**2
 """Disk space that an upgrade needs for the write-ahead log, in addition to the size of the cluster."""
 
 
-def ready_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
+def prepare_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
     """Create or upgrade the PostgreSQL cluster in ``home`` if needed. The caller must hold the folder's lock.
 
     Returns the system account that runs the server and the folder with its binaries. Raises ``PostgresUnavailable`` on
@@ -37,7 +37,7 @@ def ready_cluster(home: Path, *, durable: bool) -> tuple[Account, Path]:
     """
     cluster = home / "pgdata"
     _clear_interrupted(home)
-    end_orphan(cluster)
+    stop_orphaned_server(cluster)
     account = account_for(cluster)
     installed = installations()
     newest = max(installed)
@@ -70,14 +70,16 @@ def _initdb(account: Account, programs: Path, cluster: Path, durable: bool, *opt
 
 def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool) -> None:
     cluster, work = home / "pgdata", home / "pgdata.upgrade"
-    _refuse_without_space(cluster, f"the upgrade from PostgreSQL {old} to {new}")
+    _require_disk_space(cluster, f"the upgrade from PostgreSQL {old} to {new}")
     before, after = binaries(account, old), binaries(account, new)
     account.mkdir(work)
     try:
         # pg_upgrade needs a cleanly shut down cluster. In single-user mode, the server recovers it and exits.
         code, output = account.run(before / "postgres", "--single", "-D", cluster, "postgres")
         if code == 0:
-            _initdb(account, after, work / "pgdata", durable, _checksums(account, before, cluster))
+            _initdb(
+                account, after, work / "pgdata", durable, _checksum_option(account, before, cluster)
+            )
             code, output = account.run(
                 after / "pg_upgrade",
                 f"--old-bindir={before}",
@@ -90,19 +92,19 @@ def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool)
                 folder=work,
             )
     finally:
-        _end_all_in(work)
-        end_orphan(cluster)
+        _terminate_processes_in(work)
+        stop_orphaned_server(cluster)
     if code != 0:
         raise PostgresUnavailable(
             f"data folder {home} could not be upgraded from PostgreSQL {old} to {new}, and is unchanged: {output}"
         )
-    kept = home / f"pgdata-{old}"
-    while kept.exists():
-        kept = kept.with_name(f"{kept.name}-old")
-    cluster.rename(kept)
+    old_cluster = home / f"pgdata-{old}"
+    while old_cluster.exists():
+        old_cluster = old_cluster.with_name(f"{old_cluster.name}-old")
+    cluster.rename(old_cluster)
     _clear_interrupted(home)
     sys.stderr.write(
-        f"The data were upgraded from PostgreSQL {old} to {new}. The old files are in {kept}; you can delete them.\n"
+        f"The data were upgraded from PostgreSQL {old} to {new}. The old files are in {old_cluster}; you can delete them.\n"
     )
 
 
@@ -113,13 +115,13 @@ def _clear_interrupted(home: Path) -> None:
     """
     cluster, work = home / "pgdata", home / "pgdata.upgrade"
     if work.exists():
-        _end_all_in(work)
+        _terminate_processes_in(work)
         if not cluster.exists():
             (work / "pgdata").rename(cluster)
         shutil.rmtree(work)
 
 
-def _refuse_without_space(cluster: Path, purpose: str) -> None:
+def _require_disk_space(cluster: Path, purpose: str) -> None:
     needed = sum(file.lstat().st_size for file in cluster.rglob("*")) + _SPARE_BYTES
     free = shutil.disk_usage(cluster).free
     if free < needed:
@@ -129,7 +131,7 @@ def _refuse_without_space(cluster: Path, purpose: str) -> None:
         )
 
 
-def _checksums(account: Account, programs: Path, cluster: Path) -> str:
+def _checksum_option(account: Account, programs: Path, cluster: Path) -> str:
     """Return the ``initdb`` option that matches the data checksum setting of ``cluster``, as ``pg_upgrade``
     requires.
     """
@@ -138,9 +140,9 @@ def _checksums(account: Account, programs: Path, cluster: Path) -> str:
     return "--no-data-checksums" if version.split()[-1] == "0" else "--data-checksums"
 
 
-def _end_all_in(folder: Path) -> None:
+def _terminate_processes_in(folder: Path) -> None:
     """Terminate ``pg_upgrade`` and its children: all processes whose working directory is inside ``folder``."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
     while working := [p for p in Path("/proc").glob("[0-9]*") if _is_in(p, folder)]:
         how = signal.SIGTERM if time.monotonic() < deadline else signal.SIGKILL
         for process in working:

@@ -21,7 +21,7 @@ from typing import IO, NamedTuple
 _ROOT_HOME = Path("/var/lib/gongyue")
 _TEMPORARY = "gongyue-pg-"
 _SOCKET_PATH_LIMIT = 100
-PATIENCE_SECONDS = 60.0
+SERVER_TIMEOUT_SECONDS = 60.0
 _ENVIRONMENT = {"PATH": os.defpath, "LC_ALL": "C", "TZ": "UTC"}
 
 
@@ -88,8 +88,8 @@ def remove_abandoned(parent: Path, prefix: str) -> None:
         # owner.pid is empty if its process has created but not yet locked it.
         with suppress(OSError):
             ours = left.stat().st_uid == os.geteuid() and lines_of(left / "owner.pid")
-            if ours and (claim := claim_folder(left)) is not None:
-                end_orphan(left / "pgdata")
+            if ours and (claim := lock_folder(left)) is not None:
+                stop_orphaned_server(left / "pgdata")
                 remove_sockets(left)
                 shutil.rmtree(left)
                 os.close(claim)
@@ -155,7 +155,7 @@ def persistent_home(data: Path) -> Path:
     return elsewhere
 
 
-def claim_folder(home: Path, create: int = 0) -> int | None:
+def lock_folder(home: Path, create: int = 0) -> int | None:
     """Lock a data folder until this process exits. Returns the lock's file descriptor, or None if it is in use."""
     claim = os.open(home / "owner.pid", os.O_RDWR | os.O_NOFOLLOW | create, 0o644)
     try:
@@ -187,13 +187,13 @@ def remove_sockets(home: Path) -> None:
     folder.unlink(missing_ok=True)
 
 
-def end_orphan(cluster: Path) -> None:
+def stop_orphaned_server(cluster: Path) -> None:
     """Stop a PostgreSQL server whose owner process has died. The caller must hold the data folder's lock."""
     pid_file = cluster / "postmaster.pid"
     first = "".join(lines_of(pid_file)[:1])
     pid = int(first) if first.isdigit() else 0
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while _works_in(pid, cluster):
+    deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
+    while _has_working_directory(pid, cluster):
         with suppress(ProcessLookupError):
             os.kill(pid, signal.SIGINT if time.monotonic() < deadline else signal.SIGQUIT)
         time.sleep(0.02)
@@ -202,7 +202,7 @@ def end_orphan(cluster: Path) -> None:
         pid_file.unlink(missing_ok=True)
 
 
-def _works_in(pid: int, cluster: Path) -> bool:
+def _has_working_directory(pid: int, cluster: Path) -> bool:
     with suppress(OSError):
         return cluster.samefile(f"/proc/{pid}/cwd")
     return False

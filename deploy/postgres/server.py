@@ -19,14 +19,14 @@ from pathlib import Path
 from typing import Self
 from urllib.parse import quote
 
-from deploy.postgres.cluster import ready_cluster
+from deploy.postgres.cluster import prepare_cluster
 from deploy.postgres.data_folder import (
-    PATIENCE_SECONDS,
+    SERVER_TIMEOUT_SECONDS,
     Account,
     FolderInUse,
     PostgresUnavailable,
-    claim_folder,
     lines_of,
+    lock_folder,
     make_sockets,
     persistent_home,
     remove_sockets,
@@ -166,7 +166,7 @@ class EmbeddedPostgres:
 
     def _occupy(self) -> Path:
         home = temporary_home() if self._data is None else persistent_home(self._data)
-        claim = claim_folder(home, os.O_CREAT)
+        claim = lock_folder(home, os.O_CREAT)
         if claim is None:
             where, owner = self._data or home, "".join(lines_of(home / "owner.pid"))
             raise FolderInUse(f"data folder {where} is in use by process {owner}")
@@ -174,7 +174,7 @@ class EmbeddedPostgres:
         return home
 
     def _start(self, home: Path) -> None:
-        account, self._bin = ready_cluster(home, durable=self._durable)
+        account, self._bin = prepare_cluster(home, durable=self._durable)
         self._sockets = make_sockets(home, account)
         if self._tcp and self._port == 5432:
             with socket.create_server(("127.0.0.1", 0)) as free:
@@ -200,7 +200,7 @@ class EmbeddedPostgres:
             self._server = account.spawn(command, subprocess.DEVNULL, output)
         # Line 1 of postmaster.pid is the process id, line 8 the state.
         expected = [str(self._server.pid), "ready"]
-        deadline = time.monotonic() + PATIENCE_SECONDS
+        deadline = time.monotonic() + SERVER_TIMEOUT_SECONDS
         while [line.strip() for line in lines_of(cluster / "postmaster.pid")[:8:7]] != expected:
             if self._server.poll() is not None or time.monotonic() > deadline:
                 tail = "\n".join(lines_of(log)[-15:])
@@ -213,7 +213,7 @@ class EmbeddedPostgres:
             if server is not None and server.poll() is None:
                 server.send_signal(attempt)
                 with suppress(subprocess.TimeoutExpired):
-                    server.wait(PATIENCE_SECONDS)
+                    server.wait(SERVER_TIMEOUT_SECONDS)
 
     def _psql(self, script: str, **variables: str) -> None:
         where = [f"--host={self._sockets}", f"--port={self._port}", "--username=postgres"]

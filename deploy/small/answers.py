@@ -7,11 +7,11 @@ import re
 from urllib.parse import quote
 
 from deploy.small.system import Stop
-from shared.kernel.addresses import address_in, is_mail_address
-from shared.kernel.keys import keys_in
-from shared.settings import RESERVED
+from shared.kernel.addresses import is_mail_address, normalize_email
+from shared.kernel.keys import parse_keys
+from shared.settings import RESERVED_HOST_SUFFIXES
 
-SECRET = "AGE-SECRET-KEY-1"  # noqa: S105 - the prefix of every age key
+AGE_KEY_PREFIX = "AGE-SECRET-KEY-1"
 _MISREAD = str.maketrans("OBI1", "08LL")
 """Translation table for commonly misread characters. An age key never contains O, B, I or 1."""
 
@@ -19,19 +19,21 @@ STARTTLS_PORTS = frozenset({25, 80, 587, 2525, 2587})
 _HOST = r"[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?"
 
 
-def plain(typed: str) -> str:
+def normalize_input(typed: str) -> str:
     """Normalize typed input: lowercase it, convert full-width characters to ASCII and drop invisible ones."""
-    return address_in(typed).replace("。", ".").lower()
+    return normalize_email(typed).replace("。", ".").lower()
 
 
 def host_name(typed: str) -> str:
     """Parse the installation's host name from a domain name or URL."""
-    name = plain(typed).removeprefix("https://").removeprefix("http://").rstrip("/.")
+    name = normalize_input(typed).removeprefix("https://").removeprefix("http://").rstrip("/.")
     try:
         name = name.encode("idna").decode()
     except UnicodeError:
         name = ""
-    if not re.fullmatch(rf"{_HOST}\.[a-z][a-z0-9-]+", name) or name.endswith(RESERVED):
+    if not re.fullmatch(rf"{_HOST}\.[a-z][a-z0-9-]+", name) or name.endswith(
+        RESERVED_HOST_SUFFIXES
+    ):
         raise Stop(
             "请输入域名，如 gongyue.association.cn。不能使用 IP 地址。",
             "Enter a host name such as gongyue.association.cn. An IP address cannot be used.",
@@ -41,14 +43,14 @@ def host_name(typed: str) -> str:
 
 def address(typed: str) -> str:
     """Validate and normalize an e-mail address."""
-    if not is_mail_address(plain(typed)):
+    if not is_mail_address(normalize_input(typed)):
         raise Stop("这不是电子邮箱地址。", "This is not a valid e-mail address.")
-    return plain(typed)
+    return normalize_input(typed)
 
 
 def server(typed: str, port: int) -> tuple[str, int]:
     """Parse ``host[:port]`` into a ``(host, port)`` tuple, using ``port`` as the default port."""
-    found = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", plain(typed))
+    found = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", normalize_input(typed))
     if not found or not 0 < int(found[2] or port) < 65536:
         raise Stop(
             f"请输入服务器的名称，可加端口，如 server.cn:{port}。",
@@ -66,30 +68,30 @@ def mail_url(host: str, port: int, account: str, password: str) -> str:
 
 def is_yes(typed: str) -> bool:
     """Parse a yes/no answer in English or Chinese, and return True for yes."""
-    if plain(typed) not in ("y", "yes", "是", "n", "no", "否"):
+    if normalize_input(typed) not in ("y", "yes", "是", "n", "no", "否"):
         raise Stop("请输入 yes（是）或 no（否）。", "Type yes or no.")
-    return plain(typed) in ("y", "yes", "是")
+    return normalize_input(typed) in ("y", "yes", "是")
 
 
 def authority_key(typed: str) -> str:
     """Parse the supervising authority's key, ignoring a ``CASES_AUTHORITY_KEY=`` prefix, and return it as hex."""
     key = re.sub(r"^CASES_AUTHORITY_KEY=", "", "".join(typed.split()))
     try:
-        (found,) = keys_in(key)
+        (found,) = parse_keys(key)
     except ValueError:
         raise Stop("密钥应有 64 个字符。", "The key must be 64 characters long.") from None
     return found.hex()
 
 
-def in_groups(secret: str) -> list[str]:
+def password_groups(secret: str) -> list[str]:
     """Split an age secret key, without its prefix, into the six-character groups shown as the backup password."""
-    return re.findall(".{1,6}", secret.removeprefix(SECRET))
+    return re.findall(".{1,6}", secret.removeprefix(AGE_KEY_PREFIX))
 
 
-def secret_of(typed: str) -> str:
+def age_key_from_password(typed: str) -> str:
     """Convert a backup password that was typed from paper back to an age secret key.
 
     Commonly misread characters are corrected. Other typos are detected by the checksum in age keys.
     """
-    letters = re.sub(r"[\s-]", "", plain(typed).upper().removeprefix(SECRET))
-    return SECRET + letters.translate(_MISREAD)
+    letters = re.sub(r"[\s-]", "", normalize_input(typed).upper().removeprefix(AGE_KEY_PREFIX))
+    return AGE_KEY_PREFIX + letters.translate(_MISREAD)

@@ -19,8 +19,8 @@ def ask(zh: str, en: str, read: Callable[[str], Answer], default: str = "") -> A
     while True:
         try:
             return read(input(f"[{default}] > " if default else "> ").strip() or default)
-        except Stop as refusal:
-            show(str(refusal))
+        except Stop as error:
+            show(str(error))
 
 
 def ask_secret(zh: str, en: str) -> str:

@@ -16,21 +16,21 @@ from shutil import rmtree
 from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
-from deploy.backups.backup_file import LAST_KEPT
+from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
 from deploy.backups.deletion_list import LIST, add, lines_in
 from deploy.small import deletions, settings
-from deploy.small.place import Place
+from deploy.small.place import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
 SETTINGS, SIGN_IN = "server/.env", "server/sign-in.tar"
-SENT, FAULT = BACKUPS / "sent", BACKUPS / "fault"
+LAST_UPLOAD_FILE, BACKUP_ERROR_FILE = BACKUPS / "sent", BACKUPS / "fault"
 """Status files: the first is touched after each successful upload, the second holds the error of a failed backup."""
 
 DELETIONS = BACKUPS / LIST
 FORMER_MARKS = "FORMER_MARKS"
 """Name of the setting that lists the marks (backup file name suffixes) of the servers that this server replaces."""
 
-HERE_DAYS, AWAY_DAYS = 7, 30
+LOCAL_RETENTION_DAYS, REMOTE_RETENTION_DAYS = 7, 30
 
 _TIME = "%Y-%m-%d-%H%M%S"
 NAME = re.compile(r"gongyue-(\d{4}-\d\d-\d\d-\d{6})-([0-9a-f]{6})\.zip(\.age)?")
@@ -44,44 +44,48 @@ def make() -> Path:
     present = settings.read()
     zone = ZoneInfo(present.get("GONGYUE_ZONE", "Asia/Shanghai"))
     now = datetime.fromtimestamp(time.time(), zone)
-    with workshop() as folder:
-        for name in outdated((file.name for file in BACKUPS.iterdir()), marks(), HERE_DAYS):
+    with scratch_folder() as folder:
+        for name in outdated(
+            (file.name for file in BACKUPS.iterdir()), managed_marks(), LOCAL_RETENTION_DAYS
+        ):
             (BACKUPS / name).unlink()  # delete first, in case the disk is full
-        draft = folder / f"gongyue-{now:{_TIME}}-{mark()}.zip"
+        draft = folder / f"gongyue-{now:{_TIME}}-{server_mark()}.zip"
         run(RELEASE / "gongyue", "backup", draft, settings=present)
         add(DELETIONS, lines_in(folder / LIST))
         with ZipFile(draft, "a") as archive:
-            archive.writestr(SETTINGS, settings.text_of(settings.portable(present)))
+            archive.writestr(SETTINGS, settings.format_env(settings.portable(present)))
             with archive.open(SIGN_IN, "w") as entry, tarfile.open(fileobj=entry, mode="w|") as tar:
                 tar.add(KEYS, KEYS.name)
         return draft.rename(BACKUPS / draft.name)
 
 
-def send(file: Path) -> Place:
+def send(file: Path) -> SftpFolder:
     """Encrypt a backup, upload it to the SFTP folder, and return that folder.
 
     Expired backups in the folder are deleted. Raises ``Stop`` or ``OSError`` on failure.
     """
-    server = settings.read(settings.SERVER)
-    place = Place.of(server)
+    server = settings.read(settings.SERVER_ENV_FILE)
+    place = SftpFolder.of(server)
     if place is None:
         raise Stop(
             "备份只存放在本服务器上，会随服务器一同丢失。请运行：sudo gongyue-server change backups",
             "Backups are stored only on this server and would be lost with it. Run: sudo gongyue-server change backups",
         )
-    there = place.sizes()
-    unfinished = [name for name in there if name.endswith(f"-{mark()}.zip.age.part")]
-    place.delete(*outdated(there, marks(), AWAY_DAYS), *unfinished)  # delete first, to free space
-    deletions.send(DELETIONS, place, mark())
-    with workshop() as folder:
-        sealed = folder / f"{file.name}.age"
-        run("age", "--recipient", server["BACKUP_PUBLIC_KEY"], "--output", sealed, file)
-        place.put(sealed)
-    SENT.touch()
+    remote_sizes = place.sizes()
+    unfinished = [name for name in remote_sizes if name.endswith(f"-{server_mark()}.zip.age.part")]
+    place.delete(
+        *outdated(remote_sizes, managed_marks(), REMOTE_RETENTION_DAYS), *unfinished
+    )  # delete first, to free space
+    deletions.send(DELETIONS, place, server_mark())
+    with scratch_folder() as folder:
+        encrypted = folder / f"{file.name}.age"
+        run("age", "--recipient", server["BACKUP_PUBLIC_KEY"], "--output", encrypted, file)
+        place.put(encrypted)
+    LAST_UPLOAD_FILE.touch()
     return place
 
 
-def make_and_send() -> tuple[Path, Place]:
+def make_and_send() -> tuple[Path, SftpFolder]:
     """Create and upload a backup, and return the local file and the SFTP folder.
 
     On failure, the error is saved for the morning health check and raised again.
@@ -90,33 +94,38 @@ def make_and_send() -> tuple[Path, Place]:
         file = make()
         place = send(file)
     except (Stop, OSError) as error:
-        FAULT.write_text(str(error))
+        BACKUP_ERROR_FILE.write_text(str(error))
         raise
-    FAULT.unlink(missing_ok=True)
+    BACKUP_ERROR_FILE.unlink(missing_ok=True)
     return file, place
 
 
-def mark() -> str:
+def server_mark() -> str:
     """Return this server's mark: a short hash of its id, used as the suffix of its backup file names."""
-    return hashlib.sha256(settings.read(settings.SERVER)["SERVER_ID"].encode()).hexdigest()[:6]
+    return hashlib.sha256(
+        settings.read(settings.SERVER_ENV_FILE)["SERVER_ID"].encode()
+    ).hexdigest()[:6]
 
 
-def marks() -> set[str]:
+def managed_marks() -> set[str]:
     """Return the marks (file name suffixes) of the servers whose expired backups this server deletes.
 
     These are its own mark and those of the servers that it replaces.
     """
-    return {mark(), *settings.read(settings.SERVER).get(FORMER_MARKS, "").split()}
+    return {server_mark(), *settings.read(settings.SERVER_ENV_FILE).get(FORMER_MARKS, "").split()}
 
 
-def inherit(name: str) -> None:
+def adopt_backups(name: str) -> None:
     """Take over the cleanup of expired backups from the server that made the restored backup ``name``.
 
     A new server deletes none of another server's backups until it has restored one of them.
     """
-    if (found := NAME.fullmatch(name)) and found[2] not in marks():
-        former = " ".join(sorted({*marks(), found[2]} - {mark()}))
-        settings.write({**settings.read(settings.SERVER), FORMER_MARKS: former}, settings.SERVER)
+    if (found := NAME.fullmatch(name)) and found[2] not in managed_marks():
+        former = " ".join(sorted({*managed_marks(), found[2]} - {server_mark()}))
+        settings.write(
+            {**settings.read(settings.SERVER_ENV_FILE), FORMER_MARKS: former},
+            settings.SERVER_ENV_FILE,
+        )
 
 
 def outdated(names: Iterable[str], own: Collection[str], days: int) -> list[str]:
@@ -130,11 +139,13 @@ def outdated(names: Iterable[str], own: Collection[str], days: int) -> list[str]
         for one in found
         if one and one[2] in own
     )
-    return [name for at, name in made[:-LAST_KEPT] if made[-1][0] - at > timedelta(days=days)]
+    return [
+        name for at, name in made[:-MIN_BACKUPS_RETAINED] if made[-1][0] - at > timedelta(days=days)
+    ]
 
 
 @contextmanager
-def workshop() -> Iterator[Path]:
+def scratch_folder() -> Iterator[Path]:
     """Yield an empty on-disk folder for large temporary files. Leftovers of a killed command are deleted first."""
     folder = BACKUPS / "unfinished"
     BACKUPS.mkdir(mode=0o700, exist_ok=True)

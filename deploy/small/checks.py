@@ -9,23 +9,28 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from deploy.small import backups, releases, settings
-from deploy.small.system import BACKUPS, INSIDE, RELEASE, SERVICE, Stop, attempt
+from deploy.small.system import BACKUPS, LOCAL_URL, RELEASE, SERVICE, Stop, run_unchecked
 
 HOUR = 3600
 BACKUP_HOURS = 24
 FREE_BYTES = 2**30
 
 
-def faults() -> list[Stop]:
+def find_problems() -> list[Stop]:
     """Run all health checks and return the problems found."""
     present = settings.read()
-    here = [*of_settings(settings.SUITE), *_of_backups(), *_of_upgrades(), *_of_disk()]
-    return [*here, *(list(_of_caddy()) or of_certificate(present)), *of_suite(present)]
+    here = [
+        *check_settings(settings.SUITE_ENV_FILE),
+        *_check_backups(),
+        *_check_upgrades(),
+        *_check_disk(),
+    ]
+    return [*here, *(list(_check_caddy()) or check_certificate(present)), *check_suite(present)]
 
 
-def of_settings(file: Path) -> Iterator[Stop]:
+def check_settings(file: Path) -> Iterator[Stop]:
     """Yield a problem if systemd would read the settings in ``file`` differently than this tool does."""
-    if not settings.is_plain(file):
+    if not settings.is_plain_utf8(file):
         yield Stop(
             f"{file} 是按 Windows 的格式保存的，系统下次可能无法启动。请再输入一次安装的第三行。",
             f"{file} was saved in a format of Windows, so the next start may fail. Run the installer again"
@@ -39,35 +44,35 @@ def of_settings(file: Path) -> Iterator[Stop]:
         )
 
 
-def _of_upgrades() -> Iterator[Stop]:
-    if releases.FAULT.exists():
+def _check_upgrades() -> Iterator[Stop]:
+    if releases.UPGRADE_ERROR_FILE.exists():
         yield Stop(
             "夜间升级失败。请再试一次：sudo gongyue-server upgrade",
             "The nightly upgrade has failed. Try again: sudo gongyue-server upgrade",
-            releases.FAULT.read_text(),
+            releases.UPGRADE_ERROR_FILE.read_text(),
         )
 
 
-def _of_caddy() -> Iterator[Stop]:
-    if attempt("systemctl", "is-active", "caddy").returncode:
+def _check_caddy() -> Iterator[Stop]:
+    if run_unchecked("systemctl", "is-active", "caddy").returncode:
         yield Stop(
             "网站服务器 Caddy 没有运行，网站打不开。请运行：sudo systemctl restart caddy",
             "The web server Caddy does not run, so the site is down. Run: sudo systemctl restart caddy",
         )
 
 
-def _of_backups() -> Iterator[Stop]:
-    sent = backups.SENT.stat().st_mtime if backups.SENT.exists() else 0
-    if backups.FAULT.exists() or time.time() - sent > BACKUP_HOURS * HOUR:
+def _check_backups() -> Iterator[Stop]:
+    sent = backups.LAST_UPLOAD_FILE.stat().st_mtime if backups.LAST_UPLOAD_FILE.exists() else 0
+    if backups.BACKUP_ERROR_FILE.exists() or time.time() - sent > BACKUP_HOURS * HOUR:
         yield Stop(
             "最近一次备份未能发往别处。请再试一次：sudo gongyue-server backup",
             "The last backup has not left this server: it was not created or not uploaded."
             " Try again: sudo gongyue-server backup",
-            backups.FAULT.read_text() if backups.FAULT.exists() else "",
+            backups.BACKUP_ERROR_FILE.read_text() if backups.BACKUP_ERROR_FILE.exists() else "",
         )
 
 
-def _of_disk() -> Iterator[Stop]:
+def _check_disk() -> Iterator[Stop]:
     """Yield a problem if disk space is low. A backup needs twice its size, because an encrypted copy is made."""
     largest = max((file.stat().st_size for file in BACKUPS.glob("*.zip")), default=0)
     free = min(shutil.disk_usage(folder).free for folder in (BACKUPS.parent, "/var/lib/postgresql"))
@@ -78,7 +83,7 @@ def _of_disk() -> Iterator[Stop]:
         )
 
 
-def of_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Stop]:
+def check_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[Stop]:
     """Yield a problem if Caddy has no valid TLS certificate after waiting up to ``seconds``.
 
     Caddy can obtain a certificate only if the server is reachable from the Internet under its host name.
@@ -111,15 +116,15 @@ def _has_certificate(host: str) -> bool:
     return last - time.time() > (last - first) / 8
 
 
-def of_suite(present: Mapping[str, str]) -> Iterator[Stop]:
+def check_suite(present: Mapping[str, str]) -> Iterator[Stop]:
     """Yield a problem if the Gongyue service is not running, and another if ``gongyue check`` fails."""
-    if attempt("systemctl", "is-active", "gongyue").returncode:
+    if run_unchecked("systemctl", "is-active", "gongyue").returncode:
         yield Stop(
             "系统没有运行。请运行：sudo systemctl restart gongyue",
             "Gongyue is not running. Run: sudo systemctl restart gongyue",
         )
-    command = (RELEASE / "gongyue", "check", "--gateway", INSIDE)
-    checked = attempt(*command, account=SERVICE, settings=present)
+    command = (RELEASE / "gongyue", "check", "--gateway", LOCAL_URL)
+    checked = run_unchecked(*command, account=SERVICE, settings=present)
     if checked.returncode:
         wrong = [line for line in checked.stdout.splitlines() if not line.startswith("✓")]
         yield Stop(

@@ -11,9 +11,9 @@ from typing import Annotated
 import typer
 
 from deploy.small import backups, checks, mail, questions, releases, restoring, settings
-from deploy.small.officers import known
-from deploy.small.settings import SERVER, SUITE
-from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, alone, run, say, show
+from deploy.small.officers import load_officers
+from deploy.small.settings import SERVER_ENV_FILE, SUITE_ENV_FILE
+from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, run, say, server_lock, show
 
 app = typer.Typer(
     no_args_is_help=True,
@@ -24,22 +24,22 @@ app = typer.Typer(
 
 CERTIFICATE_SECONDS = 60
 FIRST_QUESTIONS = (
-    (SUITE, "GONGYUE_PUBLIC_URL", questions.address),
-    (SUITE, "NOTIFICATIONS_SMTP_URL", questions.officers_and_mail),
-    (SERVER, "SFTP_HOST", questions.backups),
-    (SERVER, "BACKUP_PUBLIC_KEY", questions.password),
-    (SERVER, "UPGRADE_AT_NIGHT", questions.upgrades),
+    (SUITE_ENV_FILE, "GONGYUE_PUBLIC_URL", questions.address),
+    (SUITE_ENV_FILE, "NOTIFICATIONS_SMTP_URL", questions.officers_and_mail),
+    (SERVER_ENV_FILE, "SFTP_HOST", questions.backups),
+    (SERVER_ENV_FILE, "BACKUP_PUBLIC_KEY", questions.password),
+    (SERVER_ENV_FILE, "UPGRADE_AT_NIGHT", questions.upgrades),
 )
 """The installer's questions, as (settings file, setting that marks the question as answered, prompt function)."""
 
 CHANGES = {
-    "address": (SUITE, questions.address),
-    "mail": (SUITE, questions.mail_account),
-    "officers": (SUITE, questions.officers),
-    "authority": (SUITE, questions.authority),
-    "backups": (SERVER, questions.backups),
-    "password": (SERVER, questions.password),
-    "upgrades": (SERVER, questions.upgrades),
+    "address": (SUITE_ENV_FILE, questions.address),
+    "mail": (SUITE_ENV_FILE, questions.mail_account),
+    "officers": (SUITE_ENV_FILE, questions.officers),
+    "authority": (SUITE_ENV_FILE, questions.authority),
+    "backups": (SERVER_ENV_FILE, questions.backups),
+    "password": (SERVER_ENV_FILE, questions.password),
+    "upgrades": (SERVER_ENV_FILE, questions.upgrades),
 }
 Topic = StrEnum("Topic", list(CHANGES))  # type: ignore[misc]
 
@@ -50,20 +50,24 @@ def install() -> None:
 
     Each answer is saved immediately, so none is lost if the connection drops.
     """
-    settings.write({"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER)}, SERVER)
-    settings.write(settings.closed_if_new(settings.read()))
+    settings.write(
+        {"SERVER_ID": secrets.token_hex(8), **settings.read(SERVER_ENV_FILE)}, SERVER_ENV_FILE
+    )
+    settings.write(settings.restrict_sign_in_if_new(settings.read()))
     for file, name, question in FIRST_QUESTIONS:
         if name not in settings.read(file):
             settings.write({**settings.read(file), **question(settings.read(file))}, file)
     say("\n正在启动。", "Starting.")
-    with alone():
+    with server_lock():
         releases.start()
         try:
             backups.make_and_send()
         except Stop as error:  # Gongyue is usable even if the first backup fails
             show(f"\n{error}")
     present = settings.read()
-    _end_if([*checks.of_certificate(present, CERTIFICATE_SECONDS), *checks.of_suite(present)])
+    _exit_on_errors(
+        [*checks.check_certificate(present, CERTIFICATE_SECONDS), *checks.check_suite(present)]
+    )
     url = present["GONGYUE_PUBLIC_URL"]
     say(f"\n完成。请打开 {url} 登录。", f"Done. Open {url} and sign in.")
 
@@ -77,11 +81,13 @@ def start() -> None:
 @app.command()
 def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
     """检查有无问题。 Check the server for problems."""
-    known()  # refresh the cached officers, in case PostgreSQL fails later
-    errors = checks.faults()
+    load_officers()  # refresh the cached officers, in case PostgreSQL fails later
+    errors = checks.find_problems()
     if errors and tell:
-        _tell("公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors)))
-    _end_if(errors)
+        _notify_operators(
+            "公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors))
+        )
+    _exit_on_errors(errors)
     name = releases.name_of(RELEASE)
     say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
 
@@ -89,7 +95,7 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
 @app.command()
 def backup() -> None:
     """立即备份。 Create a backup now and upload it to the SFTP server."""
-    with alone():
+    with server_lock():
         file, place = backups.make_and_send()
     say(
         f"已备份至 {file} 和 {place.host}。",
@@ -127,11 +133,11 @@ def restore(
 @app.command()
 def upgrade() -> None:
     """升级到最新版本。 Install the newest release."""
-    with alone():
-        if commit := releases.newer():
+    with server_lock():
+        if commit := releases.find_newer_release():
             say("正在升级，需要几分钟。", "Upgrading. This takes a few minutes.")
             releases.upgrade(commit)
-        releases.FAULT.unlink(missing_ok=True)
+        releases.UPGRADE_ERROR_FILE.unlink(missing_ok=True)
     name = releases.name_of(releases.CURRENT.resolve())
     say(f"正在运行最新版本：{name}", f"Running the newest release: {name}")
 
@@ -139,8 +145,8 @@ def upgrade() -> None:
 @app.command()
 def back() -> None:
     """退回上一个版本，数据不变。 Roll back to the previous release. The data is not changed."""
-    with alone():
-        name = releases.name_of(releases.back())
+    with server_lock():
+        name = releases.name_of(releases.roll_back())
     say(f"已退回 {name}。", f"Rolled back to {name}.")
 
 
@@ -149,11 +155,11 @@ def change(topic: Topic) -> None:
     """更改设置。 Change a setting that was chosen during installation."""
     file, question = CHANGES[topic]
     answered = question(settings.read(file))
-    with alone():
+    with server_lock():
         before = settings.read(file)
         settings.write({**before, **answered}, file)
         try:
-            if file == SUITE:
+            if file == SUITE_ENV_FILE:
                 releases.start()
         except Stop:
             settings.write(before, file)
@@ -168,7 +174,7 @@ def change(topic: Topic) -> None:
 def new_phone(address: str) -> None:
     """让丢了手机和备用码的官员重设验证器应用。 Reset 2FA for an officer who has lost their authenticator app and recovery codes."""
     command = (RELEASE / "gongyue", "new-phone", "--key-file", KEYS / "issuer.json", "--", address)
-    with alone():
+    with server_lock():
         run(*command, account=SERVICE, settings={})
     say(
         f"请让 {address} 立即登录并设置应用。在此之前，只凭邮件即可登录。",
@@ -183,42 +189,42 @@ def night() -> None:
 
     Failures are reported by the morning health check.
     """
-    with alone():
+    with server_lock():
         try:
             backups.make_and_send()
         except (Stop, OSError) as error:
             show(str(error))
-        releases.FAULT.unlink(missing_ok=True)
-        if settings.read(SERVER)["UPGRADE_AT_NIGHT"] == "yes":
-            _upgrade_and_tell()
+        releases.UPGRADE_ERROR_FILE.unlink(missing_ok=True)
+        if settings.read(SERVER_ENV_FILE)["UPGRADE_AT_NIGHT"] == "yes":
+            _upgrade_and_notify()
 
 
-def _upgrade_and_tell() -> None:
+def _upgrade_and_notify() -> None:
     try:
-        commit = releases.newer()
-        if commit is None or releases.was_left(commit):
+        commit = releases.find_newer_release()
+        if commit is None or releases.was_abandoned(commit):
             return
         releases.upgrade(commit)
     except (Stop, OSError) as error:
-        _tell("公约系统未能升级 · Gongyue was not upgraded", str(error))
-        releases.FAULT.write_text(str(error))
+        _notify_operators("公约系统未能升级 · Gongyue was not upgraded", str(error))
+        releases.UPGRADE_ERROR_FILE.write_text(str(error))
         raise
     name = releases.name_of(releases.CURRENT.resolve())
-    _tell(
+    _notify_operators(
         "公约系统已升级 · Gongyue was upgraded",
         f"正在运行 {name}。如有问题，可退回：sudo gongyue-server back\n"
         f"{name} runs. If something is wrong with it, run: sudo gongyue-server back",
     )
 
 
-def _tell(subject: str, text: str) -> None:
+def _notify_operators(subject: str, text: str) -> None:
     try:
-        mail.tell_operators(settings.read(), subject, text)
+        mail.notify_operators(settings.read(), subject, text)
     except Stop as error:  # a mail failure must not keep the problem itself out of the log
         show(str(error))
 
 
-def _end_if(errors: list[Stop]) -> None:
+def _exit_on_errors(errors: list[Stop]) -> None:
     if errors:
         sys.exit("".join(f"\n{error}\n" for error in errors))
 

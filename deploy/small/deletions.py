@@ -10,7 +10,7 @@ from shutil import copyfile
 from tempfile import TemporaryDirectory
 
 from deploy.backups import deletion_list
-from deploy.small.place import Place
+from deploy.small.place import SftpFolder
 from deploy.small.system import Stop
 
 NAME = re.compile(r"deletions-([0-9a-f]{6})-(\d+)\.jsonl")
@@ -20,24 +20,24 @@ SFTP cannot replace a file atomically, so a longer list gets a new name.
 """
 
 
-def send(file: Path, place: Place, mark: str) -> None:
+def send(file: Path, place: SftpFolder, mark: str) -> None:
     """Upload the deletion list if it has grown or the remote copy is truncated.
 
     This server's shorter lists are then deleted from the SFTP folder. Raises ``Stop`` on failure.
     """
     count = len(deletion_list.lines_in(file))
-    name, there = f"deletions-{mark}-{count}.jsonl", place.sizes()
-    if not count or there.get(name, 0) >= file.stat().st_size:
+    name, remote_sizes = f"deletions-{mark}-{count}.jsonl", place.sizes()
+    if not count or remote_sizes.get(name, 0) >= file.stat().st_size:
         return
-    if name in there:
+    if name in remote_sizes:
         place.delete(name)
     with TemporaryDirectory() as folder:
         place.put(copyfile(file, Path(folder, name)))
-    lists = filter(None, map(NAME.fullmatch, there))
+    lists = filter(None, map(NAME.fullmatch, remote_sizes))
     place.delete(*(one[0] for one in lists if one[1] == mark and int(one[2]) < count))
 
 
-def gather(file: Path, place: Place) -> None:
+def merge_remote_lists(file: Path, place: SftpFolder) -> None:
     """Download the deletion lists of all servers from the SFTP folder and merge them into ``file``.
 
     Raises ``Stop`` if a download fails or a list is damaged.
@@ -46,12 +46,12 @@ def gather(file: Path, place: Place) -> None:
         lists = [Path(folder, name) for name in filter(NAME.fullmatch, place.sizes())]
         for one in lists:
             place.get(one.name, one)
-        take(file, lists)
+        merge_lists(file, lists)
 
 
-def take(file: Path, lists: Sequence[Path]) -> None:
+def merge_lists(file: Path, lists: Sequence[Path]) -> None:
     """Merge the valid lines of the deletion ``lists`` into ``file``, then raise ``Stop`` if any list is damaged."""
-    deletion_list.add(file, (line for one in lists for line in readable_in(one)))
+    deletion_list.add(file, (line for one in lists for line in valid_lines(one)))
     try:
         for one in lists:
             deletion_list.read(one)
@@ -59,6 +59,6 @@ def take(file: Path, lists: Sequence[Path]) -> None:
         raise Stop("删除清单已损坏：", "A deletion list is damaged:", error) from None
 
 
-def readable_in(file: Path) -> list[str]:
+def valid_lines(file: Path) -> list[str]:
     """Return the valid lines of a deletion list, skipping damaged ones."""
     return list(filter(deletion_list.is_readable, deletion_list.lines_in(file)))

@@ -12,15 +12,15 @@ from urllib.parse import urlsplit
 
 from aiosmtplib import SMTPException
 
-from deploy.small.officers import Rows, known, roles_by_address
+from deploy.small.officers import Rows, load_officers, roles_by_address
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop
 from shared.kernel.actor import Role
-from shared.kernel.association import ANY_SERVER
+from shared.kernel.association import SEVEN_BIT_POLICY
 from shared.mail import MailConnection
-from shared.settings import mail_server, officers_in
+from shared.settings import parse_officers, parse_smtp_url
 
-SECONDS = 30
+SMTP_TIMEOUT_SECONDS = 30
 
 
 def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
@@ -29,15 +29,15 @@ def operators(settings: Mapping[str, str], rows: Rows = ()) -> list[str]:
     If there are none, all officers' addresses are returned, except that of the supervising authority. ``rows`` are the
     rows of the ``officers`` table.
     """
-    officers = roles_by_address(officers_in(settings.get(OFFICERS, "")), rows)
+    officers = roles_by_address(parse_officers(settings.get(OFFICERS, "")), rows)
     named = [address for address, roles in officers.items() if Role.OPERATOR in roles]
     return named or [address for address, roles in officers.items() if Role.AUTHORITY not in roles]
 
 
-def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
+def notify_operators(settings: Mapping[str, str], subject: str, text: str) -> None:
     """Send an e-mail to each operator. If any delivery fails, raise ``Stop`` after trying all of them."""
     errors = []
-    for address in operators(settings, known()):
+    for address in operators(settings, load_officers()):
         try:
             send(settings, address, subject, text)
         except Stop as error:
@@ -49,7 +49,7 @@ def tell_operators(settings: Mapping[str, str], subject: str, text: str) -> None
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
     """Send an e-mail through the SMTP account in ``settings``. Raises ``Stop`` on failure."""
     url, sender = settings["GONGYUE_PUBLIC_URL"], parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
-    email = EmailMessage(policy=ANY_SERVER)
+    email = EmailMessage(policy=SEVEN_BIT_POLICY)
     email["From"], email["To"], email["Subject"] = sender, to, subject
     email["Date"], email["Auto-Submitted"] = formatdate(), "auto-generated"
     email["Message-ID"] = make_msgid(domain=urlsplit(url).hostname)
@@ -59,8 +59,8 @@ def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
         tls = ssl.create_default_context()
         if authorities := settings.get("GONGYUE_CA_FILE"):
             tls.load_verify_locations(authorities)
-        options = mail_server(settings["NOTIFICATIONS_SMTP_URL"])
-        server = MailConnection(timeout=SECONDS, tls_context=tls, **options)
+        options = parse_smtp_url(settings["NOTIFICATIONS_SMTP_URL"])
+        server = MailConnection(timeout=SMTP_TIMEOUT_SECONDS, tls_context=tls, **options)
         async with server:
             await server.send(sender, to, email.as_bytes())
 

@@ -8,18 +8,18 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from deploy.small.settings import SUITE, database_of
+from deploy.small.settings import SUITE_ENV_FILE, database_of
 from deploy.small.system import ADMINISTRATOR, Stop, run
 from shared.kernel.actor import Role, Subject
-from shared.kernel.officer import Named, Officer
+from shared.kernel.officer import Officer, RolesByAddress
 
-LAST_KNOWN = SUITE.with_name("officers.json")
-_PATIENCE = {"PGCONNECT_TIMEOUT": "5", "PGOPTIONS": "-c statement_timeout=5s"}
+OFFICERS_CACHE = SUITE_ENV_FILE.with_name("officers.json")
+_PSQL_TIMEOUTS = {"PGCONNECT_TIMEOUT": "5", "PGOPTIONS": "-c statement_timeout=5s"}
 
 Rows = Sequence[Mapping[str, Any]]
 
 
-def known() -> Rows:
+def load_officers() -> Rows:
     """Return the rows of the ``officers`` table, and cache them in a file.
 
     If PostgreSQL is unavailable, the cached rows are returned, or an empty list if there are none.
@@ -29,19 +29,19 @@ def known() -> Rows:
             *("psql", "-AtX", "--dbname", database_of("membership")),
             *("--command", "SELECT coalesce(json_agg(officers ORDER BY id), '[]') FROM officers"),
             account=ADMINISTRATOR,
-            settings=_PATIENCE,
+            settings=_PSQL_TIMEOUTS,
         )
         rows: Rows = json.loads(text)
     except (Stop, OSError, KeyError, ValueError):  # KeyError: no postgres system user yet
-        return _last_known()
+        return _cached_officers()
     with suppress(OSError):  # a full disk must not prevent the warning about it
-        draft = LAST_KNOWN.with_suffix(".draft")
+        draft = OFFICERS_CACHE.with_suffix(".draft")
         draft.write_text(text, encoding="utf-8")
-        draft.replace(LAST_KNOWN)
+        draft.replace(OFFICERS_CACHE)
     return rows
 
 
-def roles_by_address(named: Named, rows: Rows) -> Named:
+def roles_by_address(named: RolesByAddress, rows: Rows) -> RolesByAddress:
     """Return each officer's roles by e-mail address, after applying the officers setting ``named`` to ``rows``."""
     officers = [
         Officer(
@@ -57,9 +57,9 @@ def roles_by_address(named: Named, rows: Rows) -> Named:
     return {one.account: one.roles for one in present if one.roles} | new
 
 
-def _last_known() -> Rows:
+def _cached_officers() -> Rows:
     try:
-        rows: Rows = json.loads(LAST_KNOWN.read_bytes())
+        rows: Rows = json.loads(OFFICERS_CACHE.read_bytes())
     except (OSError, ValueError):
         return []
     return rows

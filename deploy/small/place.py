@@ -19,12 +19,12 @@ from deploy.small.system import Stop
 if TYPE_CHECKING:
     import asyncssh
 
-SECONDS = 30
+SFTP_TIMEOUT_SECONDS = 30
 Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class SftpFolder:
     """A backup folder on an SFTP server, with the credentials to access it.
 
     The password is sent only to a server that has ``host_key``. All operations raise ``Stop`` on failure.
@@ -91,13 +91,13 @@ class Place:
             self.put(trial)
             try:
                 if trial.name not in self.sizes():
-                    raise _failed(
+                    raise _sftp_error(
                         self.host,
                         ValueError("the uploaded test file is missing from the folder listing"),
                     )
                 self.get(trial.name, copy)
                 if copy.read_bytes() != trial.read_bytes():
-                    raise _failed(
+                    raise _sftp_error(
                         self.host,
                         ValueError("the downloaded test file differs from the uploaded one"),
                     )
@@ -117,8 +117,8 @@ class Place:
                     known_hosts=([asyncssh.import_public_key(self.host_key)], [], []),
                     client_keys=None,
                     config=None,
-                    connect_timeout=SECONDS,
-                    keepalive_interval=SECONDS,
+                    connect_timeout=SFTP_TIMEOUT_SECONDS,
+                    keepalive_interval=SFTP_TIMEOUT_SECONDS,
                 ) as connection,
                 # Other files in the folder may have GBK-encoded names.
                 connection.start_sftp_client(path_errors="surrogateescape") as sftp,
@@ -139,7 +139,7 @@ class Place:
                 " run: sudo gongyue-server change backups",
             ) from None
         except (asyncssh.Error, OSError) as error:
-            raise _failed(self.host, error) from error
+            raise _sftp_error(self.host, error) from error
 
 
 def _in_home(folder: str) -> str:
@@ -147,23 +147,23 @@ def _in_home(folder: str) -> str:
     return re.sub(r"^[~～](?:/+|$)", "", folder) or "."
 
 
-def key_of(host: str, port: int) -> tuple[str, str]:
+def fetch_host_key(host: str, port: int) -> tuple[str, str]:
     """Fetch an SFTP server's host key and return ``(public key, fingerprint)``. Raises ``Stop`` on failure."""
     import asyncssh
 
     async def asking() -> asyncssh.SSHKey | None:
-        async with asyncio.timeout(SECONDS):
+        async with asyncio.timeout(SFTP_TIMEOUT_SECONDS):
             return await asyncssh.get_server_host_key(host, port, config=None)
 
     try:
         key = asyncio.run(asking())
     except (asyncssh.Error, OSError, UnicodeError) as error:
-        raise _failed(host, error) from error
+        raise _sftp_error(host, error) from error
     if key is None:
-        raise _failed(host, ValueError("the server did not present a host key"))
+        raise _sftp_error(host, ValueError("the server did not present a host key"))
     return key.export_public_key().decode().strip(), key.get_fingerprint()
 
 
-def _failed(host: str, error: Exception) -> Stop:
+def _sftp_error(host: str, error: Exception) -> Stop:
     text = str(error) or type(error).__name__
     return Stop(f"无法使用备份服务器 {host}：", f"The backup server {host} cannot be used:", text)

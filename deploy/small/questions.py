@@ -8,11 +8,11 @@ from urllib.parse import urlsplit
 
 from deploy.small import answers, mail
 from deploy.small.asking import ask, ask_secret
-from deploy.small.officers import known
-from deploy.small.place import Place, key_of
+from deploy.small.officers import load_officers
+from deploy.small.place import SftpFolder, fetch_host_key
 from deploy.small.settings import OFFICERS
 from deploy.small.system import Stop, run, say, show
-from shared.settings import officers_in
+from shared.settings import parse_officers
 
 Settings = Mapping[str, str]
 Question = Callable[[Settings], Settings]
@@ -35,7 +35,7 @@ def officers_and_mail(present: Settings) -> Settings:
     """Ask for the first officers and the SMTP account, repeating until the first officer has received a test e-mail."""
     while True:
         named = _first_officers()
-        if account := _tried_mail_account({**present, **named}):
+        if account := _ask_and_test_mail_account({**present, **named}):
             return {**named, **account}
 
 
@@ -62,12 +62,12 @@ def _first_officers() -> Settings:
 
 def mail_account(present: Settings) -> Settings:
     """Ask for a new SMTP account, repeating until a test e-mail has been received."""
-    while not (account := _tried_mail_account(present)):
+    while not (account := _ask_and_test_mail_account(present)):
         pass
     return account
 
 
-def _tried_mail_account(present: Settings) -> Settings | None:
+def _ask_and_test_mail_account(present: Settings) -> Settings | None:
     sender = ask(
         "系统用哪个邮箱发信？", "From which address should Gongyue send e-mail?", answers.address
     )
@@ -89,7 +89,7 @@ def _tried_mail_account(present: Settings) -> Settings | None:
     }
     number = f"{secrets.randbelow(10**6):06}"
     try:
-        mail.tell_operators(
+        mail.notify_operators(
             {**present, **account},
             f"{number} 公约系统测试邮件 · Test e-mail of Gongyue",
             f"请在安装程序中输入：{number}\nType this into the installer: {number}",
@@ -99,11 +99,11 @@ def _tried_mail_account(present: Settings) -> Settings | None:
         return None
 
     def has_arrived(typed: str) -> bool:
-        if typed and answers.plain(typed) != number:
+        if typed and answers.normalize_input(typed) != number:
             raise Stop("数字不对。", "That is not the number in the test e-mail.")
         return bool(typed)
 
-    to = ", ".join(mail.operators(present, known()))
+    to = ", ".join(mail.operators(present, load_officers()))
     is_right = ask(
         f"已向 {to} 发出邮件，请输入其中的六位数字。垃圾邮件中也没有，请直接按回车。",
         f"A test e-mail was sent to {to}. Type its number (six digits). If it has not arrived, even in the"
@@ -121,26 +121,28 @@ def backups(_: Settings) -> Settings:
             "Which SFTP server should receive the nightly backups (for example a NAS or another provider)?"
             " Type no if you have none yet.",
             lambda typed: (
-                None if answers.plain(typed) in ("no", "否") else answers.server(typed, 22)
+                None
+                if answers.normalize_input(typed) in ("no", "否")
+                else answers.server(typed, 22)
             ),
         )
         if server is None:
             return {"SFTP_HOST": ""}
         try:
-            return _tried_place(*server).settings()
+            return _ask_and_test_sftp_folder(*server).settings()
         except Stop as error:
             show(f"\n{error}")
 
 
-def _tried_place(host: str, port: int) -> Place:
-    key, fingerprint = key_of(host, port)
+def _ask_and_test_sftp_folder(host: str, port: int) -> SftpFolder:
+    key, fingerprint = fetch_host_key(host, port)
     say(
         f"它的指纹：{fingerprint}", "Backups will be sent only to the server with this fingerprint."
     )
     account = ask("该服务器上的账号？", "User name on the SFTP server?", str)
     password = ask_secret("它的密码？", "SFTP password?")
     folder = ask("存放在哪个文件夹？", "Which folder should hold the backups?", str, "gongyue")
-    place = Place(host, str(port), key, account, password, folder)
+    place = SftpFolder(host, str(port), key, account, password, folder)
     place.try_out()
     return place
 
@@ -153,12 +155,12 @@ def password(present: Settings) -> Settings:
     secret = run("age-keygen").splitlines()[-1]
 
     def is_right(typed: str) -> bool:
-        if typed and answers.secret_of(typed) != secret:
+        if typed and answers.age_key_from_password(typed) != secret:
             raise Stop("与密码不符。", "This is not the password that was shown.")
         return bool(typed)
 
     while True:
-        _show_sheet(secret, Place.of(present))
+        _show_backup_password(secret, SftpFolder.of(present))
         if ask(
             "请照纸上的记录，输入整个密码。想再看一遍，请直接按回车。",
             "Type the whole password as you wrote it down. Press Enter to see it again.",
@@ -168,13 +170,13 @@ def password(present: Settings) -> Settings:
             return {"BACKUP_PUBLIC_KEY": run("age-keygen", "-y", given=secret)}
 
 
-def _show_sheet(secret: str, place: Place | None) -> None:
+def _show_backup_password(secret: str, place: SftpFolder | None) -> None:
     say(
         "\n下面是备份的密码，今后不再显示。请抄写或复制后打印两份，分开保管。没有它，任何人都打不开备份。",
         "This is the backup password. It is shown only once. Write down or print two copies and store them in"
         " different places. The backups cannot be decrypted without it.",
     )
-    show(f"\n    {' '.join(answers.in_groups(secret))}\n\n    {time.strftime('%Y-%m-%d')}")
+    show(f"\n    {' '.join(answers.password_groups(secret))}\n\n    {time.strftime('%Y-%m-%d')}")
     if place:
         show(f"    SFTP: {place.host}:{place.port}, {place.account}, {place.folder}")
     ask("记好后请按回车。", "Press Enter when you have written it down.", str)
@@ -204,9 +206,9 @@ def officers(present: Settings) -> Settings:
     """
 
     def read(typed: str) -> str:
-        named = answers.plain(typed).replace("、", ",")
+        named = answers.normalize_input(typed).replace("、", ",")
         try:
-            if officers_in(named):
+            if parse_officers(named):
                 return named
         except ValueError as error:
             raise Stop("无法识别：", "The list cannot be read:", error) from error

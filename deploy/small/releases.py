@@ -15,17 +15,25 @@ from urllib.parse import urlsplit
 import httpx
 
 from deploy.small import backups, settings
-from deploy.small.system import INSIDE, RELEASE, Stop, as_administrator, attempt, replace, run
+from deploy.small.system import (
+    LOCAL_URL,
+    RELEASE,
+    Stop,
+    as_administrator,
+    run,
+    run_unchecked,
+    write_atomically,
+)
 
 HOME = Path("/opt/gongyue")
-SOURCE, CURRENT, BEFORE = HOME / "source", HOME / "current", HOME / "before"
-LEFT = HOME / "left"
+SOURCE, CURRENT, PREVIOUS = HOME / "source", HOME / "current", HOME / "before"
+ABANDONED = HOME / "left"
 """Symlink to the release that failed to start or was rolled back. Automatic upgrades skip that release.
 
 Its folder is retained, because only that release can restore backups of the databases that it has migrated.
 """
 
-FAULT = HOME / "fault"
+UPGRADE_ERROR_FILE = HOME / "fault"
 """File with the error message of the last nightly upgrade, if it failed."""
 
 COMMAND = Path("/usr/local/bin/gongyue-server")
@@ -43,7 +51,7 @@ def start() -> None:
 
     Raises ``Stop`` if it is not ready within a minute.
     """
-    present = settings.completed(settings.read())
+    present = settings.with_defaults(settings.read())
     settings.write(present)
     run("systemctl", "start", "postgresql")
     as_administrator("migrate", settings=present)
@@ -57,7 +65,7 @@ def start() -> None:
     files[UNITS / "caddy.service.d" / "gongyue.conf"] = HERE / "caddy.conf"
     for file, template in {**files, CADDYFILE: HERE / "Caddyfile"}.items():
         file.parent.mkdir(exist_ok=True)
-        replace(file, Template(template.read_text()).substitute(values))
+        write_atomically(file, Template(template.read_text()).substitute(values))
     run("systemctl", "daemon-reload")
     run("systemctl", "enable", "gongyue", *TIMERS)
     run("systemctl", "restart", "gongyue", *TIMERS)
@@ -67,7 +75,7 @@ def start() -> None:
 
 def _wait_until_ready() -> None:
     end = time.monotonic() + READY_SECONDS
-    with httpx.Client(base_url=INSIDE, timeout=10, trust_env=False) as http:
+    with httpx.Client(base_url=LOCAL_URL, timeout=10, trust_env=False) as http:
         while time.monotonic() < end:
             with suppress(httpx.HTTPError):
                 if all(http.get(path).is_success for path in ("/readyz", "/zh/members")):
@@ -75,13 +83,13 @@ def _wait_until_ready() -> None:
             if run("systemctl", "show", "--value", "--property=NRestarts", "gongyue") != "0":
                 break  # the process has exited, so do not wait for the timeout
             time.sleep(1)
-    log = attempt("journalctl", "--unit=gongyue", "--lines=15", "--output=cat").stdout
+    log = run_unchecked("journalctl", "--unit=gongyue", "--lines=15", "--output=cat").stdout
     raise Stop(
         "系统未能启动。日志的最后几行：", "Gongyue failed to start. The last lines of its log:", log
     )
 
 
-def newer() -> str | None:
+def find_newer_release() -> str | None:
     """Fetch the repository and return the commit of the newest release, or None if this release is the newest.
 
     A release is a commit that changes the version number.
@@ -101,9 +109,9 @@ def newer() -> str | None:
     return found or None
 
 
-def was_left(commit: str) -> bool:
+def was_abandoned(commit: str) -> bool:
     """Check whether the release at ``commit`` failed to start on this server or was rolled back."""
-    return LEFT.resolve().name == commit
+    return ABANDONED.resolve().name == commit
 
 
 def upgrade(commit: str) -> None:
@@ -114,30 +122,30 @@ def upgrade(commit: str) -> None:
     new = HOME / commit
     run("sh", "-c", _git("show", f"{commit}:deploy/small/build"), "build", commit)
     backups.make()
-    earlier = BEFORE.resolve() if BEFORE.exists() else RELEASE
+    earlier = PREVIOUS.resolve() if PREVIOUS.exists() else RELEASE
     # Update both links first, so that a rollback is possible after a power failure.
-    _link(LEFT, new)
-    _link(BEFORE, RELEASE)
+    _link(ABANDONED, new)
+    _link(PREVIOUS, RELEASE)
     try:
-        _change_to(new)
-        LEFT.unlink()
+        _switch_to(new)
+        ABANDONED.unlink()
     except Stop:
-        _link(BEFORE, earlier)
+        _link(PREVIOUS, earlier)
         raise
     finally:
         _delete_unused()
 
 
-def back() -> Path:
+def roll_back() -> Path:
     """Roll back to the previous release without changing the data, and return its folder. Raises ``Stop`` on
     failure.
     """
-    before = BEFORE.resolve()
+    before = PREVIOUS.resolve()
     if not before.exists() or before == RELEASE:
         raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
-    if not LEFT.exists():  # an existing link points to a later release
-        _link(LEFT, RELEASE)
-    _change_to(before)
+    if not ABANDONED.exists():  # an existing link points to a later release
+        _link(ABANDONED, RELEASE)
+    _switch_to(before)
     return before
 
 
@@ -147,7 +155,7 @@ def name_of(release: Path) -> str:
     return f"{number} ({release.name[:7]})"
 
 
-def _change_to(release: Path) -> None:
+def _switch_to(release: Path) -> None:
     try:
         run(release / COMMAND.name, "start")
     except Stop as error:
@@ -163,7 +171,7 @@ def _change_to(release: Path) -> None:
 
 
 def _delete_unused() -> None:
-    used = {CURRENT.resolve(), BEFORE.resolve(), LEFT.resolve(), RELEASE}
+    used = {CURRENT.resolve(), PREVIOUS.resolve(), ABANDONED.resolve(), RELEASE}
     for folder in HOME.iterdir():
         if re.fullmatch("[0-9a-f]{40}", folder.name) and folder not in used:
             shutil.rmtree(folder)

@@ -17,7 +17,7 @@ from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.backups.deletion_list import LIST
 from deploy.small import answers, backups, deletions, releases, settings
 from deploy.small.asking import ask
-from deploy.small.place import Place
+from deploy.small.place import SftpFolder
 from deploy.small.system import (
     ADMINISTRATOR,
     BACKUPS,
@@ -25,11 +25,11 @@ from deploy.small.system import (
     RELEASE,
     SERVICE,
     Stop,
-    alone,
     as_administrator,
-    attempt,
     run,
+    run_unchecked,
     say,
+    server_lock,
     show,
 )
 
@@ -47,8 +47,8 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
     with TemporaryDirectory(dir="/var/tmp") as name:
         folder = Path(name)
         chosen = _fetch(file, folder / "fetched")
-        data = _decrypted(folder / "fetched", folder / "backup.zip")
-        saved, keys = _entries(data)
+        data = _decrypt(folder / "fetched", folder / "backup.zip")
+        saved, keys = _read_settings_and_keys(data)
         saved = settings.read(env) if env else saved
         keys = sign_in.read_bytes() if sign_in else keys
         for path in (folder, data):
@@ -59,10 +59,10 @@ def restore(file: Path | None, env: Path | None, sign_in: Path | None, *, other_
             answers.is_yes,
         ):
             raise Stop("未作任何更改。", "Nothing was changed.")
-        with alone():
+        with server_lock():
             _gather_deletions(file)
-            _replace_data(data, saved, _files_in(keys), ["--other-keys"] if other_keys else [])
-            backups.inherit(chosen)
+            _replace_data(data, saved, _key_files(keys), ["--other-keys"] if other_keys else [])
+            backups.adopt_backups(chosen)
             releases.start()
 
 
@@ -72,15 +72,17 @@ def _replace_data(
     """Restore into new databases while Gongyue keeps running, then swap them in by renaming them in one transaction."""
     here = settings.read()
     is_new = bool(saved) and not settings.is_same_installation(here, saved)
-    wanted = settings.taken_over(here, saved) if is_new else here
+    wanted = settings.merge_restored(here, saved) if is_new else here
     urls = {name: f"{url}_new" for name, url in here.items() if name.endswith("_DATABASE_URL")}
     _drop("_new", "_old")  # leftovers of a killed restore
     try:
-        gongyue = partial(as_administrator, settings=wanted | urls, release=_reader(data))
-        _list_beside(data)
+        gongyue = partial(
+            as_administrator, settings=wanted | urls, release=_release_for_backup(data)
+        )
+        _copy_deletion_list(data)
         text = gongyue("restore", data, *options)
-        _save_what_is_here()
-        gongyue("repeat-deletions", _list_beside(data))  # deletions since the last backup
+        _back_up_current_data()
+        gongyue("repeat-deletions", _copy_deletion_list(data))  # deletions since the last backup
         run("systemctl", "stop", "gongyue")
         try:
             present = _sql("SELECT datname FROM pg_database").split()
@@ -105,9 +107,9 @@ def _gather_deletions(file: Path | None) -> None:
     """
     BACKUPS.mkdir(mode=0o700, exist_ok=True)
     here = [backups.DELETIONS, *(file.parent.glob("deletions*.jsonl") if file else ())]
-    steps = [partial(deletions.take, backups.DELETIONS, here)]
-    if place := Place.of(settings.read(settings.SERVER)):
-        steps.append(partial(deletions.gather, backups.DELETIONS, place))
+    steps = [partial(deletions.merge_lists, backups.DELETIONS, here)]
+    if place := SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)):
+        steps.append(partial(deletions.merge_remote_lists, backups.DELETIONS, place))
     for step in steps:
         try:
             step()
@@ -121,16 +123,16 @@ def _gather_deletions(file: Path | None) -> None:
                 raise
 
 
-def _list_beside(data: Path) -> Path:
+def _copy_deletion_list(data: Path) -> Path:
     """Copy this server's deletion list next to ``data``, where the postgres user can read it, and return the copy."""
     copy = data.with_name(LIST)
     copy.unlink(missing_ok=True)
     with copy.open("x", encoding="utf-8") as opened:
-        opened.writelines(f"{line}\n" for line in deletions.readable_in(backups.DELETIONS))
+        opened.writelines(f"{line}\n" for line in deletions.valid_lines(backups.DELETIONS))
     return copy
 
 
-def _reader(data: Path) -> Path:
+def _release_for_backup(data: Path) -> Path:
     """Return the folder of the release that can restore the backup ``data``.
 
     After a rollback, the databases still have the schema of the later release, so their backups need that release.
@@ -141,7 +143,7 @@ def _reader(data: Path) -> Path:
         any(RELEASE.glob(f"services/{service}/migrations/versions/{revision}_*.py"))
         for service, revision in revisions.items()
     )
-    return RELEASE if is_known or not releases.LEFT.exists() else releases.LEFT.resolve()
+    return RELEASE if is_known or not releases.ABANDONED.exists() else releases.ABANDONED.resolve()
 
 
 def _fetch(file: Path | None, copy: Path) -> str:
@@ -149,7 +151,7 @@ def _fetch(file: Path | None, copy: Path) -> str:
     if file is not None:
         shutil.copyfile(file, copy)
         return file.name
-    place, sizes = Place.of(settings.read(settings.SERVER)), {}
+    place, sizes = SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)), {}
     try:
         sizes = place.sizes() if place else {}
         sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}
@@ -158,7 +160,9 @@ def _fetch(file: Path | None, copy: Path) -> str:
     for own in BACKUPS.glob("*.zip"):  # prefer local copies, which need no password
         sizes.pop(f"{own.name}.age", None)
         sizes[own.name] = own.stat().st_size
-    name = _chosen({name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)})
+    name = _choose_backup(
+        {name: sizes[name] for name in sorted(sizes) if backups.NAME.fullmatch(name)}
+    )
     if place and name.endswith(".age"):
         place.get(name, copy)
         if not _is_encrypted(copy):  # a forged backup could appoint any officers
@@ -171,19 +175,19 @@ def _fetch(file: Path | None, copy: Path) -> str:
     return _fetch(BACKUPS / name, copy)
 
 
-def _chosen(sizes: Mapping[str, int]) -> str:
+def _choose_backup(sizes: Mapping[str, int]) -> str:
     if not sizes:
         raise Stop("没有找到备份。", "No backup was found.")
     names = {str(number): name for number, name in enumerate(sizes, 1)}
     for number, name in names.items():
-        is_own = f"-{backups.mark()}." in name
+        is_own = f"-{backups.server_mark()}." in name
         origin = "本服务器 this server" if is_own else "另一台服务器 another server"
         show(f"{number:>3}  {name}  {decimal(sizes[name])}  {origin}")
 
     def read(typed: str) -> str:
-        if answers.plain(typed) not in names:
+        if answers.normalize_input(typed) not in names:
             raise Stop("请输入左侧的编号。", "Type one of the numbers on the left.")
-        return names[answers.plain(typed)]
+        return names[answers.normalize_input(typed)]
 
     return ask(
         "恢复哪一份？请输入编号。", "Which one do you want to restore? Type its number.", read
@@ -195,15 +199,17 @@ def _is_encrypted(file: Path) -> bool:
         return opened.read(len(ENCRYPTED)) == ENCRYPTED
 
 
-def _decrypted(file: Path, plain: Path) -> Path:
+def _decrypt(file: Path, plain: Path) -> Path:
     if not _is_encrypted(file):
         return file.rename(plain)
 
     def opened_with(typed: str) -> Path:
-        secret = answers.secret_of(typed)
-        if attempt("age-keygen", "-y", given=secret).returncode:  # age keys have a checksum
+        secret = answers.age_key_from_password(typed)
+        if run_unchecked("age-keygen", "-y", given=secret).returncode:  # age keys have a checksum
             raise Stop("密码中有一处输错。", "The password contains a typing mistake.")
-        text = attempt("age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret)
+        text = run_unchecked(
+            "age", "--decrypt", "--identity", "-", "--output", plain, file, given=secret
+        )
         if "no identity matched" in text.stderr:
             raise Stop(
                 "这是其他备份的密码。请使用制作该备份时的那张纸。如果正是这张，则文件已损坏。",
@@ -219,7 +225,7 @@ def _decrypted(file: Path, plain: Path) -> Path:
     )
 
 
-def _entries(data: Path) -> tuple[dict[str, str], bytes]:
+def _read_settings_and_keys(data: Path) -> tuple[dict[str, str], bytes]:
     """Return the settings and the contents of ``sign-in.tar`` that are stored in a backup.
 
     Both are empty for a backup created by ``gongyue backup``.
@@ -229,8 +235,8 @@ def _entries(data: Path) -> tuple[dict[str, str], bytes]:
             archive.read(REVISIONS)  # fails if the zip file is password-protected
             if backups.SETTINGS not in archive.namelist():
                 return {}, b""
-            saved = settings.parsed(
-                settings.decoded(archive.read(backups.SETTINGS), backups.SETTINGS)
+            saved = settings.parse_env(
+                settings.decode_env(archive.read(backups.SETTINGS), backups.SETTINGS)
             )
             return saved, archive.read(backups.SIGN_IN)
     except (BadZipFile, KeyError):
@@ -245,7 +251,7 @@ def _entries(data: Path) -> tuple[dict[str, str], bytes]:
         ) from None
 
 
-def _save_what_is_here() -> None:
+def _back_up_current_data() -> None:
     try:
         file = backups.make()
     except (Stop, OSError) as error:  # the data may be too damaged to back up
@@ -269,7 +275,7 @@ def _sql(statements: str) -> str:
     return run("psql", "-AtX", "--command", statements, account=ADMINISTRATOR, settings={})
 
 
-def _files_in(keys: bytes) -> dict[Path, bytes]:
+def _key_files(keys: bytes) -> dict[Path, bytes]:
     """Return the contents of the key files in a ``sign-in.tar`` archive, by destination path on this server."""
     if not keys:
         return {}

@@ -11,12 +11,12 @@ from pathlib import Path
 from dotenv import dotenv_values
 from dotenv.parser import parse_stream
 
-from deploy.small.system import Stop, replace
+from deploy.small.system import Stop, write_atomically
 
-SUITE = Path("/etc/gongyue/env")
+SUITE_ENV_FILE = Path("/etc/gongyue/env")
 """Path of the environment file for ``gongyue serve``."""
 
-SERVER = Path("/etc/gongyue/server")
+SERVER_ENV_FILE = Path("/etc/gongyue/server")
 """Path of the backup and upgrade settings. The serving process does not get them, so it cannot delete backups."""
 
 SERVICES = ("membership", "cases", "amendments", "notifications")
@@ -24,22 +24,22 @@ GENERATED_KEYS = ("CASES_RECEIPT_KEY", "NOTIFICATIONS_WEBHOOK_KEYS", "NOTIFICATI
 OFFICERS = "GONGYUE_OFFICERS"
 SIGN_IN_ORIGINS = "GONGYUE_SIGN_IN_ORIGINS"
 
-_OURS = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
-_OF_A_MACHINE = (
+_SETTING_PREFIXES = tuple(f"{name.upper()}_" for name in ("gongyue", *SERVICES))
+_MACHINE_SPECIFIC_SUFFIXES = (
     *("_DATABASE_URL", "_DATABASE_PASSWORD", "_ADMINISTRATOR_URL", "_POOL_SIZE"),
     *("_BROKER_URL", "_BROKER_PASSWORD", "_MANAGEMENT_URL"),
     *("GONGYUE_PORT", "_CA_FILE", "_ENVIRONMENT", "_TEST_CLOCK"),
 )
-_JUST_TRIED = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM")
+_VERIFIED_BY_INSTALLER = ("GONGYUE_PUBLIC_URL", "NOTIFICATIONS_SMTP_URL", "NOTIFICATIONS_MAIL_FROM")
 
 
-def decoded(content: bytes, name: object) -> str:
+def decode_env(content: bytes, name: object) -> str:
     """Decode a settings file, accepting the encodings and line endings that Notepad writes.
 
     Raises ``Stop``, mentioning the file's ``name``, if the encoding cannot be determined.
     """
     with suppress(UnicodeDecodeError):
-        if "\0" not in (text := _as_saved(content)):
+        if "\0" not in (text := _detect_and_decode(content)):
             return text.replace("\r\n", "\n")
     raise Stop(
         f"无法识别 {name} 的编码。请在记事本中选择“另存为”，编码选 UTF-8。",
@@ -47,7 +47,7 @@ def decoded(content: bytes, name: object) -> str:
     )
 
 
-def _as_saved(content: bytes) -> str:
+def _detect_and_decode(content: bytes) -> str:
     if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
         return content.decode("utf-16")
     try:
@@ -58,13 +58,13 @@ def _as_saved(content: bytes) -> str:
         return content.decode("gbk")
 
 
-def is_plain(file: Path) -> bool:
+def is_plain_utf8(file: Path) -> bool:
     """Check whether a file is UTF-8 without a BOM or CRLF line endings, so that systemd and ``read`` agree on it.
 
     Raises ``Stop`` if the file cannot be decoded.
     """
     content = file.read_bytes()
-    return decoded(content, file).encode() == content
+    return decode_env(content, file).encode() == content
 
 
 def ambiguous_lines(file: Path) -> list[int]:
@@ -73,7 +73,7 @@ def ambiguous_lines(file: Path) -> list[int]:
     Raises ``Stop`` if the file cannot be decoded.
     """
     numbers = []
-    for entry in parse_stream(StringIO(decoded(file.read_bytes(), file))):
+    for entry in parse_stream(StringIO(decode_env(file.read_bytes(), file))):
         text = entry.original.string
         if _as_systemd_reads(text) != (entry.key and (entry.key, entry.value)):
             blank = text[: len(text) - len(text.lstrip())]
@@ -97,13 +97,13 @@ def _as_systemd_reads(entry: str) -> tuple[str, str] | None:
     return name, re.sub(r"\\(.?)", r"\1", value)
 
 
-def parsed(text: str) -> dict[str, str]:
+def parse_env(text: str) -> dict[str, str]:
     """Parse the text of a ``.env`` file into a dict, without variable interpolation."""
     values = dotenv_values(stream=StringIO(text), interpolate=False)
     return {name: value or "" for name, value in values.items()}
 
 
-def text_of(settings: Mapping[str, str]) -> str:
+def format_env(settings: Mapping[str, str]) -> str:
     """Serialize settings as ``.env`` text that systemd, Docker Compose and ``parse_env`` all read the same way."""
 
     def quoted(value: str) -> str:
@@ -114,22 +114,22 @@ def text_of(settings: Mapping[str, str]) -> str:
     return "".join(f"{name}={quoted(value)}\n" for name, value in settings.items())
 
 
-def read(file: Path = SUITE) -> dict[str, str]:
+def read(file: Path = SUITE_ENV_FILE) -> dict[str, str]:
     """Return the settings in ``file``, or an empty dict if it is missing. Raises ``Stop`` if it cannot be decoded."""
-    return parsed(decoded(file.read_bytes(), file)) if file.exists() else {}
+    return parse_env(decode_env(file.read_bytes(), file)) if file.exists() else {}
 
 
-def write(settings: Mapping[str, str], file: Path = SUITE) -> None:
+def write(settings: Mapping[str, str], file: Path = SUITE_ENV_FILE) -> None:
     """Atomically replace ``file`` with ``settings``, making it readable only by root."""
     if settings == read(file):  # unchanged, so preserve the file's comments
-        if file.exists() and not is_plain(file):
-            replace(file, decoded(file.read_bytes(), file), 0o600)
+        if file.exists() and not is_plain_utf8(file):
+            write_atomically(file, decode_env(file.read_bytes(), file), 0o600)
         return
     file.parent.mkdir(mode=0o700, exist_ok=True)
-    replace(file, text_of(settings), 0o600)
+    write_atomically(file, format_env(settings), 0o600)
 
 
-def completed(settings: Mapping[str, str]) -> dict[str, str]:
+def with_defaults(settings: Mapping[str, str]) -> dict[str, str]:
     """Return ``settings`` with defaults for what the installer does not ask: production mode, databases and new
     keys.
     """
@@ -142,7 +142,7 @@ def completed(settings: Mapping[str, str]) -> dict[str, str]:
     return {**ours, **settings}
 
 
-def closed_if_new(settings: Mapping[str, str]) -> dict[str, str]:
+def restrict_sign_in_if_new(settings: Mapping[str, str]) -> dict[str, str]:
     """Return ``settings`` with sign-in from other origins disabled by default, if the installation is new.
 
     An installation is new if it has no generated keys yet. An existing one may rely on the fallback, by which all
@@ -162,7 +162,9 @@ def portable(settings: Mapping[str, str]) -> dict[str, str]:
     return {
         name: value
         for name, value in settings.items()
-        if value and name.startswith(_OURS) and not name.endswith(_OF_A_MACHINE)
+        if value
+        and name.startswith(_SETTING_PREFIXES)
+        and not name.endswith(_MACHINE_SPECIFIC_SUFFIXES)
     }
 
 
@@ -175,13 +177,15 @@ def is_same_installation(here: Mapping[str, str], saved: Mapping[str, str]) -> b
     return saved.get(name, "").partition(",")[0] in here[name].split(",")
 
 
-def taken_over(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
+def merge_restored(here: Mapping[str, str], saved: Mapping[str, str]) -> dict[str, str]:
     """Merge a backup's settings (``saved``) into those of a new server (``here``) that takes over its data.
 
     The new server's public URL and SMTP account take precedence, because the installer has just verified them. The
     officers from both sets of settings are combined.
     """
-    taken = {name: value for name, value in portable(saved).items() if name not in _JUST_TRIED}
+    taken = {
+        name: value for name, value in portable(saved).items() if name not in _VERIFIED_BY_INSTALLER
+    }
     roles: dict[str, list[str]] = {}
     for entry in filter(
         str.strip, f"{here.get(OFFICERS, '')},{saved.get(OFFICERS, '')}".split(",")

@@ -14,13 +14,13 @@ RELEASE = Path(__file__).resolve().parents[2]
 KEYS = Path("/var/lib/gongyue/keys")
 BACKUPS = Path("/var/backups/gongyue")
 LOCK = Path("/run/gongyue-server.lock")
-INSIDE = "http://127.0.0.1:8000"
+LOCAL_URL = "http://127.0.0.1:8000"
 
 SERVICE, ADMINISTRATOR = "gongyue", "postgres"
 """The system users that run Gongyue and that administer PostgreSQL, respectively."""
 
 ADMINISTRATOR_URL = "postgresql://postgres@/postgres?host=/var/run/postgresql"
-PLAIN = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/nonexistent", "LANG": "C.UTF-8"}
+MINIMAL_ENV = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/nonexistent", "LANG": "C.UTF-8"}
 
 
 class Stop(Exception):
@@ -56,7 +56,9 @@ def run(
     """
     name = Path(command[0]).name
     try:
-        done = attempt(*command, account=account, settings=settings, given=given, seconds=seconds)
+        done = run_unchecked(
+            *command, account=account, settings=settings, given=given, seconds=seconds
+        )
     except subprocess.TimeoutExpired:
         raise Stop(
             f"{name} 在 {seconds} 秒内未能完成。", f"{name} has not finished in {seconds} seconds."
@@ -66,7 +68,7 @@ def run(
     return done.stdout.strip()
 
 
-def attempt(
+def run_unchecked(
     *command: str | Path,
     account: str | None = None,
     settings: Mapping[str, str] | None = None,
@@ -80,7 +82,7 @@ def attempt(
         user=account,
         group=account,
         extra_groups=None if account is None else [],
-        env=None if settings is None else {**PLAIN, **settings},
+        env=None if settings is None else {**MINIMAL_ENV, **settings},
         input=given,
         capture_output=True,
         encoding="utf-8",
@@ -98,7 +100,7 @@ def as_administrator(
     return run(release / "gongyue", *arguments, account=ADMINISTRATOR, settings=rights)
 
 
-def replace(file: Path, text: str, mode: int = 0o644) -> None:
+def write_atomically(file: Path, text: str, mode: int = 0o644) -> None:
     """Write a file atomically, so that a power failure or a full disk leaves either the old or the new content."""
     draft = file.with_name(f".{file.name}.new")
     draft.touch(mode)
@@ -110,7 +112,7 @@ def replace(file: Path, text: str, mode: int = 0o644) -> None:
 
 
 @contextmanager
-def alone() -> Iterator[None]:
+def server_lock() -> Iterator[None]:
     """Hold the server-wide lock, first waiting for any other command that is changing the server."""
     with LOCK.open("w") as lock:
         try:

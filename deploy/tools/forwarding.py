@@ -17,16 +17,16 @@ from standardwebhooks import Webhook
 from shared.http.access import MEMBER_HEADER
 
 POLL_SECONDS = 1.0
-LONGEST_PAUSE_SECONDS = 10.0
+MAX_BACKOFF_SECONDS = 10.0
 TIMEOUT_SECONDS = 20
 
 
-class Interruption(Exception):
+class TemporaryFailure(Exception):
     """A temporary forwarding failure that is worth retrying."""
 
 
 @dataclass(frozen=True, slots=True)
-class Route:
+class ForwardingOptions:
     """The source and destination of forwarded events, as given on the command line.
 
     ``suite`` is the base URL of the API and ``target`` is the URL of the receiving program. ``member`` may be None if
@@ -41,7 +41,7 @@ class Route:
     def problem(self) -> str | None:
         """Return an error message if the command-line options are invalid, or None if they are valid."""
         for option, address in (("--forward-to", self.target), ("--url", self.suite)):
-            if not _is_address(address):
+            if not _is_http_url(address):
                 return f"{option} needs an address such as http://127.0.0.1:3000."
         if not self.token_command:
             return '--forward-to needs --token-command, such as "gongyue token --sub zhang.lei".'
@@ -60,8 +60,8 @@ class Route:
 class Forwarder:
     """Forwards events to the target URL one at a time, sending the next only after the previous one was accepted."""
 
-    def __init__(self, route: Route, secret: str, say: Callable[[str], None]) -> None:
-        self._route, self._signer, self._say = route, Webhook(secret), say
+    def __init__(self, route: ForwardingOptions, secret: str, echo: Callable[[str], None]) -> None:
+        self._route, self._signer, self._say = route, Webhook(secret), echo
         self._suite, self._target = _client(route.suite), _client(route.target)
         self._token = ""
 
@@ -69,18 +69,18 @@ class Forwarder:
         """Forward events forever, retrying temporary failures. Raise ``SystemExit`` on a permanent error."""
         file = self._route.place_file
         self._say(f"Forwarding to {self._route.target}. To get all events again, delete {file}.")
-        pause, told = POLL_SECONDS, ""
+        pause, last_message = POLL_SECONDS, ""
         while True:
             try:
                 if not self._forward_next(file):
                     time.sleep(POLL_SECONDS)
-                pause, told = POLL_SECONDS, ""
-            except Interruption as interruption:
-                if str(interruption) != told:
-                    told = str(interruption)
-                    self._say(f"{told} Trying again.")
+                pause, last_message = POLL_SECONDS, ""
+            except TemporaryFailure as failure:
+                if str(failure) != last_message:
+                    last_message = str(failure)
+                    self._say(f"{last_message} Trying again.")
                 time.sleep(pause)
-                pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
+                pause = min(2 * pause, MAX_BACKOFF_SECONDS)
             except OSError as error:
                 raise SystemExit(f"Forwarding has stopped: {error}") from None
 
@@ -110,18 +110,18 @@ class Forwarder:
         url = f"{self._route.suite.rstrip('/')}/v1/events"
         query = {"limit": "1", "after": after} if after else {"limit": "1"}
         try:
-            answer = self._suite.get(url, params=query, headers=headers)
+            response = self._suite.get(url, params=query, headers=headers)
         except httpx.RequestError as error:
-            raise Interruption(f"{url} does not answer ({type(error).__name__}).") from error
-        status = answer.status_code
+            raise TemporaryFailure(f"{url} does not answer ({type(error).__name__}).") from error
+        status = response.status_code
         if status == 401 and not is_new_token:
             self._token = ""
             return self._read(after)
-        if answer.is_server_error or status in (408, 429):
-            raise Interruption(f"{url} answered {status}.")
-        page = _object_in(answer.text)
+        if response.is_server_error or status in (408, 429):
+            raise TemporaryFailure(f"{url} answered {status}.")
+        page = _parse_json_object(response.text)
         if status != 200 or not {"items", "next"} <= page.keys():
-            raise SystemExit(f"{url} answered {status}, without events: {answer.text[:500]}")
+            raise SystemExit(f"{url} answered {status}, without events: {response.text[:500]}")
         return page
 
     def _post(self, webhook_id: str, event: Any) -> None:
@@ -135,22 +135,22 @@ class Forwarder:
         }
         target = self._route.target
         try:
-            answer = self._target.post(target, content=body, headers=headers)
+            response = self._target.post(target, content=body, headers=headers)
         except httpx.RequestError as error:
-            raise Interruption(f"{target} does not answer ({type(error).__name__}).") from error
-        if answer.status_code == 410:
+            raise TemporaryFailure(f"{target} does not answer ({type(error).__name__}).") from error
+        if response.status_code == 410:
             raise SystemExit(f"{target} answered 410, which disables an endpoint.")
-        if not answer.is_success:
-            text = f"{target} answered {answer.status_code} to {webhook_id}."
-            raise Interruption(f"{text}{_advice(answer)}")
+        if not response.is_success:
+            text = f"{target} answered {response.status_code} to {webhook_id}."
+            raise TemporaryFailure(f"{text}{_advice(response)}")
 
 
-def _advice(answer: httpx.Response) -> str:
-    if answer.is_redirect:
+def _advice(response: httpx.Response) -> str:
+    if response.is_redirect:
         return (
             " Webhooks follow no redirect: give the final address, perhaps with a slash at its end."
         )
-    if answer.status_code in (400, 401, 403):
+    if response.status_code in (400, 401, 403):
         return " Does the program have the same secret, and need no sign-in or CSRF token?"
     return ""
 
@@ -172,18 +172,18 @@ def token_from(command: str) -> str:
     except (OSError, ValueError) as error:
         raise SystemExit(f"The token command cannot be run: {error}") from None
     except subprocess.TimeoutExpired:
-        raise Interruption("The token command does not end.") from None
-    answer = _object_in(done.stdout)
-    if answer.get("error") == "invalid_client":
+        raise TemporaryFailure("The token command does not end.") from None
+    response = _parse_json_object(done.stdout)
+    if response.get("error") == "invalid_client":
         raise SystemExit("The credential in the token command is wrong or has ended.")
-    token = str(answer.get("access_token", "")) if answer else done.stdout.strip()
+    token = str(response.get("access_token", "")) if response else done.stdout.strip()
     if done.returncode or len(token.split()) != 1 or not token.isascii():
-        why = answer.get("error") or done.stderr.strip()[-300:] or f"status {done.returncode}"
-        raise Interruption(f"The token command gave no token ({why}).")
+        why = response.get("error") or done.stderr.strip()[-300:] or f"status {done.returncode}"
+        raise TemporaryFailure(f"The token command gave no token ({why}).")
     return token
 
 
-def _object_in(text: str) -> dict[str, Any]:
+def _parse_json_object(text: str) -> dict[str, Any]:
     try:
         found = json.loads(text)
     except ValueError:
@@ -191,7 +191,7 @@ def _object_in(text: str) -> dict[str, Any]:
     return found if isinstance(found, dict) else {}
 
 
-def _is_address(text: str) -> bool:
+def _is_http_url(text: str) -> bool:
     try:
         url = httpx.URL(text)
     except httpx.InvalidURL:

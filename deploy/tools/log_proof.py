@@ -27,7 +27,7 @@ _ENTRY = re.compile(r"([a-z0-9_/]+) ([0-9a-f]{64})")
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
-class Damaged(Exception):
+class VerificationError(Exception):
     """A proof or a public key is malformed or fails verification."""
 
 
@@ -89,42 +89,42 @@ class Key:
             Ed25519PublicKey.from_public_bytes(self.public).verify(signature, text.encode())
             return _EPOCH + timedelta(seconds=seconds)
         except (InvalidSignature, OverflowError):
-            raise Damaged(f"the signature of {self.name} is wrong") from None
+            raise VerificationError(f"the signature of {self.name} is wrong") from None
 
 
-def key_of(text: str) -> Key:
+def parse_key(text: str) -> Key:
     """Parse a public key in the form ``name+id+key``. Raise ``VerificationError`` if it is malformed."""
     name, _, rest = text.strip().partition("+")
     key_id, _, encoded = rest.partition("+")
-    content = _decoded(encoded, f"the public key {text!r}")
+    content = _decode_base64(encoded, f"the public key {text!r}")
     if not name or len(content) != 1 + KEY_BYTES or content[0] not in (LOG, WITNESS):
-        raise Damaged(f"{text!r} is no Ed25519 key in the form name+id+key")
+        raise VerificationError(f"{text!r} is no Ed25519 key in the form name+id+key")
     key = Key(name, content[0], content[1:])
     if key.id.hex() != key_id:
-        raise Damaged(f"the public key {text!r} has a typing error: its parts differ")
+        raise VerificationError(f"the public key {text!r} has a typing error: its parts differ")
     return key
 
 
 def is_proof(content: bytes) -> bool:
     """Check whether a file starts with the header of a log proof. The rest of the file is not validated."""
-    return _text_of(content[: 4 * len(FORMAT)]).startswith(FORMAT)
+    return _decode_text(content[: 4 * len(FORMAT)]).startswith(FORMAT)
 
 
-def _text_of(content: bytes) -> str:
+def _decode_text(content: bytes) -> str:
     """Decode a proof file, undoing any changes that Windows made to its encoding and line endings.
 
     Signatures are verified against the normalized text.
     """
-    is_wide = content.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
-    text = content.removeprefix(BOM_UTF8).decode("utf-16" if is_wide else "utf-8", "replace")
+    is_utf16 = content.startswith((BOM_UTF16_LE, BOM_UTF16_BE))
+    text = content.removeprefix(BOM_UTF8).decode("utf-16" if is_utf16 else "utf-8", "replace")
     return text.replace("\r\n", "\n")
 
 
 def read(content: bytes) -> Proof:
     """Parse the content of a proof file. Raise ``VerificationError`` if it is malformed."""
-    text = _text_of(content)
+    text = _decode_text(content)
     if found := _CONTROL.search(text):
-        raise Damaged(f"there is a control character at {found.start()}")
+        raise VerificationError(f"there is a control character at {found.start()}")
     head, _, note = text.partition("\n\n")
     signed, _, signatures = note.rpartition("\n\n")
     match head.split("\n"), signed.split("\n"):
@@ -133,10 +133,10 @@ def read(content: bytes) -> Proof:
         ):
             pass
         case _:
-            raise Damaged("it is incomplete, or its lines are in another order")
-    entry = _decoded(extra[6:], "the entry").decode(errors="replace")
+            raise VerificationError("it is incomplete, or its lines are in another order")
+    entry = _decode_base64(extra[6:], "the entry").decode(errors="replace")
     if not (parts := _ENTRY.fullmatch(entry)):
-        raise Damaged("its entry is no name with a SHA-256")
+        raise VerificationError("its entry is no name with a SHA-256")
     return Proof(
         name=parts[1],
         digest=parts[2],
@@ -152,43 +152,45 @@ def read(content: bytes) -> Proof:
 
 def _number(text: str) -> int:
     if not _NUMBER.fullmatch(text):
-        raise Damaged(f"{text!r} is no number")
+        raise VerificationError(f"{text!r} is no number")
     return int(text)
 
 
-def _decoded(text: str, what: str) -> bytes:
+def _decode_base64(text: str, what: str) -> bytes:
     try:
         return base64.b64decode(text, validate=True)
     except ValueError:
-        raise Damaged(f"{what} is not in base64") from None
+        raise VerificationError(f"{what} is not in base64") from None
 
 
 def _hash(line: str) -> bytes:
-    found = _decoded(line, f"the line {line!r}")
+    found = _decode_base64(line, f"the line {line!r}")
     if len(found) != HASH_BYTES:
-        raise Damaged(f"the line {line!r} is no SHA-256")
+        raise VerificationError(f"the line {line!r} is no SHA-256")
     return found
 
 
 def _signature(line: str) -> Signature:
     match line.split(" "):
         case ["—", name, encoded]:
-            content = _decoded(encoded, f"the signature of {name}")
+            content = _decode_base64(encoded, f"the signature of {name}")
             return Signature(name, content[:ID_BYTES], content[ID_BYTES:])
-    raise Damaged(f"{line!r} is no signature. Save the proof with `curl -o`, which changes nothing")
+    raise VerificationError(
+        f"{line!r} is no signature. Save the proof with `curl -o`, which changes nothing"
+    )
 
 
-def root_of(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> bytes:
+def compute_root(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> bytes:
     """Compute the Merkle root of a log with ``size`` entries from one entry and its inclusion path (RFC 9162, 2.1.3.2).
 
     Raise ``VerificationError`` if ``index`` or the length of ``path`` does not fit ``size``.
     """
     if index >= size:
-        raise Damaged(f"entry {index} is not among the first {size}")
+        raise VerificationError(f"entry {index} is not among the first {size}")
     found, last = sha256(b"\0" + entry).digest(), size - 1
     for sibling in path:
         if last == 0:
-            raise Damaged("it has too many hashes")
+            raise VerificationError("it has too many hashes")
         if index % 2 or index == last:
             found = sha256(b"\1" + sibling + found).digest()
             while index and not index % 2:
@@ -197,7 +199,7 @@ def root_of(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> bytes
             found = sha256(b"\1" + found + sibling).digest()
         index, last = index // 2, last // 2
     if last:
-        raise Damaged("hashes are missing")
+        raise VerificationError("hashes are missing")
     return found
 
 
@@ -211,16 +213,16 @@ def run(
     ``name`` is the expected name of the entry.
     """
     try:
-        proof, known = read(content), [key_of(key) for key in keys]
+        proof, known = read(content), [parse_key(key) for key in keys]
         entry = f"{proof.name} {proof.digest}".encode()
-        if root_of(entry, proof.index, proof.size, proof.path) != proof.root:
-            raise Damaged("the entry is not in the log with this checkpoint")
+        if compute_root(entry, proof.index, proof.size, proof.path) != proof.root:
+            raise VerificationError("the entry is not in the log with this checkpoint")
         if original is not None and sha256(original).hexdigest() != proof.digest:
-            raise Damaged("the original is another file, or it was changed")
-        if name not in (None, proof.name) and _hidden(name or "") != proof.name:
-            raise Damaged(f"it is not about {name}")
+            raise VerificationError("the original is another file, or it was changed")
+        if name not in (None, proof.name) and _hashed_name(name or "") != proof.name:
+            raise VerificationError(f"it is not about {name}")
         signed = {key: at for key in known if (at := _signed_at(key, proof))}
-    except Damaged as error:
+    except VerificationError as error:
         return False, [f"NOT VALID: {error}."]
     is_proved = bool(signed) and {key.kind for key in signed} == {key.kind for key in known}
     lines = [f"{name or proof.name} {proof.digest}"]
@@ -231,7 +233,7 @@ def run(
     lines += _signers(proof, known, signed)
     if original is not None:
         lines.append("The original is unchanged: its SHA-256 is the one in the entry.")
-    lines += (f"Not checked: {gap}" for gap in _gaps(proof, known, original, name))
+    lines += (f"Not checked: {gap}" for gap in _unchecked_items(proof, known, original, name))
     return is_proved, lines
 
 
@@ -243,7 +245,7 @@ def _signed_at(key: Key, proof: Proof) -> datetime | None:
     return None if key.kind == LOG and key.name != proof.origin else key.signed_at(proof)
 
 
-def _hidden(name: str) -> str:
+def _hashed_name(name: str) -> str:
     """Return the SHA-256 hash that replaces the name of a non-public item in the log."""
     return sha256(name.encode()).hexdigest()
 
@@ -259,7 +261,7 @@ def _signers(proof: Proof, known: Sequence[Key], signed: dict[Key, datetime]) ->
             yield f"The witness {key.name} has signed at {signed[key]:%Y-%m-%d %H:%M:%S} UTC."
 
 
-def _gaps(
+def _unchecked_items(
     proof: Proof, known: Sequence[Key], original: bytes | None, name: str | None
 ) -> Iterator[str]:
     """Yield a description of each thing that this verification did not check."""

@@ -9,7 +9,7 @@ from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 
-PATIENCE_SECONDS = 600
+TIMEOUT_SECONDS = 600
 
 
 async def advance_embedded(days: int, data: Path) -> str:
@@ -18,7 +18,7 @@ async def advance_embedded(days: int, data: Path) -> str:
         data / "keys" / "issuer.json", issuer=OWN_ISSUER, environment="development"
     )
     url = (data / "url").read_text()
-    async with httpx.AsyncClient(base_url=url, timeout=PATIENCE_SECONDS, trust_env=False) as http:
+    async with httpx.AsyncClient(base_url=url, timeout=TIMEOUT_SECONDS, trust_env=False) as http:
         operator = Caller(http, issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
-        answer = await operator.post("/v1/test-clock", {"days": days})
-    return str(answer["now"])
+        response = await operator.post("/v1/test-clock", {"days": days})
+    return str(response["now"])

@@ -8,7 +8,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-from deploy.clock import ClockRefused, TestClock
+from deploy.clock import ClockError, TestClock
 from shared.http.access import RoleMissing
 from shared.http.problems import BodyTooLarge, InvalidRequest, SignInRequired
 from shared.http.strict import Body, parse_json
@@ -19,7 +19,7 @@ from shared.kernel.headers import credentials_in
 from shared.kernel.text import Text
 
 PATH = "/v1/test-clock"
-BODY_BYTES = 1024
+MAX_BODY_BYTES = 1024
 
 
 class ClockNotAdvanced(Conflict):
@@ -49,16 +49,16 @@ def clock_routes(clock: TestClock, tokens: TokenVerifier) -> list[Route]:
             raise SignInRequired from None
         if not actor.has(Role.OPERATOR):
             raise RoleMissing
-        if int(request.headers.get("content-length", "0")) > BODY_BYTES:
-            raise BodyTooLarge(BODY_BYTES)
+        if int(request.headers.get("content-length", "0")) > MAX_BODY_BYTES:
+            raise BodyTooLarge(MAX_BODY_BYTES)
         try:
-            asked = AdvanceClock.model_validate(parse_json(await request.body()))
+            body = AdvanceClock.model_validate(parse_json(await request.body()))
         except ValidationError:
             raise InvalidRequest from None
-        step = timedelta(days=asked.days, seconds=asked.seconds)
+        step = timedelta(days=body.days, seconds=body.seconds)
         try:
             now = await clock.advance_to(await clock.now() + step)
-        except ClockRefused:
+        except ClockError:
             raise ClockNotAdvanced from None
         return JSONResponse({"object": "test_clock", "now": now.isoformat()})
 

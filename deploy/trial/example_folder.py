@@ -16,7 +16,7 @@ from deploy.clock import SET_ADVANCE
 from shared.db.database import Database
 from shared.service import Service
 
-NOTE_SECONDS = 15
+HEARTBEAT_SECONDS = 15
 """Interval at which a running example records a heartbeat timestamp."""
 
 MARGIN_SECONDS = 60
@@ -26,7 +26,7 @@ The margin ensures that the resumed clock is not earlier than any action taken a
 """
 
 _ADVANCE = text("SELECT coalesce((SELECT advance FROM test_clock), interval '0')")
-_TRACES = {
+_USAGE_TABLES = {
     "membership": ("acts", "register_changes", "applications"),
     "cases": ("matters", "documents", "recusals", "oversight_reports"),
     "amendments": ("acts", "proposals", "foundings"),
@@ -73,26 +73,26 @@ class ExampleFolder:
 
         Call this frequently, because the stop time cannot be written when the process is killed or the power fails.
         """
-        if self.ids and abs(_now() - self._kept["open_at"]) >= NOTE_SECONDS:
+        if self.ids and abs(_now() - self._kept["open_at"]) >= HEARTBEAT_SECONDS:
             self._write(ids=self.ids)
 
     async def resume_clock(self, services: Sequence[Service]) -> None:
         """Set the test clock back to the time at which the example was stopped. Call this before the services start."""
         seconds = self._kept.get("advance")
         if seconds is None:
-            async with _connected(services[0]) as db:
+            async with _connect(services[0]) as db:
                 seconds = (await db.execute(_ADVANCE)).scalar_one().total_seconds()
         seconds -= max(0, _now() - self._kept["open_at"] - MARGIN_SECONDS)
         # Save the new offset before updating the four databases, so that the downtime is not subtracted twice if the
         # update is interrupted.
         self._write(ids=self.ids, advance=seconds)
         for service in services:
-            async with _connected(service) as db:
+            async with _connect(service) as db:
                 await db.execute(SET_ADVANCE, {"advance": timedelta(seconds=seconds)})
         self._write(ids=self.ids)
 
-    def _write(self, **kept: Any) -> None:
-        self._kept = {**kept, "open_at": _now()}
+    def _write(self, **state: Any) -> None:
+        self._kept = {**state, "open_at": _now()}
         new = self._file.with_suffix(".new")
         with new.open("w") as file:
             json.dump(self._kept, file)
@@ -104,15 +104,15 @@ class ExampleFolder:
 async def is_unused(services: Sequence[Service]) -> bool:
     """Check whether the installation contains no user-entered data."""
     for service in services:
-        async with _connected(service) as db:
-            for table in _TRACES[service.name]:
+        async with _connect(service) as db:
+            for table in _USAGE_TABLES[service.name]:
                 if await db.scalar(text(f"SELECT EXISTS (SELECT FROM {table})")):  # noqa: S608 - constant table names
                     return False
     return True
 
 
 @asynccontextmanager
-async def _connected(service: Service) -> AsyncIterator[AsyncConnection]:
+async def _connect(service: Service) -> AsyncIterator[AsyncConnection]:
     url = service.settings.database_url.get_secret_value()
     database = Database(url, zone=service.suite.organ_zone, pool_size=1)
     try:

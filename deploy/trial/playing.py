@@ -11,7 +11,7 @@ from deploy.demo.example import Example, example_members
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.suite import AUTHORITY_KEY, EmbeddedSuite
-from deploy.trial.tries import TRIES
+from deploy.trial.tries import TRY_LINKS
 from shared.kernel.actor import TOKEN_ROLES, Role
 
 NO_EXAMPLE = (
@@ -38,7 +38,7 @@ async def play(
         await Demo(
             http,
             suite.issuer,
-            _advancing(suite, http),
+            _clock_advancer(suite, http),
             systems,
             console,
             member_list=member_list,
@@ -57,7 +57,7 @@ async def fill_example(
             example = Example(
                 http,
                 suite.issuer,
-                _advancing(suite, http),
+                _clock_advancer(suite, http),
                 systems,
                 console,
                 member_list=example_members(),
@@ -69,7 +69,9 @@ async def fill_example(
     return suite.example
 
 
-def _advancing(suite: EmbeddedSuite, http: httpx.AsyncClient) -> Callable[[int], Awaitable[None]]:
+def _clock_advancer(
+    suite: EmbeddedSuite, http: httpx.AsyncClient
+) -> Callable[[int], Awaitable[None]]:
     operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
 
     async def advance(days: int) -> None:
@@ -78,13 +80,13 @@ def _advancing(suite: EmbeddedSuite, http: httpx.AsyncClient) -> Callable[[int],
     return advance
 
 
-async def hints_for_visitors(suite: EmbeddedSuite) -> str:
+async def getting_started_text(suite: EmbeddedSuite) -> str:
     """Return the text that ``gongyue up --demo`` prints: example links and commands to get access tokens."""
     async with suite.client() as http:
         members = (await Caller(http).get("/v1/members?limit=1"))["items"]
     tries = [
         f"Try this: {suite.url}/en/try/{name}   试一试：{suite.url}/zh/try/{name}"
-        for name in TRIES
+        for name in TRY_LINKS
         if name in suite.example
     ]
     lines = [

@@ -11,7 +11,7 @@ from starlette.routing import Route
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.association import KnownAssociation
-from services.signin.frame import Frame
+from services.signin.frame import PageLayout
 from services.signin.origins import Redirects
 from services.signin.protocol import Account, Provider
 from services.signin.systems import Systems
@@ -58,7 +58,7 @@ class DemonstrationProvider(Provider):
         super().__init__(issuer, suite.public_url, Redirects.of(suite))
         self._http = http
         self._example = example
-        frame = Frame(KnownAssociation(http), suite.organ_zone)
+        frame = PageLayout(KnownAssociation(http), suite.organ_zone)
         self._systems = Systems(self, issuer, http, self._url, frame)
 
     def routes(self) -> list[Route]:
@@ -71,11 +71,11 @@ class DemonstrationProvider(Provider):
 
     async def recognise(self, request: Request, _known: str) -> str | Response:
         """Return the ``login_hint`` query parameter, or a page for choosing a demo user if it is missing."""
-        asked = dict(request.query_params)
-        if hint := asked.get("login_hint"):
+        params = dict(request.query_params)
+        if hint := params.get("login_hint"):
             return hint
         links = (
-            f'<li><a href="?{escape(urlencode({**asked, "login_hint": hint}))}">{zh} · {en}</a>'
+            f'<li><a href="?{escape(urlencode({**params, "login_hint": hint}))}">{zh} · {en}</a>'
             for hint, zh, en in PEOPLE
         )
         title = "<!doctype html><html lang=en><title>Sign in</title><h1>Who are you?</h1>"
@@ -94,8 +94,8 @@ class DemonstrationProvider(Provider):
         if person.startswith(MEMBER_HINT):
             if person in self._example:
                 return Account(f"dev:{self._example[person]}")
-            place = ord(person.removeprefix(MEMBER_HINT)[:1] or "a") - ord("a")
+            index = ord(person.removeprefix(MEMBER_HINT)[:1] or "a") - ord("a")
             found = (await self._http.get("/v1/members", params={"limit": 26})).json()["items"]
-            if 0 <= place < len(found):
-                return Account(f"dev:{found[place]['id']}")
+            if 0 <= index < len(found):
+                return Account(f"dev:{found[index]['id']}")
         return Account(f"dev:{person}")

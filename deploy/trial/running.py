@@ -11,10 +11,10 @@ from rich.console import Console
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.example_folder import ExampleFolder, is_unused
-from deploy.trial.playing import fill_example, hints_for_visitors
+from deploy.trial.playing import fill_example, getting_started_text
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, EmbeddedSuite, prepare, serving
-from shared.serve import keep_what_exists
-from shared.settings import ending_if_refused
+from shared.serve import freeze_gc
+from shared.settings import exit_on_invalid_settings
 
 RUNNING = "Gongyue is running · stop with Ctrl-C"
 RESTART_SECONDS = 2
@@ -37,13 +37,13 @@ def run(
     postgres = EmbeddedPostgres(data.absolute() / "postgres")
     try:
         postgres.start()
-    except PostgresUnavailable as refusal:
-        sys.exit(f"gongyue does not start: {refusal}")
+    except PostgresUnavailable as exc:
+        sys.exit(f"gongyue does not start: {exc}")
     with postgres:
         folder = ExampleFolder(data)
         if folder.is_marked:
             _reopen_example(folder, data, postgres, console, is_demo=is_demo, is_fresh=is_fresh)
-        with ending_if_refused():
+        with exit_on_invalid_settings():
             suite = prepare(postgres, port=port, keys=data / "keys", is_demo=is_demo)
         if is_demo and not folder.is_marked and asyncio.run(is_unused(suite.services)):
             folder.mark({})
@@ -63,7 +63,7 @@ def run(
                 if folder.is_marked and not folder.ids:
                     console.print("Preparing an example association. This takes up to a minute.")
                     folder.mark(await fill_example(suite, console, data / "keys", convention))
-                await _announce(suite, data, console, is_demo=is_demo)
+                await _print_startup_message(suite, data, console, is_demo=is_demo)
                 while not server.done():
                     await asyncio.to_thread(folder.note_the_time)
                     await asyncio.to_thread(postgres.start)  # restarts PostgreSQL if it has stopped
@@ -92,13 +92,15 @@ def _reopen_example(
         postgres.drop_databases(SERVICES)
 
 
-async def _announce(suite: EmbeddedSuite, data: Path, console: Console, *, is_demo: bool) -> None:
+async def _print_startup_message(
+    suite: EmbeddedSuite, data: Path, console: Console, *, is_demo: bool
+) -> None:
     key = f"Key for reading oversight reports: {data / 'keys' / AUTHORITY_KEY}"
-    shown = await hints_for_visitors(suite) if is_demo else key
+    details = await getting_started_text(suite) if is_demo else key
     async with suite.client() as http:
         await http.get("/zh/")  # the first request makes the portal build its forms
-    keep_what_exists()
-    console.print(f"[bold]{RUNNING}[/]\n{suite.url}\n{shown}", soft_wrap=True, highlight=False)
+    freeze_gc()
+    console.print(f"[bold]{RUNNING}[/]\n{suite.url}\n{details}", soft_wrap=True, highlight=False)
 
 
 def _until_stopped(serve: Coroutine[None, None, None], console: Console) -> None:

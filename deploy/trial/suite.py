@@ -17,15 +17,15 @@ import httpx
 from fastapi import FastAPI
 from pydantic import SecretStr
 
-from deploy.clock import TestClock, Timed
+from deploy.clock import ClockedService, TestClock
 from deploy.issuer import DevelopmentIssuer
-from deploy.oversight import make_key, public_half, read_key
+from deploy.oversight import generate_key, public_key_hex, read_key
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.clock_route import clock_routes
 from deploy.trial.provider import PEOPLE, DemonstrationProvider
 from deploy.trial.tries import try_routes
-from deploy.whole.assembly import Trial, Whole
+from deploy.whole.assembly import SingleProcessSuite, Trial
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
 from services.cases.service import cases
@@ -65,12 +65,14 @@ class EmbeddedSuite:
         """Return an HTTP client for the running installation."""
         return httpx.AsyncClient(base_url=self.url, timeout=60, trust_env=False)
 
-    def additions(self, whole: Whole) -> Trial:
+    def additions(self, whole: SingleProcessSuite) -> Trial:
         """Build the trial-only features: the test clock, the example links, and the demo's sign-in provider.
 
         Demo users are offered only if the settings do not name any officers.
         """
-        clock = TestClock([Timed(app.state.service, app.state.database) for app in whole.apps])
+        clock = TestClock(
+            [ClockedService(app.state.service, app.state.database) for app in whole.apps]
+        )
         people = () if self.services[0].suite.signs_in_by_mail else PEOPLE
         example = self.example if people else {}
         return Trial(
@@ -109,7 +111,7 @@ def prepare(
     )
     for name in SERVICES:
         postgres.create_database(name, owner=name)
-    services = declared(postgres, suite, keys, is_demo=is_demo)
+    services = build_services(postgres, suite, keys, is_demo=is_demo)
     for service in services:
         upgrade(service.settings.database_url.get_secret_value(), service.migrations)
     issuer = DevelopmentIssuer(
@@ -119,7 +121,7 @@ def prepare(
 
 
 @contextmanager
-def stored(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
+def open_data_folder(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
     """Yield the services of the installation in the directory ``data``, for backing up or restoring their databases.
 
     With ``is_new``, the databases are created. Without it, ``gongyue up`` may be running at the same time. Raise
@@ -138,7 +140,7 @@ def stored(data: Path, *, is_new: bool = False) -> Iterator[Sequence[Service]]:
         keys = data / "keys"
         keys.mkdir(exist_ok=True, mode=0o700)
         suite = SuiteSettings(environment="development", issuer=OWN_ISSUER, test_clock=True)
-        yield declared(postgres, suite, keys)
+        yield build_services(postgres, suite, keys)
     finally:
         postgres.stop()
 
@@ -148,14 +150,14 @@ def settings_for(data: Path) -> list[str]:
     keys = data / "keys"
     return [
         f"GONGYUE_FORMER_ISSUER={OWN_ISSUER}",
-        f"CASES_AUTHORITY_KEY={_kept_authority_key(keys)}",
+        f"CASES_AUTHORITY_KEY={_load_or_create_authority_key(keys)}",
         f"CASES_RECEIPT_KEY=$(cat {quote(str(keys / RECEIPT_KEY))})",
         f"NOTIFICATIONS_WEBHOOK_KEYS=$(cat {quote(str(keys / WEBHOOK_KEY))})",
         f"NOTIFICATIONS_LOG_KEYS=$(cat {quote(str(keys / LOG_KEY))})",
     ]
 
 
-def declared(
+def build_services(
     postgres: EmbeddedPostgres, suite: SuiteSettings, keys: Path | None, *, is_demo: bool = False
 ) -> Sequence[Service]:
     """Build the four services, with their databases on ``postgres`` and their secrets in the directory ``keys``.
@@ -174,8 +176,8 @@ def declared(
         cases(
             CasesSettings(
                 database_url=SecretStr(postgres.url("cases", "cases")),
-                authority_key=_kept_authority_key(keys),
-                receipt_key=SecretStr(_kept(keys, RECEIPT_KEY)),
+                authority_key=_load_or_create_authority_key(keys),
+                receipt_key=SecretStr(_load_or_create_secret(keys, RECEIPT_KEY)),
             ),
             suite,
         ),
@@ -186,8 +188,8 @@ def declared(
         notifications(
             NotificationsSettings(
                 database_url=SecretStr(postgres.url("notifications", "notifications")),
-                webhook_keys=SecretStr(_kept(keys, WEBHOOK_KEY)),
-                log_keys=SecretStr(_kept(keys, LOG_KEY)),
+                webhook_keys=SecretStr(_load_or_create_secret(keys, WEBHOOK_KEY)),
+                log_keys=SecretStr(_load_or_create_secret(keys, LOG_KEY)),
                 log_seconds=LOG_SECONDS,
                 webhook_plain_http=True,
                 webhook_ports=frozenset(),
@@ -204,7 +206,7 @@ async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
 
     Yield the server's task. If the task finishes before the block exits, the server has stopped.
     """
-    async with aclosing(Whole(suite.services, suite.issuer)) as whole:
+    async with aclosing(SingleProcessSuite(suite.services, suite.issuer)) as whole:
         running = server(whole.assembled(suite.additions(whole)))
         task = asyncio.create_task(running.serve(sockets=[suite.listener]))
         while not running.started:
@@ -229,14 +231,14 @@ def _listener(port: int) -> socket.socket:
     return listener
 
 
-def _kept_authority_key(keys: Path | None) -> str:
+def _load_or_create_authority_key(keys: Path | None) -> str:
     if keys is None:
         return ""
     file = keys / AUTHORITY_KEY
-    return public_half(read_key(file) if file.exists() else make_key(file))
+    return public_key_hex(read_key(file) if file.exists() else generate_key(file))
 
 
-def _kept(keys: Path | None, name: str) -> str:
+def _load_or_create_secret(keys: Path | None, name: str) -> str:
     """Return the secret stored in the file ``name`` in ``keys``, generating 32 random bytes (hex-encoded) on first use.
 
     If ``keys`` is None, return a new secret without storing it.

@@ -10,7 +10,7 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
-from deploy.clock import ClockRefused, TestClock
+from deploy.clock import ClockError, TestClock
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Refused
@@ -18,14 +18,14 @@ from services.portal.app import check_site
 from services.portal.words import LANGUAGES
 from shared.kernel.actor import Role
 
-TRIES = {
+TRY_LINKS = {
     "vote": ("member-a", "proposals"),
     "application": ("registrar", "applications"),
     "recount": ("", "proposals"),
 }
 """For each "Try this" link, the login hint of the user to sign in as and the portal section of the target page."""
 
-COUNTING = timedelta(minutes=1)
+COUNTING_DELAY = timedelta(minutes=1)
 
 
 def try_routes(
@@ -38,9 +38,9 @@ def try_routes(
 
     async def lead(request: Request) -> Response:
         language, name = request.url.path[1:3], request.path_params["name"]
-        if name not in TRIES or name not in example:
+        if name not in TRY_LINKS or name not in example:
             return RedirectResponse(f"/{language}/", 303)
-        person, section = TRIES[name]
+        person, section = TRY_LINKS[name]
         page = f"/{language}/{section}/{example[name]}#content"  # scroll past the menus
         signing_in = f"/sign-in?{urlencode({'login_hint': person, 'to': page})}"
         return RedirectResponse(signing_in if person else page, 303)
@@ -52,13 +52,13 @@ def try_routes(
             return RedirectResponse(f"/{language}/", 303)
         try:
             check_site(request)
-        except Refused as refusal:
-            return Response(str(refusal.problem["title"]), refusal.status)
+        except Refused as exc:
+            return Response(str(exc.problem["title"]), exc.status)
         secretary = Caller(http, issuer.token(sub="dev:secretary", roles=[Role.SECRETARY]))
         ballot = await secretary.get(f"/v1/proposals/{example['vote']}")
         if ballot["status"] == "open":
-            with suppress(ClockRefused):  # a concurrent request has already advanced the clock
-                await clock.advance_to(datetime.fromisoformat(ballot["closes_at"]) + COUNTING)
+            with suppress(ClockError):  # a concurrent request has already advanced the clock
+                await clock.advance_to(datetime.fromisoformat(ballot["closes_at"]) + COUNTING_DELAY)
         return RedirectResponse(f"/{language}/proposals/{example['vote']}", 303)
 
     return [

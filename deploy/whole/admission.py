@@ -16,40 +16,40 @@ from starlette.datastructures import Headers
 from starlette.requests import ClientDisconnect
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from deploy.whole.refusals import refusal
+from deploy.whole.refusals import rejection_response
 from deploy.whole.slots import Busy, Slot, Slots
 from services.signin.protocol import PREFIX
-from shared.http.bodies import FIRST_SECONDS, LOWEST_SPEED
-from shared.http.server.framing import MOST_BYTES, SMALL
-from shared.http.throttling import Limits
+from shared.http.bodies import INITIAL_TIMEOUT_SECONDS, MIN_BYTES_PER_SECOND
+from shared.http.server.framing import MAX_DRAIN_BYTES, MAX_KEEP_ALIVE_BODY_BYTES
+from shared.http.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 from shared.kernel.headers import network_of
 from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-REQUESTS = (1000, 10)
+REQUEST_RATE_LIMIT = (1000, 10)
 """Rate limit for all requests from one IP address, as ``(burst size, seconds to refill)``.
 
 Many users can share an address, so the limit is only meant to stop floods.
 """
 
-SIGN_IN_FORMS = (600, 60)
+SIGN_IN_RATE_LIMIT = (600, 60)
 """Rate limit for sign-in form submissions from one IP address, as ``(burst size, seconds to refill)``.
 
 Each submission can send an e-mail or try a code. The limit is high enough for all attendees of a meeting to sign in
 from one address.
 """
 
-MOST_OPEN = 200
+MAX_OPEN_REQUESTS = 200
 """Maximum number of concurrent requests from one client, so that slow requests cannot exhaust the connections."""
 
 SEND_SECONDS = 30
-ALWAYS_ANSWERED = ("/livez", "/readyz", "/pages/")
+EXEMPT_PATHS = ("/livez", "/readyz", "/pages/")
 """Path prefixes exempt from load shedding: health checks, and the style sheet of pages already served."""
 
 
-class _Stopped(Exception):
+class _Rejected(Exception):
     """Raised to reject the current request with the HTTP status code ``status``."""
 
     def __init__(self, status: int) -> None:
@@ -64,14 +64,17 @@ class AdmissionControl:
     """
 
     def __init__(
-        self, app: ASGIApp, slots: Slots | None = None, body_seconds: float = FIRST_SECONDS
+        self,
+        app: ASGIApp,
+        slots: Slots | None = None,
+        body_seconds: float = INITIAL_TIMEOUT_SECONDS,
     ) -> None:
         self._app, self._slots, self._body_seconds = app, slots or Slots(), body_seconds
-        self._limits = Limits()
+        self._limits = RateLimiter()
         self._open = Counter[str]()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        visitor = visitor_of(scope) if scope["type"] == "http" else None
+        visitor = client_address(scope) if scope["type"] == "http" else None
         if visitor is None:
             await self._app(scope, receive, send)
             return
@@ -79,7 +82,7 @@ class AdmissionControl:
         self._open[visitor] += 1
         try:
             await self._let_in(scope, visit, visitor)
-        except _Stopped as stopped:
+        except _Rejected as stopped:
             await visit.refuse(stopped.status)
         except ClientDisconnect:
             pass
@@ -94,9 +97,9 @@ class AdmissionControl:
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
         self._count(visitor, signs_in=signs_in)
         if path == "/metrics":
-            raise _Stopped(404)
+            raise _Rejected(404)
         await visit.read_ahead()
-        if not path.startswith(ALWAYS_ANSWERED):
+        if not path.startswith(EXEMPT_PATHS):
             await visit.enter(lambda: self._slot(visitor))
         if signs_in:  # sign-in uses little CPU, but waits for the mail server
             visit.leave()
@@ -108,13 +111,13 @@ class AdmissionControl:
 
     def _count(self, visitor: str, *, signs_in: bool) -> None:
         try:
-            self._limits.check(visitor, *REQUESTS)
+            self._limits.check(visitor, *REQUEST_RATE_LIMIT)
             if signs_in:
-                self._limits.check((PREFIX, visitor), *SIGN_IN_FORMS)
+                self._limits.check((PREFIX, visitor), *SIGN_IN_RATE_LIMIT)
         except TooOften:
-            raise _Stopped(429) from None
-        if self._open[visitor] > MOST_OPEN:
-            raise _Stopped(429)
+            raise _Rejected(429) from None
+        if self._open[visitor] > MAX_OPEN_REQUESTS:
+            raise _Rejected(429)
 
     async def _slot(self, visitor: str) -> Slot:
         try:
@@ -123,10 +126,10 @@ class AdmissionControl:
             with suppress(TooOften):
                 self._limits.check(Busy, 1, 60)
                 log.warning("overloaded", hint="Requests are refused. This is said once a minute.")
-            raise _Stopped(503) from None
+            raise _Rejected(503) from None
 
 
-def visitor_of(scope: Scope) -> str | None:
+def client_address(scope: Scope) -> str | None:
     """Return the normalized IP address used for rate limiting, or None for a local, unproxied request.
 
     The ``Forwarded`` header only shows that the request was proxied. The address in it is not trusted, because Caddy
@@ -137,10 +140,10 @@ def visitor_of(scope: Scope) -> str | None:
         network = network_of(client)
     except ValueError:
         return "unknown"
-    is_here = ip_address(client).is_loopback or ip_address(network).is_loopback
+    is_local = ip_address(client).is_loopback or ip_address(network).is_loopback
     headers = Headers(scope=scope)
-    is_passed_on = "x-forwarded-for" in headers or "forwarded" in headers
-    return None if is_here and not is_passed_on else network
+    is_proxied = "x-forwarded-for" in headers or "forwarded" in headers
+    return None if is_local and not is_proxied else network
 
 
 class _Visit:
@@ -162,10 +165,10 @@ class _Visit:
 
         Raise ``_Rejected`` if the body is too large or too slow, and ``ClientDisconnect`` if the client disconnects.
         """
-        if int(Headers(scope=self._scope).get("content-length", 0)) > MOST_BYTES:
-            raise _Stopped(413)
+        if int(Headers(scope=self._scope).get("content-length", 0)) > MAX_DRAIN_BYTES:
+            raise _Rejected(413)
         pieces = bytearray()
-        while not self._has_arrived and self._size <= SMALL:
+        while not self._has_arrived and self._size <= MAX_KEEP_ALIVE_BODY_BYTES:
             message = await self._next_piece()
             if message["type"] != "http.request":
                 raise ClientDisconnect
@@ -212,7 +215,7 @@ class _Visit:
     async def refuse(self, status: int) -> None:
         """Send an error response with ``status``, and discard anything that the app sends afterwards."""
         self._is_refused = True
-        await refusal(self._scope, status)(self._scope, self._receive, self._send)
+        await rejection_response(self._scope, status)(self._scope, self._receive, self._send)
 
     async def _more_of_a_large_body(self) -> Message:
         self.leave()
@@ -220,7 +223,7 @@ class _Visit:
             message = await self._next_piece()
             if self._has_arrived and self._take:
                 await self.enter(self._take)
-        except _Stopped as stopped:
+        except _Rejected as stopped:
             await self.refuse(stopped.status)
             return {"type": "http.disconnect"}
         return message
@@ -237,12 +240,12 @@ class _Visit:
             async with asyncio.timeout(self._seconds_left):
                 message = await self._receive()
         except TimeoutError:
-            raise _Stopped(408) from None
+            raise _Rejected(408) from None
         size = len(message.get("body", b""))
         self._size += size
-        left = self._seconds_left - (clock() - begun) + size / LOWEST_SPEED
+        left = self._seconds_left - (clock() - begun) + size / MIN_BYTES_PER_SECOND
         self._seconds_left = min(left, self._seconds)
-        if self._size > MOST_BYTES:
-            raise _Stopped(413)
+        if self._size > MAX_DRAIN_BYTES:
+            raise _Rejected(413)
         self._has_arrived = not message.get("more_body", False)
         return message

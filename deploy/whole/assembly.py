@@ -13,8 +13,8 @@ from fastapi import FastAPI
 from starlette.routing import BaseRoute
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from deploy.declared import takes_complaints
-from deploy.signing_in import sign_in_of
+from deploy.declared import accepts_complaints
+from deploy.signing_in import create_sign_in
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
 from services.notifications.settings import NotificationsSettings
@@ -28,10 +28,10 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Service, create_app
 from shared.settings import SuiteSettings
 
-INSIDE = "http://inside"
+INTERNAL_URL = "http://inside"
 """Placeholder base URL for the portal's in-process requests to the API."""
 
-ASK_SECONDS = 5
+PROVIDER_TIMEOUT_SECONDS = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,7 +49,7 @@ class Trial:
     document_of: Callable[[FastAPI], dict[str, Any]] = lambda app: app.openapi()
 
 
-class Whole:
+class SingleProcessSuite:
     """Builds a single ASGI app from all ``services``. Call ``aclose()`` after use.
 
     ``signer`` signs the access tokens, and is None if an external provider issues them. ``api`` is an in-process HTTP
@@ -66,10 +66,10 @@ class Whole:
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = httpx.AsyncClient(
             transport=httpx.ASGITransport(self._inside),
-            base_url=INSIDE,
+            base_url=INTERNAL_URL,
             headers={"Accept-Encoding": "identity"},  # in-process compression only wastes time
         )
-        self._to_provider = self.api if signer else _outside(self._suite)
+        self._to_provider = self.api if signer else _provider_client(self._suite)
 
     def assembled(self, trial: Trial | None = None) -> ASGIApp:
         """Build the combined ASGI app, wrapped in admission control."""
@@ -80,10 +80,10 @@ class Whole:
             lambda: [trial.document_of(app) for app in self.apps],
             suite.organ_zone,
             suite.public_url,
-            sign_in_of(suite, self._to_provider, self.api, is_own=provider is not None),
+            create_sign_in(suite, self._to_provider, self.api, is_own=provider is not None),
             trial.people,
             has_systems=suite.signs_in_by_mail,
-            takes_complaints=takes_complaints(self._services),
+            takes_complaints=accepts_complaints(self._services),
             example=trial.example,
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []
@@ -108,15 +108,15 @@ class Whole:
             raise httpx.TransportError(type(error).__name__) from error
 
 
-def _outside(suite: SuiteSettings) -> httpx.AsyncClient:
-    return httpx.AsyncClient(verify=suite.tls(), timeout=ASK_SECONDS, trust_env=False)
+def _provider_client(suite: SuiteSettings) -> httpx.AsyncClient:
+    return httpx.AsyncClient(verify=suite.tls(), timeout=PROVIDER_TIMEOUT_SECONDS, trust_env=False)
 
 
 def _verifier(suite: SuiteSettings, signer: Signer | None) -> TokenVerifier:
     """Create the token verifier, with public keys from ``signer`` in-process or from the external provider."""
     return TokenVerifier(
         issuer=suite.trusted_issuer,
-        jwks_url=f"{INSIDE}{JWKS_PATH}" if signer else suite.jwks_url,
+        jwks_url=f"{INTERNAL_URL}{JWKS_PATH}" if signer else suite.jwks_url,
         audience=suite.audience,
         longest_seconds=suite.token_seconds,
         roles_claim=suite.roles_claim,

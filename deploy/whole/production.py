@@ -7,19 +7,19 @@ from contextlib import aclosing
 from pathlib import Path
 
 from deploy.declared import services
-from deploy.whole.assembly import Whole
+from deploy.whole.assembly import SingleProcessSuite
 from services.signin.signer import Signer
 from shared import logs
 from shared.http.problems import Unavailable, refusal_for
-from shared.serve import keep_what_exists, refuse_advanced_clock, server
+from shared.serve import freeze_gc, reject_advanced_clock, server
 from shared.service import Service
-from shared.settings import ending_if_refused
+from shared.settings import exit_on_invalid_settings
 from shared.tracing import export_traces
 
 log = logs.get_logger(__name__)
 
 PAUSE_SECONDS = 1
-TRIES_FOR_A_LINE = 30
+ATTEMPTS_PER_LOG_LINE = 30
 
 
 def run(key_file: Path, host: str, port: int) -> None:
@@ -27,7 +27,7 @@ def run(key_file: Path, host: str, port: int) -> None:
 
     Exit with a one-line error message if a setting or a database is not fit for production.
     """
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         declared = services()
         suite = declared[0].suite
         if suite.environment != "production":
@@ -42,17 +42,17 @@ def run(key_file: Path, host: str, port: int) -> None:
         signer = None
         if suite.signs_in_by_mail:
             signer = _signer(key_file, suite.issuer, suite.audience)
-        whole = Whole(declared, signer)
+        whole = SingleProcessSuite(declared, signer)
         running = server(whole.assembled(), host=host, port=port)
 
     async def serve() -> None:
         async with aclosing(whole):
             await _wait_for_databases(declared)
             await whole.pages.learn()  # so that the first visitor need not wait
-            keep_what_exists()
+            freeze_gc()
             await running.serve()
 
-    with ending_if_refused():
+    with exit_on_invalid_settings():
         # Do not use uvloop: it accepts only one connection per loop iteration. Under overload, the others would queue
         # where admission control cannot reject them.
         asyncio.run(serve())
@@ -73,16 +73,16 @@ async def _wait_for_databases(declared: Sequence[Service]) -> None:
     """
     for service in declared:
         tries = 0
-        while not await _is_there(service):
-            if tries % TRIES_FOR_A_LINE == 0:
+        while not await _is_database_reachable(service):
+            if tries % ATTEMPTS_PER_LOG_LINE == 0:
                 log.warning("waiting_for_postgresql", database=service.name)
             tries += 1
             await asyncio.sleep(PAUSE_SECONDS)
 
 
-async def _is_there(service: Service) -> bool:
+async def _is_database_reachable(service: Service) -> bool:
     try:
-        await refuse_advanced_clock(service)
+        await reject_advanced_clock(service)
     except ValueError:
         raise
     except Exception as error:

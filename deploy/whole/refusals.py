@@ -8,10 +8,10 @@ from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import Scope
 
 from shared.http.problems import MEDIA_TYPE
-from shared.http.server.framing import MOST_BYTES
+from shared.http.server.framing import MAX_DRAIN_BYTES
 from shared.kernel.headers import prefers
 
-_MEGABYTES = MOST_BYTES // 1024**2
+_MEGABYTES = MAX_DRAIN_BYTES // 1024**2
 _TEXTS = {
     404: ("Not Found", "没有这个页面。", "There is no such page."),
     408: ("Request Timeout", "网络太慢或已中断。", "The connection was too slow, or has stopped."),
@@ -46,7 +46,7 @@ _PAGE = """\
 """
 
 
-def refusal(scope: Scope, status: int) -> Response:
+def rejection_response(scope: Scope, status: int) -> Response:
     """Build the error response for a request that was rejected unprocessed: HTML for browsers, otherwise JSON."""
     phrase, zh, en = _TEXTS[status]
     headers = {"Cache-Control": "no-store", **_HEADERS.get(status, {})}

@@ -8,14 +8,14 @@ import asyncio
 from collections import deque
 from collections.abc import Callable
 
-PLACES = 8
-MOST_WAITING = 64
+MAX_CONCURRENT_REQUESTS = 8
+MAX_WAITING_CLIENTS = 64
 """Maximum number of clients waiting for a slot, each possibly with several requests.
 
 A small server can serve this many in a second or two.
 """
 
-PATIENCE_SECONDS = 5.0
+MAX_WAIT_SECONDS = 5.0
 LEASE_SECONDS = 2.0
 """Maximum time for which a request holds a slot.
 
@@ -47,9 +47,12 @@ class Slots:
     """A pool of concurrency slots, granted round-robin so that a client with many requests delays only its own."""
 
     def __init__(
-        self, most: int = PLACES, patience: float = PATIENCE_SECONDS, lease: float = LEASE_SECONDS
+        self,
+        size: int = MAX_CONCURRENT_REQUESTS,
+        max_wait: float = MAX_WAIT_SECONDS,
+        lease: float = LEASE_SECONDS,
     ) -> None:
-        self._free, self._patience, self._lease = most, patience, lease
+        self._free, self._patience, self._lease = size, max_wait, lease
         self._lines: dict[str, deque[asyncio.Future[None]]] = {}
 
     async def take(self, visitor: str) -> Slot:
@@ -59,7 +62,7 @@ class Slots:
         """
         if self._free:
             self._free -= 1
-        elif visitor not in self._lines and len(self._lines) >= MOST_WAITING:
+        elif visitor not in self._lines and len(self._lines) >= MAX_WAITING_CLIENTS:
             raise Busy
         else:
             try:
@@ -71,26 +74,26 @@ class Slots:
 
     async def _wait(self, visitor: str) -> None:
         turn = asyncio.get_running_loop().create_future()
-        line = self._lines.setdefault(visitor, deque())
-        line.append(turn)
+        queue = self._lines.setdefault(visitor, deque())
+        queue.append(turn)
         try:
             await turn
         except asyncio.CancelledError:
             if not turn.cancelled():  # the slot was granted just as the wait was canceled
                 self._give_back()
-            elif turn in line:
-                line.remove(turn)
-                if not line:
+            elif turn in queue:
+                queue.remove(turn)
+                if not queue:
                     del self._lines[visitor]
             raise
 
     def _give_back(self) -> None:
         while self._lines:
             visitor = next(iter(self._lines))
-            line = self._lines.pop(visitor)
-            turn = line.popleft()
-            if line:
-                self._lines[visitor] = line  # move the client to the back of the queue
+            queue = self._lines.pop(visitor)
+            turn = queue.popleft()
+            if queue:
+                self._lines[visitor] = queue  # move the client to the back of the queue
             if not turn.cancelled():
                 turn.set_result(None)
                 return

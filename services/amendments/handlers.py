@@ -3,14 +3,14 @@
 from collections.abc import Sequence
 
 from services.amendments.proposals.domain.proposal import Roll
-from services.amendments.proposals.usecases.ballots import take_roll
-from services.amendments.proposals.usecases.proposals import call_supported
-from services.amendments.text_import.usecases import note_result
+from services.amendments.proposals.usecases.ballots import accept_roll
+from services.amendments.proposals.usecases.proposals import call_supported_ballots
+from services.amendments.text_import.usecases import mark_text_in_use
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import TextApplied
 from shared.contracts.membership import OfficerChanged, RollCertified
 from shared.db.officers import save_officer_copy
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.transaction import Transaction
 from shared.messaging.handler import EventHandler, EventHandlers, each
 
@@ -20,24 +20,26 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
 
     The number of supporters that a proposal needs (Art. 27) falls when members leave.
     """
-    await enter_changes(tx, changes)
-    await call_supported(tx)
+    await apply_register_changes(tx, changes)
+    await call_supported_ballots(tx)
 
 
 async def when_roll_certified(tx: Transaction, event: RollCertified) -> None:
     """Store a ballot's certified voter roll, and open the ballot if the roll matches the local roster (Art. 27)."""
-    await take_roll(tx, event.proposal_id, Roll(event.register_version, event.count, event.digest))
+    await accept_roll(
+        tx, event.proposal_id, Roll(event.register_version, event.count, event.digest)
+    )
 
 
 async def when_text_applied(tx: Transaction, _: TextApplied) -> None:
     """Prevent imports from replacing the convention text once a member has been judged under it (Art. 22, 27)."""
-    await note_result(tx)
+    await mark_text_in_use(tx)
 
 
-_KEEP_ROSTER = EventHandler(when_register_changed, at_once=True)
+_UPDATE_ROSTER = EventHandler(when_register_changed, at_once=True)
 
 EVENT_HANDLERS: EventHandlers = {
-    **{event: [_KEEP_ROSTER] for event in ROSTER_EVENTS},
+    **{event: [_UPDATE_ROSTER] for event in ROSTER_EVENTS},
     OfficerChanged: [each(save_officer_copy)],
     TextApplied: [each(when_text_applied)],
     RollCertified: [each(when_roll_certified)],

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.docket.store.roster import keep_identifiers
-from services.cases.memberships.usecases import apply_to_matters, follow_membership
+from services.cases.docket.store.roster import save_identifiers
+from services.cases.memberships.usecases import apply_membership_change, apply_to_matters
 from services.cases.officers.usecases import alert_to_mandates, follow_officer
 from services.cases.overview.usecases import (
-    enter_effect,
     follow_days,
+    record_cancellation_effect,
 )
 from services.cases.violations.domain import Version
 from services.cases.violations.store import save_version_copy
@@ -29,7 +29,7 @@ from shared.contracts.membership import (
     RepresentativeAppointed,
 )
 from shared.db.roster import highest_version
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.rulebooks import save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.logs import get_logger
@@ -42,7 +42,7 @@ async def when_identified(
     tx: Transaction, events: Sequence[MemberAcceded | MemberParticularsChanged]
 ) -> None:
     """Store the members' identifiers (such as credit codes) from accession and change-of-details events."""
-    await keep_identifiers(tx, {(event.member_id, event.identifier) for event in events})
+    await save_identifiers(tx, {(event.member_id, event.identifier) for event in events})
 
 
 async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
@@ -52,10 +52,14 @@ async def when_register_changed(tx: Transaction, changes: Sequence[RegisterChang
     Changes that the copy already had are skipped, because a rebuild replays all changes.
     """
     known = await highest_version(tx)
-    news = [c for c in await enter_changes(tx, changes) if c.register_version > known]
-    for change in news:
-        await follow_membership(tx, change)
-    if mandates := [c.representative_id for c in news if isinstance(c, RepresentativeAppointed)]:
+    new_changes = [
+        c for c in await apply_register_changes(tx, changes) if c.register_version > known
+    ]
+    for change in new_changes:
+        await apply_membership_change(tx, change)
+    if mandates := [
+        c.representative_id for c in new_changes if isinstance(c, RepresentativeAppointed)
+    ]:
         await alert_to_mandates(tx, mandates)
 
 
@@ -63,14 +67,18 @@ async def when_cancellation_moot(tx: Transaction, event: MemberCancellationMoot)
     """Record in the violation case that the unit had already left before its membership cancellation took effect
     (Art. 23).
     """
-    await enter_effect(tx, event.case_id, Effect("moot", ended_by=event.ended_by.value))
+    await record_cancellation_effect(
+        tx, event.case_id, Effect("moot", ended_by=event.ended_by.value)
+    )
 
 
 async def when_cancellation_counted(tx: Transaction, event: MemberCancellationCounted) -> None:
     """Record in the violation case that its membership cancellation takes effect in place of an annulled one
     (Art. 23).
     """
-    await enter_effect(tx, event.case_id, Effect("ended", effective_on=event.effective_on))
+    await record_cancellation_effect(
+        tx, event.case_id, Effect("ended", effective_on=event.effective_on)
+    )
 
 
 async def when_convention_promulgated(tx: Transaction, event: ConventionPromulgated) -> None:
@@ -91,13 +99,13 @@ async def when_convention_described(tx: Transaction, event: ConventionDescribed)
     )
 
 
-_KEEP_ROSTER = EventHandler(when_register_changed, at_once=True)
-_KEEP_IDENTIFIERS = EventHandler(when_identified, at_once=True)
+_UPDATE_ROSTER = EventHandler(when_register_changed, at_once=True)
+_STORE_IDENTIFIERS = EventHandler(when_identified, at_once=True)
 
 EVENT_HANDLERS: EventHandlers = {
-    **{event: [_KEEP_ROSTER] for event in ROSTER_EVENTS},
-    MemberAcceded: [_KEEP_ROSTER, _KEEP_IDENTIFIERS],
-    MemberParticularsChanged: [_KEEP_ROSTER, _KEEP_IDENTIFIERS],
+    **{event: [_UPDATE_ROSTER] for event in ROSTER_EVENTS},
+    MemberAcceded: [_UPDATE_ROSTER, _STORE_IDENTIFIERS],
+    MemberParticularsChanged: [_UPDATE_ROSTER, _STORE_IDENTIFIERS],
     MemberCancellationMoot: [each(when_cancellation_moot)],
     MemberCancellationCounted: [each(when_cancellation_counted)],
     RegisterChangeRefused: [each(apply_to_matters)],

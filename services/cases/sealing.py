@@ -22,12 +22,12 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
-from shared.kernel.keys import KEY_BYTES, keys_in
+from shared.kernel.keys import KEY_BYTES, parse_keys
 
 _SUITE = hpke.Suite(hpke.KEM.X25519, hpke.KDF.HKDF_SHA256, hpke.AEAD.AES_256_GCM)
 _INFO = b"gongyue oversight"
 _CODE_BYTES = 17
-_STEP, _OVERHEAD = 4096, 48
+_PADDING_BLOCK, _OVERHEAD = 4096, 48
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +62,7 @@ class Sealer:
             Ed25519PrivateKey.from_private_bytes(key) for key in _keys_or_random(receipt_keys)
         ]
         self._signer = signers[0]
-        self.authority_key = next(iter(keys_in(authority_keys)), None)
+        self.authority_key = next(iter(parse_keys(authority_keys)), None)
         self.authority_keys = [key.public_bytes_raw().hex() for key in self._authorities]
         self.receipt_keys = [key.public_key().public_bytes_raw().hex() for key in signers]
 
@@ -72,7 +72,7 @@ class Sealer:
         The ciphertext is bound to the reply key, so that the answers cannot be redirected by changing that key.
         """
         plain = json.dumps(content, ensure_ascii=False).encode()
-        padded = plain + b" " * (-len(plain) % _STEP)
+        padded = plain + b" " * (-len(plain) % _PADDING_BLOCK)
         reply_key = _reply_key(code).public_key().public_bytes_raw()
         sealed = _SUITE.encrypt(padded, self._authorities[0], _INFO + reply_key)
         return SealedReport(sealed, thread_of(code), reply_key)
@@ -113,21 +113,21 @@ def thread_of(code: str) -> str:
 
     The id does not reveal the code.
     """
-    return _derived(code, b"thread").hex()
+    return _derive_key(code, b"thread").hex()
 
 
 def is_padded(sealed: bytes) -> bool:
     """Check whether the plaintext was padded to a multiple of 4 KiB before encryption."""
-    return len(sealed) % _STEP == _OVERHEAD
+    return len(sealed) % _PADDING_BLOCK == _OVERHEAD
 
 
 def _reply_key(code: str) -> X25519PrivateKey:
-    return X25519PrivateKey.from_private_bytes(_derived(code, b"reply"))
+    return X25519PrivateKey.from_private_bytes(_derive_key(code, b"reply"))
 
 
-def _derived(code: str, purpose: bytes) -> bytes:
+def _derive_key(code: str, purpose: bytes) -> bytes:
     return HKDF(SHA256(), KEY_BYTES, None, _INFO + b" " + purpose).derive(code.encode())
 
 
 def _keys_or_random(setting: str) -> Sequence[bytes]:
-    return keys_in(setting) or [secrets.token_bytes(KEY_BYTES)]
+    return parse_keys(setting) or [secrets.token_bytes(KEY_BYTES)]

@@ -7,7 +7,7 @@ from pydantic import Field, SecretStr, field_validator
 from pydantic_settings import SettingsConfigDict
 
 from services.cases.sealing import Sealer
-from shared.kernel.keys import keys_in
+from shared.kernel.keys import parse_keys
 from shared.settings import Keys, ServiceSettings, SuiteSettings
 
 
@@ -54,5 +54,5 @@ class CasesSettings(ServiceSettings):
     @field_validator("authority_key")
     @classmethod
     def _check_authority_key(cls, keys: str) -> str:
-        keys_in(keys)
+        parse_keys(keys)
         return keys

@@ -3,12 +3,12 @@
 from functools import partial
 
 from services.membership.applications.store import save_version_copy
-from services.membership.applications.usecases.returning import enter_founding_unit
+from services.membership.applications.usecases.returning import register_founding_unit
 from services.membership.bulletins.store import save_checkpoint_copy
 from services.membership.endings import usecases as endings
 from services.membership.members.usecases import note_refused_email
 from services.membership.overview.usecases import follow_days
-from services.membership.personal_data.store import keep_open_matters
+from services.membership.personal_data.store import replace_open_matters
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import Annulment, AnnulmentOutcome, Cancellation
 from services.membership.register.usecases import certify_roll
@@ -83,7 +83,7 @@ async def when_convention_founded_enter_initiating_units(
             legal_representative=unit.legal_representative,
             contact_email=unit.contact_email,
         )
-        await enter_founding_unit(
+        await register_founding_unit(
             tx,
             unit.identifier,
             particulars,
@@ -112,7 +112,7 @@ async def when_former_units_listed_keep_them(tx: Transaction, event: FormerUnits
 
     The last contact addresses of these units are exempt from deletion.
     """
-    await keep_open_matters(
+    await replace_open_matters(
         tx, event.type.partition(".")[0], [unit.member_id for unit in event.units]
     )
 

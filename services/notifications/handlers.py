@@ -12,38 +12,38 @@ from services.notifications.delivery.usecases.issuing import give_notice_of_anno
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from services.notifications.endpoints import store as endpoints
 from services.notifications.endpoints.store import machine_now
-from services.notifications.mail.store.mandates import note_machines
-from services.notifications.mail.usecases.emails import write_email, write_to_former_addresses
+from services.notifications.mail.store.mandates import record_machine_mandates
+from services.notifications.mail.usecases.emails import email_replaced_contacts, queue_email
 from services.notifications.mail.usecases.mandate_emails import (
-    write_of_end,
-    write_to_representatives,
+    email_mandate_changes,
+    email_mandate_ended,
 )
 from services.notifications.mail.usecases.officer_emails import follow_officer
 from services.notifications.mail.usecases.officer_news import (
-    write_of_code,
-    write_of_officer,
-    write_to_authority,
+    email_2fa_alert,
+    email_authority,
+    email_officer_change,
 )
-from services.notifications.notices.domain.announcement import Announcement, Words
+from services.notifications.notices.domain.announcement import Announcement, TemplateTexts
 from services.notifications.notices.store.background import (
     explanation_of,
     find_description,
     title_of_proposal,
 )
-from services.notifications.notices.store.mergers import note_mergers
-from services.notifications.notices.store.muting import unmute_for_new_contacts, unmute_returned
+from services.notifications.notices.store.mergers import save_mergers
+from services.notifications.notices.store.muting import unmute_for_new_contacts, unmute_rejoined
 from services.notifications.notices.wording import (
     TEMPLATES,
-    Background,
+    NoticeRenderData,
     address_in,
-    announcement_of,
-    digest_of,
+    legacy_event_digest,
+    render_announcement,
 )
 from services.notifications.overview.usecases import (
     delete_copies,
+    email_former_members,
     follow_days,
     with_successors,
-    write_after_exit,
 )
 from shared.contracts.amendments import (
     ConventionCameIntoForce,
@@ -77,27 +77,27 @@ from shared.contracts.notifications import (
 )
 from shared.contracts.pending import PendingActAdvanced
 from shared.db.roster import highest_version
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Role
-from shared.kernel.ids import least_id
+from shared.kernel.ids import min_id_at
 from shared.logs import get_logger
 from shared.messaging.handler import EventHandler, EventHandlers, each
 
 log = get_logger(__name__)
 
-NEWS = timedelta(days=30)
+MAX_EVENT_AGE = timedelta(days=30)
 """Maximum age of an event that still triggers an e-mail.
 
 When an older event is handled again after an upgrade, its e-mail may already have been sent and deleted.
 """
 
-OwnWords = Callable[[Transaction, str], Awaitable[Words | None]]
+CustomWordingLookup = Callable[[Transaction, str], Awaitable[TemplateTexts | None]]
 """A function that looks up the custom wording, if any, that replaces the built-in notice text for an event type."""
 
 
-def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
+def notify_of_event(own_words: CustomWordingLookup, *, sends_mail: bool) -> EventHandler:
     """Return a handler that renders an event's template and notifies the recipients.
 
     Members and officers get a notice in their inbox. Recipients without an inbox get an e-mail instead, if
@@ -110,20 +110,22 @@ def tell_of_event(own_words: OwnWords, *, sends_mail: bool) -> EventHandler:
         if address is None and not is_for_authority:
             news = await _announcement_of(tx, event, own_words)
             announcement = await with_successors(tx, event, news)
-            digest = digest_of(event)
+            digest = legacy_event_digest(event)
             await give_notice_of_announcement(tx, announcement, tx.event_id, digest)
-        elif sends_mail and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+        elif sends_mail and tx.event_id > min_id_at("evt", await machine_now(tx) - MAX_EVENT_AGE):
             news = await _announcement_of(tx, event, own_words)
             if address is None:
-                await write_to_authority(tx, news)  # the authority has no inbox
+                await email_authority(tx, news)  # the authority has no inbox
             else:
                 texts = list(zip(news.title, news.body, strict=True))
-                await write_email(tx, tx.event_id, address, texts, news.link)
+                await queue_email(tx, tx.event_id, address, texts, news.link)
 
     return each(tell)
 
 
-async def _announcement_of(tx: Transaction, event: Event, own_words: OwnWords) -> Announcement:
+async def _announcement_of(
+    tx: Transaction, event: Event, own_words: CustomWordingLookup
+) -> Announcement:
     """Render the notice text for an event, using the operator's custom wording if there is any."""
     own = await own_words(tx, event.type)
     ballot = version = None
@@ -132,14 +134,14 @@ async def _announcement_of(tx: Transaction, event: Event, own_words: OwnWords) -
     if isinstance(event, ProposalReminderDue | ProposalVotesCast):
         ballot = await title_of_proposal(tx, event.proposal_id)
     entry = await explanation_of(tx, tx.event_id) if isinstance(event, MatterUpdated) else None
-    background = Background(await rulebook_in_force(tx), ballot, version, entry)
+    background = NoticeRenderData(await rulebook_in_force(tx), ballot, version, entry)
     try:
-        return announcement_of(event, tx.zone, own, background)
+        return render_announcement(event, tx.zone, own, background)
     except Exception:
         if own is None:
             raise
         log.exception("own_words_failed", type=event.type)  # members must still get the notice
-        return announcement_of(event, tx.zone, background=background)
+        return render_announcement(event, tx.zone, background=background)
 
 
 async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
@@ -161,69 +163,73 @@ def update_roster(issuer: Issuer | None, sender: str | None) -> EventHandler:
 
     async def enter(tx: Transaction, events: Sequence[Any]) -> None:
         given = (e for e in events if isinstance(e, RepresentativeAppointed))
-        await note_machines(
+        await record_machine_mandates(
             tx, (e.representative_id for e in given if e.kind is MandateKind.MACHINE)
         )
-        await note_mergers(tx, events)
+        await save_mergers(tx, events)
         known = await highest_version(tx)
-        news = [c for c in await enter_changes(tx, events) if c.register_version > known]
+        news = [c for c in await apply_register_changes(tx, events) if c.register_version > known]
         if joined := [c.register_version for c in news if isinstance(c, MemberAcceded)]:
-            await unmute_returned(tx, joined)
+            await unmute_rejoined(tx, joined)
         if issuer is not None:
-            await write_to_representatives(tx, news, issuer, sender or "")
+            await email_mandate_changes(tx, news, issuer, sender or "")
 
     return EventHandler(enter, at_once=True)
 
 
-def tell_former_holder(issuer: Issuer | None, sender: str | None) -> EventHandler:
+def notify_of_expired_mandate(issuer: Issuer | None, sender: str | None) -> EventHandler:
     """Return a handler that e-mails a representative whose mandate has expired.
 
     The representative needs an e-mail because the unit's inbox is inaccessible without a mandate.
     """
 
     async def tell(tx: Transaction, event: MandateExpiring) -> None:
-        if issuer is not None and event.is_over and tx.now - event.valid_until <= NEWS:
-            await write_of_end(tx, event.representative_id, issuer, sender or "")
+        if issuer is not None and event.is_over and tx.now - event.valid_until <= MAX_EVENT_AGE:
+            await email_mandate_ended(tx, event.representative_id, issuer, sender or "")
 
     return each(tell)
 
 
-def tell_former_units(issuer: Issuer | None, sender: str) -> EventHandler:
+def notify_former_members(issuer: Issuer | None, sender: str) -> EventHandler:
     """Return a handler that e-mails news of a petition or a case to the last contact address of a former member.
 
     See ``update_roster`` for ``issuer``.
     """
 
     async def tell(tx: Transaction, event: Event) -> None:
-        if tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
-            await write_after_exit(tx, event, issuer, sender)
+        if tx.event_id > min_id_at("evt", await machine_now(tx) - MAX_EVENT_AGE):
+            await email_former_members(tx, event, issuer, sender)
 
     return each(tell)
 
 
-def tell_of_officer(issuer: Issuer | None) -> EventHandler:
+def notify_of_officer_change(issuer: Issuer | None) -> EventHandler:
     """Return a handler that e-mails all officers when an officer is added, changed or removed.
 
     No e-mail is sent if ``issuer`` is None.
     """
 
     async def tell(tx: Transaction, event: OfficerChanged) -> None:
-        if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
-            await write_of_officer(tx, event)
+        if issuer is not None and tx.event_id > min_id_at(
+            "evt", await machine_now(tx) - MAX_EVENT_AGE
+        ):
+            await email_officer_change(tx, event)
 
     return each(tell)
 
 
-def tell_of_code(issuer: Issuer | None, own_words: OwnWords) -> EventHandler:
+def notify_of_2fa_change(issuer: Issuer | None, own_words: CustomWordingLookup) -> EventHandler:
     """Return a handler that e-mails the notice about an officer's 2FA recovery codes or new authenticator app.
 
     No e-mail is sent if ``issuer`` is None.
     """
 
     async def tell(tx: Transaction, event: OfficerCodeReported) -> None:
-        if issuer is not None and tx.event_id > least_id("evt", await machine_now(tx) - NEWS):
+        if issuer is not None and tx.event_id > min_id_at(
+            "evt", await machine_now(tx) - MAX_EVENT_AGE
+        ):
             news = await _announcement_of(tx, event, own_words)
-            await write_of_code(tx, event.officer_id, news)
+            await email_2fa_alert(tx, event.officer_id, news)
 
     return each(tell)
 
@@ -237,7 +243,7 @@ def save_contacts(sender: str | None) -> EventHandler:
     async def save(tx: Transaction, event: ContactsAnnounced) -> None:
         contacts = {c.member_id: c.email for c in event.contacts}
         if sender is not None:
-            await write_to_former_addresses(tx, contacts, sender)
+            await email_replaced_contacts(tx, contacts, sender)
         await unmute_for_new_contacts(tx, contacts)
         await endpoints.save_contacts(tx, contacts)
 
@@ -254,13 +260,15 @@ async def _keep(_tx: Transaction, _events: Sequence[Any]) -> None:
 _WEBHOOKS = EventHandler(_send_webhooks, at_once=True)
 
 
-def handlers(issuer: Issuer | None, sender: str | None, own_words: OwnWords) -> EventHandlers:
+def handlers(
+    issuer: Issuer | None, sender: str | None, own_words: CustomWordingLookup
+) -> EventHandlers:
     """Return the service's event handlers by event type.
 
     See ``update_roster`` for ``issuer`` and ``save_contacts`` for ``sender``.
     """
     enter = update_roster(issuer, sender)
-    tell_of = tell_of_event(own_words, sends_mail=sender is not None)
+    notify = notify_of_event(own_words, sends_mail=sender is not None)
     # A later key overrides an earlier one, so an event with a template and other handlers must list ``notify`` again.
     found: dict[type[Event], list[EventHandler]] = {
         # Webhooks must run first: they skip any change that is already in the roster.
@@ -270,17 +278,17 @@ def handlers(issuer: Issuer | None, sender: str | None, own_words: OwnWords) -> 
         ContactsAnnounced: [save_contacts(sender)],
         DataDeleted: [each(delete_copies)],
         MatterExplained: [EventHandler(_keep, at_once=True)],
-        OfficerChanged: [tell_of_officer(issuer), each(follow_officer)],
+        OfficerChanged: [notify_of_officer_change(issuer), each(follow_officer)],
         RulebookInForce: [each(save_rulebook_copy)],
         DaysEntered: [each(follow_days)],
-        **{CATALOG[type].event: [tell_of] for type in TEMPLATES},
-        OfficerCodeReported: [tell_of, tell_of_code(issuer, own_words)],
-        MandateExpiring: [tell_of, tell_former_holder(issuer, sender)],
+        **{CATALOG[type].event: [notify] for type in TEMPLATES},
+        OfficerCodeReported: [notify, notify_of_2fa_change(issuer, own_words)],
+        MandateExpiring: [notify, notify_of_expired_mandate(issuer, sender)],
     }
     if sender is not None:
         for event in (CircularBlocked, CircularCorrected, BulletinPublished):
-            found[event] = [tell_of, each(write_to_those_who_left)]
-        after_exit = tell_former_units(issuer, sender)
+            found[event] = [notify, each(write_to_those_who_left)]
+        after_exit = notify_former_members(issuer, sender)
         for answer in (PetitionAdvanced, PetitionCorrected, MatterUpdated, ResultPublished):
             found[answer] = [*found[answer], after_exit]
     return found

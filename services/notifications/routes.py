@@ -5,9 +5,9 @@ from services.notifications.circulars import api as circulars
 from services.notifications.delivery import api as delivery
 from services.notifications.inbox import api as inbox
 from services.notifications.mail import api as mail
-from services.notifications.overview.store import FIGURES, coming, find_personal
+from services.notifications.overview.store import FIGURES, agenda_items, find_personal
 from services.notifications.petitions import api as petitions
-from shared.db.mandates import represented_members
+from shared.db.mandates import represented_lookup
 from shared.http.access import Access
 from shared.http.routes.figures import figures_router
 from shared.http.routes.pending import agenda_with_acts
@@ -30,7 +30,7 @@ ROUTERS = (
     delivery.event_types_router,
     petitions.router,
     association.router,
-    agenda_with_acts("notifications", READERS, coming, represented_members()),
+    agenda_with_acts("notifications", READERS, agenda_items, represented_lookup()),
     personal_router("notifications", find_personal),
     figures_router("notifications", FIGURES),
 )

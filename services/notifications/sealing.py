@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from shared.kernel.keys import KEY_BYTES, keys_in
+from shared.kernel.keys import KEY_BYTES, parse_keys
 
 _NONCE_BYTES = 12
 
@@ -31,7 +31,7 @@ class Keyring:
     @classmethod
     def parse(cls, text: str) -> "Keyring":
         """Build a keyring from the comma-separated keys of a setting. Raise ``ValueError`` if a key is invalid."""
-        return cls(keys_in(text))
+        return cls(parse_keys(text))
 
     @classmethod
     def draw(cls) -> "Keyring":

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 import httpx
 
-from shared.http.paging import MOST
+from shared.http.paging import MAX_PAGE_SIZE
 from shared.http.tokens import roles_in
 from shared.kernel.headers import media_type_in
 
@@ -123,7 +123,7 @@ class Api:
 
     async def every(self, path: str, filters: Mapping[str, str]) -> list[Any]:
         """The items on all pages of the list at ``path``. Raises Refused."""
-        items, asked = [], {**filters, "limit": MOST}
+        items, asked = [], {**filters, "limit": MAX_PAGE_SIZE}
         while asked:
             page = (await self.send("GET", path, params=asked)).body
             items += page["items"]

@@ -21,8 +21,8 @@ from services.portal.receivers import SomeHaveLeft, with_known_ids, with_receive
 from services.portal.replies import REPLYING, answers_in
 from services.portal.schema import YES_OR_NO, Calls, Field
 from services.portal.words import Words
-from shared.kernel.credit_code import normalised
-from shared.kernel.names import comparable, retyped
+from shared.kernel.credit_code import normalize_code
+from shared.kernel.names import comparison_key, normalize_pasted
 
 MISSING = object()
 PUBLIC_PATHS = ("oversight-reports", "oversight-reports/follow-up")
@@ -178,11 +178,11 @@ class Forms:
         """
         if text.startswith("mem_"):
             return text
-        units, whole = await self._matching(text), comparable(text)
-        named = [u for u in units if whole in map(comparable, _names(u))]
+        units, whole = await self._matching(text), comparison_key(text)
+        named = [u for u in units if whole in map(comparison_key, _names(u))]
         if len(named) == 1:
             return str(named[0]["id"])
-        by_identifier = (str(u["id"]) for u in units if u["identifier"] == normalised(text))
+        by_identifier = (str(u["id"]) for u in units if u["identifier"] == normalize_code(text))
         choice = form.get(f"{CHOICE}{text}")
         own = self.api.visitor.member if self.call == "POST disputes" else None
         listed = [*named, *(u for u in units if u not in named and u["id"] != own)][:MOST_UNITS]
@@ -199,7 +199,7 @@ class Forms:
         They are searched without a token, so that a long list of names does not use up the visitor's requests.
         """
         api = self.api.as_public()
-        plain, joined = retyped(text), normalised(text)
+        plain, joined = normalize_pasted(text), normalize_code(text)
         words = joined if _IDENTIFIER.fullmatch(joined) else _SEPARATORS.sub(" ", plain).strip()
         found: list[Mapping[str, Any]] = []
         for status in ("member", "ceased") if words else ():

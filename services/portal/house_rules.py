@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from shared.kernel.rule_names import RULE_NAMES
-from shared.kernel.rulebook import HOLIDAYS, RETENTION
+from shared.kernel.rulebook import HOLIDAYS_PREFIX, RETENTION_PREFIX
 from shared.kernel.text import Text
 
 KEY, VALUE = "rule_changes.0.key", "rule_changes.0.value."
@@ -51,9 +51,9 @@ def rule_value(key: str, value: Mapping[str, Any]) -> Text:
 
 
 def _term_value(key: str, months: int, days: int) -> Text:
-    if key.startswith(HOLIDAYS):
+    if key.startswith(HOLIDAYS_PREFIX):
         return _YES if months or days else _NO
-    if key.startswith(RETENTION) and not (months or days):
+    if key.startswith(RETENTION_PREFIX) and not (months or days):
         return Text("未设定", "not set")
     parts = [(months, "个月", "month")] if months else []
     parts += [(days, "日", "day")] if days or not months else []

@@ -6,7 +6,7 @@ from services.portal.api import Api
 from services.portal.pages import DECIDERS, Page
 from services.portal.reading import read
 from services.portal.record_calls import IF_UP
-from shared.kernel.rulebook import RETENTION
+from shared.kernel.rulebook import RETENTION_PREFIX
 
 KEPT_BY = {
     **dict.fromkeys(("members", "applications", "endings", "officers"), "membership"),
@@ -37,6 +37,6 @@ async def read_at_stake(api: Api, act: Any) -> dict[str, Any]:
     request = next((one for one in act["about"] if one.startswith("deletion-requests/")), None)
     calls = {"to_delete": f"registrar: {request}"} if request else {}
     rules = (act["entered"] or {}).get("rule_changes") or ()
-    if any(rule["key"].startswith(RETENTION) for rule in rules):
+    if any(rule["key"].startswith(RETENTION_PREFIX) for rule in rules):
         calls["deletable"] = f"secretary registrar {IF_UP}: register/deletable"
     return await read(Page("/", "", calls), api, {"query": ""})

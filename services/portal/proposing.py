@@ -10,7 +10,7 @@ from typing import Any
 
 from services.portal.choices import full_labels
 from services.portal.filling import fields_of
-from shared.kernel.provisions import PROVISION_ID_PATTERN, WITHOUT_NUMBER, is_within
+from shared.kernel.provisions import PROVISION_ID_PATTERN, UNNUMBERED_START, is_within
 
 Json = Mapping[str, Any]
 Row = dict[str, Any]
@@ -139,13 +139,13 @@ class Amendment:
         """9-1 after 9, and the next whole number after the last one."""
         holder, whole, _ = _parts(id)
         later = (w for h, w, _ in map(_parts, self.provisions) if h == holder and w > whole)
-        if whole < WITHOUT_NUMBER and all(w >= WITHOUT_NUMBER for w in later):
+        if whole < UNNUMBERED_START and all(w >= UNNUMBERED_START for w in later):
             return self._next_among(holder)
         inserted = max(n for h, w, n in self._used() if (h, w) == (holder, whole))
         return f"{holder}_{whole}-{inserted + 1}"
 
     def _next_among(self, holder: str) -> str:
-        numbers = (w for h, w, _ in self._used() if h == holder and w < WITHOUT_NUMBER)
+        numbers = (w for h, w, _ in self._used() if h == holder and w < UNNUMBERED_START)
         return f"{holder}_{max(numbers, default=0) + 1}"
 
     def _used(self) -> Iterator[tuple[str, int, int]]:

@@ -10,7 +10,7 @@ from starlette.datastructures import FormData
 
 from services.portal.api import Api, Refused
 from services.portal.words import Words
-from shared.kernel.names import comparable
+from shared.kernel.names import comparison_key
 
 Unit = Mapping[str, Any]
 
@@ -95,6 +95,6 @@ async def with_known_ids(api: Api, lines: Sequence[str]) -> list[str]:
     ids: dict[str, set[str]] = defaultdict(set)
     for unit in await api.as_public().every("members", {}):
         for name in (unit["legal_name_zh"], unit["legal_name_en"]):
-            ids[comparable(name)].add(unit["id"])
+            ids[comparison_key(name)].add(unit["id"])
     only = {name: found.pop() for name, found in ids.items() if len(found) == 1}
-    return [only.get(comparable(line), line) for line in lines]
+    return [only.get(comparison_key(line), line) for line in lines]

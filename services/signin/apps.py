@@ -12,32 +12,32 @@ from typing import NamedTuple
 from pydantic import TypeAdapter, ValidationError
 
 from services.signin.codes import digits_in
-from services.signin.numbers import App, WrongNumber
+from services.signin.numbers import Authenticator, WrongTotpCode
 from services.signin.signer import Signer
 from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-APPS = "officers"
+APPS_DIR = "officers"
 """Name of the directory, next to the signing key, with one file for each officer's authenticator app.
 
 An officer without a file gets a new TOTP secret at the next sign-in.
 """
 
-ENDED = "ended-apps"
+RESET_MARKERS_DIR = "ended-apps"
 """Name of the directory with an empty marker file for each authenticator app that the operator has reset.
 
 A marker is removed once all officers have been notified of the replacement app.
 """
 
-PRINTED = 10
-CODE_DIGITS = 12
+RECOVERY_CODE_COUNT = 10
+RECOVERY_CODE_DIGITS = 12
 """Number of digits in a recovery code.
 
 Recovery codes are longer than e-mailed sign-in codes, because ten are valid at a time, and for years.
 """
 
-_APP = TypeAdapter(App)
+_APP = TypeAdapter(Authenticator)
 
 
 class Holder(NamedTuple):
@@ -52,19 +52,19 @@ class Holder(NamedTuple):
     departures: int = 0
 
 
-class Apps:
+class AuthenticatorStore:
     """The store of all officers' authenticator apps and recovery codes. ``clock`` returns Unix time in seconds."""
 
     def __init__(self, signer: Signer, clock: Callable[[], float] = time.time) -> None:
         self.clock = clock
         self._signer = signer
-        self._in_memory: dict[str, App] = {}
+        self._in_memory: dict[str, Authenticator] = {}
 
-    def new(self) -> App:
+    def new(self) -> Authenticator:
         """Return an authenticator app with a new TOTP secret. It becomes active once it is saved."""
-        return App(self._signer.key_id, secrets.token_hex(16))
+        return Authenticator(self._signer.key_id, secrets.token_hex(16))
 
-    def find(self, holder: Holder) -> App | None:
+    def find(self, holder: Holder) -> Authenticator | None:
         """Return the officer's current authenticator app, or None if there is no valid one."""
         app = self._read(holder)
         # The secret cannot be derived from another key.
@@ -72,7 +72,7 @@ class Apps:
             return None
         return app if app.departures >= holder.departures else None
 
-    def keep(self, holder: Holder, app: App) -> None:
+    def keep(self, holder: Holder, app: Authenticator) -> None:
         """Save ``app`` as the officer's current authenticator app."""
         departures = max(app.departures, holder.departures)
         app = replace(app, account=holder.account, departures=departures)
@@ -85,32 +85,32 @@ class Apps:
         draft.write_bytes(_APP.dump_json(app))
         draft.replace(file)
 
-    def secret(self, holder: Holder, app: App) -> str:
+    def secret(self, holder: Holder, app: Authenticator) -> str:
         """Derive the app's TOTP secret and return it in base32."""
         name = f"authenticator app {app.salt} of {holder.sub}"
         return b32encode(self._signer.secret(name)[:20]).decode()  # the length of a SHA-1 hash
 
-    def after_number(self, holder: Holder, app: App, typed: str) -> App:
+    def after_number(self, holder: Holder, app: Authenticator, typed: str) -> Authenticator:
         """Verify a TOTP code and return the app with the code marked as used, without saving it.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         return app.after_number(digits_in(typed), self.secret(holder, app), self.clock())
 
-    def take_number(self, holder: Holder, app: App, typed: str) -> None:
+    def take_number(self, holder: Holder, app: Authenticator, typed: str) -> None:
         """Verify a TOTP code for the officer's current app, and save it as used or as a failed attempt.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         try:
             self.keep(holder, self.after_number(holder, app, typed))
-        except WrongNumber:
+        except WrongTotpCode:
             self.keep(holder, app.after_wrong_number(self.clock()))
             raise
 
     def take_printed(self, holder: Holder, typed: str) -> bool:
         """Consume one of the officer's printed recovery codes. Return False if ``typed`` matches none."""
-        with suppress(WrongNumber):
+        with suppress(WrongTotpCode):
             if app := self.find(holder):
                 self.keep(holder, app.after_printed(self._digest(app, typed)))
                 log.info("printed_code_used", address=holder.account)
@@ -127,33 +127,33 @@ class Apps:
         self.keep(holder, replace(app, given=""))
         return True
 
-    def print_codes(self, holder: Holder, app: App) -> list[str]:
+    def print_codes(self, holder: Holder, app: Authenticator) -> list[str]:
         """Generate and return new recovery codes for the officer's current app, invalidating the previous ones."""
-        codes = [_drawn() for _ in range(PRINTED)]
+        codes = [_generate_code() for _ in range(RECOVERY_CODE_COUNT)]
         self.keep(holder, replace(app, printed=tuple(self._digest(app, one) for one in codes)))
         return codes
 
-    def give_code(self, holder: Holder, app: App) -> str:
+    def give_code(self, holder: Holder, app: Authenticator) -> str:
         """Generate and return a one-time reset code with which the officer can replace the current authenticator
         app.
         """
-        code = _drawn()
+        code = _generate_code()
         self.keep(holder, app.with_given(self._digest(app, code), self.clock()))
         return code
 
     def mark_of(self, holder: Holder) -> Path | None:
         """Return the marker file showing that the operator has reset the officer's app, or None if there is none."""
         file = self._file(holder)
-        return _mark(file) if file and _mark(file).exists() else None
+        return _marker_path(file) if file and _marker_path(file).exists() else None
 
-    def _digest(self, app: App, typed: str) -> str:
+    def _digest(self, app: Authenticator, typed: str) -> str:
         return self._signer.secret(f"code {digits_in(typed)} of the app {app.salt}").hex()
 
     def _file(self, holder: Holder) -> Path | None:
         folder = self._signer.folder
-        return folder and folder / APPS / holder.sub.replace("/", "%2F")
+        return folder and folder / APPS_DIR / holder.sub.replace("/", "%2F")
 
-    def _read(self, holder: Holder) -> App | None:
+    def _read(self, holder: Holder) -> Authenticator | None:
         file = self._file(holder)
         if file is None:
             return self._in_memory.get(holder.sub)
@@ -163,32 +163,32 @@ class Apps:
             raise RuntimeError(f"{file} is damaged. Run: gongyue new-phone {file.name}") from None
 
 
-def files_in(folder: Path) -> dict[str, Path]:
+def authenticator_files(folder: Path) -> dict[str, Path]:
     """Return the files of all authenticator apps by e-mail address.
 
     Each file is listed under the officer's original address and the most recently used one. ``folder`` is the directory
     of the signing key.
     """
-    files = {file.name: file for file in (folder / APPS).glob("*@*")}
+    files = {file.name: file for file in (folder / APPS_DIR).glob("*@*")}
     for file in list(files.values()):
         with suppress(ValidationError):
             files.setdefault(_APP.validate_json(file.read_bytes()).account or file.name, file)
     return files
 
 
-def end_app(file: Path) -> None:
+def reset_authenticator(file: Path) -> None:
     """Delete an authenticator app's file and leave a reset marker, so that the officer must set up a new app.
 
     ``file`` is one of the paths from ``authenticator_files``.
     """
-    _mark(file).parent.mkdir(mode=0o700, exist_ok=True)
-    _mark(file).touch()
+    _marker_path(file).parent.mkdir(mode=0o700, exist_ok=True)
+    _marker_path(file).touch()
     file.unlink()
 
 
-def _mark(file: Path) -> Path:
-    return file.parent.with_name(ENDED) / file.name
+def _marker_path(file: Path) -> Path:
+    return file.parent.with_name(RESET_MARKERS_DIR) / file.name
 
 
-def _drawn() -> str:
-    return f"{secrets.randbelow(10**CODE_DIGITS):0{CODE_DIGITS}}"
+def _generate_code() -> str:
+    return f"{secrets.randbelow(10**RECOVERY_CODE_DIGITS):0{RECOVERY_CODE_DIGITS}}"

@@ -25,16 +25,16 @@ from starlette.routing import Route
 from services.portal.api import GATEWAY, Api, Refused, Visitor
 from services.portal.app import HERE
 from services.portal.association import KnownAssociation
-from services.signin.apps import CODE_DIGITS, Apps, Holder
+from services.signin.apps import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
 from services.signin.code_emails import CodeEmails, MailSettings
-from services.signin.codes import CodeOver, Codes, TooManyCodes, WrongCode, digits_in
-from services.signin.codes_page import CodesPage, tell
-from services.signin.frame import HEADERS, Frame
-from services.signin.mailbox import KnownMailbox
-from services.signin.numbers import TooManyNumbers, WrongNumber
-from services.signin.offices import Offices
+from services.signin.codes import CodeExpired, Codes, TooManyCodes, WrongCode, digits_in
+from services.signin.codes_page import RecoveryCodesPage, report_2fa_action
+from services.signin.frame import HEADERS, PageLayout
+from services.signin.mailbox import MailboxStatusCache
+from services.signin.numbers import TooManyTotpFailures, WrongTotpCode
+from services.signin.offices import OfficerDirectory
 from services.signin.origins import Redirects
-from services.signin.protocol import ANEW, DEVICE_SECONDS, Account, Provider
+from services.signin.protocol import DEVICE_SECONDS, REAUTH_PARAMS, Account, Provider
 from services.signin.second_factor import SecondFactor
 from services.signin.signer import Signer
 from services.signin.systems import Systems
@@ -43,14 +43,14 @@ from shared.kernel.addresses import is_mail_address
 from shared.kernel.headers import network_of
 from shared.kernel.text import normal_form
 from shared.logs import get_logger
-from shared.mail import fault_of, reason_of
+from shared.mail import classify_send_error, loggable_reason
 from shared.mail_pool import PoolBusy
-from shared.settings import SuiteSettings, officers_in
+from shared.settings import SuiteSettings, parse_officers
 
 log = get_logger(__name__)
 
-ATTEMPT = "gongyue_code"
-PAUSES = (1, 4, 15, 40)
+ATTEMPT_COOKIE = "gongyue_code"
+RETRY_DELAYS = (1, 4, 15, 40)
 """Delays in seconds between attempts to send a sign-in code while the API or the mail server is unavailable."""
 
 MESSAGES = {
@@ -110,18 +110,18 @@ class SignInByMail(Provider):
                 " NOTIFICATIONS_MAIL_FROM."
             )
         super().__init__(signer, suite.public_url.rstrip("/"), Redirects.of(suite))
-        self._officers = Offices(officers_in(suite.officers), signer, api)
+        self._officers = OfficerDirectory(parse_officers(suite.officers), signer, api)
         self._api = api
         self._association = KnownAssociation(api)
         self._emails = CodeEmails(suite, mail)
-        self._mailbox = KnownMailbox(signer, api)
+        self._mailbox = MailboxStatusCache(signer, api)
         self._codes = Codes(clock)
         self._has_numbers = suite.has_second_factor
-        self._apps = Apps(signer)
+        self._apps = AuthenticatorStore(signer)
         self._second_factor = SecondFactor(self._apps, urlsplit(self._url).hostname or "")
-        frame = Frame(self._association, suite.organ_zone)
+        frame = PageLayout(self._association, suite.organ_zone)
         self._systems = Systems(self, signer, api, self._url, frame)
-        self._codes_page = CodesPage(self, self._apps, api, self._url, frame)
+        self._codes_page = RecoveryCodesPage(self, self._apps, api, self._url, frame)
         loader = FileSystemLoader([Path(__file__).parent, HERE / "pages"])
         self._template = Environment(loader=loader, autoescape=True).get_template("page.html")
 
@@ -148,8 +148,8 @@ class SignInByMail(Provider):
             return person
         await self._officers.look_up(person)
         holder = self._holder(person)
-        lacks_number = holder is not None and self._second_factor.is_missing(holder, salt)
-        return "" if lacks_number or self._officers.is_replaced(person) else person
+        needs_totp = holder is not None and self._second_factor.is_missing(holder, salt)
+        return "" if needs_totp or self._officers.is_replaced(person) else person
 
     def _holder(self, address: str) -> Holder | None:
         """Return the officer with this address, or None if the address is not an officer's or 2FA is disabled."""
@@ -178,7 +178,7 @@ class SignInByMail(Provider):
         async with request.form() as form:
             address, code = str(form.get("address", "")), form.get("code")
             number, is_new_phone = form.get("number"), "new_phone" in form
-        attempt = request.cookies.get(ATTEMPT, "")
+        attempt = request.cookies.get(ATTEMPT_COOKIE, "")
         if number is not None:
             return await self._take_number(request, attempt, str(number), is_new_phone=is_new_phone)
         if code is not None:
@@ -193,22 +193,22 @@ class SignInByMail(Provider):
         """
         if self._second_factor.is_asked(attempt):
             return self._ask_number(attempt)
-        is_by_paper = len(digits_in(code)) == CODE_DIGITS
+        is_recovery_code = len(digits_in(code)) == RECOVERY_CODE_DIGITS
         try:
             person = self._codes.address_of(attempt)
             await self._officers.look_up(person)
             holder = self._holder(person)
-            take = partial(self._apps.take_printed, holder) if holder and is_by_paper else None
+            take = partial(self._apps.take_printed, holder) if holder and is_recovery_code else None
             self._codes.redeem(attempt, code, take)
         except WrongCode:
             return self._page("code", 422, message=MESSAGES["wrong"], address=address)
-        except CodeOver:
+        except CodeExpired:
             log.warning("sign_in_code_over", address=address)
             return self._page("address", 422, message=MESSAGES["over"], address=address)
         if self._officers.is_replaced(person):
             return self._page("address", 422, message=MESSAGES["replaced"])
         if holder:
-            self._second_factor.ask(attempt, holder, is_by_paper=is_by_paper)
+            self._second_factor.ask(attempt, holder, is_recovery_code=is_recovery_code)
             return self._ask_number(attempt)
         log.info("signed_in", person=person)
         return person
@@ -233,12 +233,12 @@ class SignInByMail(Provider):
             passed = self._second_factor.redeem(attempt, number, is_new_phone=is_new_phone)
         except Refused:
             return self._ask_number(attempt, 503, message=MESSAGES["untold"])
-        except WrongNumber:
+        except WrongTotpCode:
             message = MESSAGES["number"]
             return self._ask_number(attempt, 422, message=message, is_new_phone=is_new_phone)
-        except CodeOver:
+        except CodeExpired:
             return self._page("address", 422, message=MESSAGES["over"])
-        except TooManyNumbers:
+        except TooManyTotpFailures:
             return self._page("address", 429, message=MESSAGES["numbers"])
         if passed is None:
             return self._ask_number(attempt)
@@ -248,12 +248,14 @@ class SignInByMail(Provider):
                 await self._tell_of_phone(holder)
                 mark.unlink()
         log.info("signed_in", person=person)
-        response = RedirectResponse(f"?{request.url.remove_query_params(ANEW).query}", 303)
+        response = RedirectResponse(f"?{request.url.remove_query_params(REAUTH_PARAMS).query}", 303)
         self.begin_session(request, response, f"{person} {salt}")
         return response
 
     async def _tell_of_phone(self, holder: Holder) -> None:
-        await tell(Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en"), "new_phone")
+        await report_2fa_action(
+            Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en"), "new_phone"
+        )
 
     async def _send_code(self, request: Request, former: str, address: str) -> Response:
         """E-mail a sign-in code to the normalized address, and return the next page.
@@ -264,11 +266,11 @@ class SignInByMail(Provider):
         """
         if not is_mail_address(address):
             return self._page("address", 422, message=MESSAGES["address"], address=address)
-        was_here = await self.signed_in(request, DEVICE_SECONDS) == address
+        is_known_browser = await self.signed_in(request, DEVICE_SECONDS) == address
         attempt, code = self._codes.issue(address, former)
         later = None
         try:
-            if was_here or self._codes.count(attempt, _place_of(request)):
+            if is_known_browser or self._codes.count(attempt, _client_network(request)):
                 await self._emails.send(address, code, self._association.shown)
                 await self._mailbox.note(None)
             else:
@@ -276,16 +278,16 @@ class SignInByMail(Provider):
         except TooManyCodes:
             return self._page("address", 429, message=MESSAGES["many"], address=address)
         except (SMTPException, OSError) as error:
-            log.warning("sign_in_code_not_sent", reason=reason_of(error))
+            log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
             is_busy = isinstance(error, PoolBusy)
-            if own := None if is_busy else fault_of(error, address):
+            if own := None if is_busy else classify_send_error(error, address):
                 await self._mailbox.note(own)
             message = MESSAGES["mailbox" if own or is_busy else "unsent"]
             response = self._page("address", 503, message=message, address=address, is_unsent=True)
         else:
             response = self._page("code", 200, address=address, is_busy=later is not None)
         response.background = later
-        self.remember(response, ATTEMPT, attempt)
+        self.remember(response, ATTEMPT_COOKIE, attempt)
         return response
 
     async def _send_if_known(self, address: str, code: str) -> None:
@@ -295,14 +297,14 @@ class SignInByMail(Provider):
         a change in the alarm would reveal that the address is known.
         """
         api = Api(self._api, Visitor(self._signer.token(sub=address)), "en")
-        for pause in (*PAUSES, None):
+        for pause in (*RETRY_DELAYS, None):
             try:
                 if self._officers.of(address) or (await api.get("register/caller"))["is_known"]:
                     await self._emails.send(address, code, self._association.shown)
                 return
             except (Refused, SMTPException, OSError) as error:
                 if pause is None:
-                    log.warning("sign_in_code_not_sent", reason=reason_of(error))
+                    log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
                     return
                 await asyncio.sleep(pause)
 
@@ -312,7 +314,7 @@ class SignInByMail(Provider):
         return HTMLResponse(self._template.render(step=step, **shown), status, HEADERS)
 
 
-def _place_of(request: Request) -> str:
+def _client_network(request: Request) -> str:
     """Return the client's network for rate limiting, from the gateway's ``X-Real-IP`` header if it is set."""
     named = request.headers.get("x-real-ip", "")
     try:

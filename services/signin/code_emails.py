@@ -8,13 +8,19 @@ from email.utils import formatdate, make_msgid, parseaddr
 from typing import Any, Protocol
 from urllib.parse import urlsplit
 
-from shared.kernel.association import ANY_SERVER, Association, Sender, from_header, signed
+from shared.kernel.association import (
+    SEVEN_BIT_POLICY,
+    Association,
+    Sender,
+    from_header,
+    with_signature,
+)
 from shared.kernel.codes import in_groups
 from shared.mail import is_before_recipient
 from shared.mail_pool import MailPool, PoolBusy
 from shared.settings import SuiteSettings
 
-FAILURES_A_MINUTE = 4
+MAX_FAILURES_PER_MINUTE = 4
 """Number of failed SMTP connections within a minute after which further sends fail immediately.
 
 A mail provider that has blocked the sender counts every connection attempt.
@@ -54,7 +60,7 @@ class CodeEmails:
         self._url = suite.public_url.rstrip("/")
         self._pool = mail.mail_pool(suite)
         self._sender = mail.mail_from
-        self._failures: deque[tuple[float, Exception]] = deque(maxlen=FAILURES_A_MINUTE)
+        self._failures: deque[tuple[float, Exception]] = deque(maxlen=MAX_FAILURES_PER_MINUTE)
 
     async def send(self, address: str, code: str, association: Mapping[str, Any]) -> None:
         """E-mail the sign-in ``code`` to ``address``. Raise ``SMTPException`` or ``OSError`` on failure.
@@ -64,7 +70,7 @@ class CodeEmails:
         known = Association(**{name: association.get(name) for name in SIGNATURE})
         email = self._written(address, code, Sender(self._sender, known))
         if (
-            len(self._failures) == FAILURES_A_MINUTE
+            len(self._failures) == MAX_FAILURES_PER_MINUTE
             and time.monotonic() - self._failures[0][0] < 60
         ):
             raise self._failures[-1][1].with_traceback(None)
@@ -79,11 +85,11 @@ class CodeEmails:
         self._failures.clear()
 
     def _written(self, address: str, code: str, sender: Sender) -> bytes:
-        shown = in_groups(code)
-        letter = EmailMessage(policy=ANY_SERVER)
-        letter["To"] = address
-        letter["Subject"] = f"{shown} 登录验证码 · Your code to sign in"
-        letter["Date"], letter["Auto-Submitted"] = formatdate(), "auto-generated"
-        letter["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
-        letter.set_content(signed(EMAIL.format(code=shown, url=self._url), sender))
-        return from_header(sender) + letter.as_bytes()
+        grouped_code = in_groups(code)
+        message = EmailMessage(policy=SEVEN_BIT_POLICY)
+        message["To"] = address
+        message["Subject"] = f"{grouped_code} 登录验证码 · Your code to sign in"
+        message["Date"], message["Auto-Submitted"] = formatdate(), "auto-generated"
+        message["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
+        message.set_content(with_signature(EMAIL.format(code=grouped_code, url=self._url), sender))
+        return from_header(sender) + message.as_bytes()

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from itertools import takewhile
 
-from shared.http.throttling import Limits
+from shared.http.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 from shared.kernel.text import normal_form
 
@@ -19,23 +19,23 @@ DIGITS = 8
 With the rate limits below, an attacker who guesses for a whole year has a 1 in 95 chance of success.
 """
 
-LIFE_SECONDS = 10 * 60
-TRIES = 5
+CODE_LIFETIME_SECONDS = 10 * 60
+MAX_CODE_TRIES = 5
 HOUR = 3600
-MAILS_TO_ONE_ADDRESS = 24
-MAILS_FROM_ONE_PLACE = 12
+MAX_EMAILS_PER_ADDRESS = 24
+MAX_EMAILS_PER_NETWORK = 12
 """Maximum number of sign-in e-mails per hour to one address that can be requested from one network.
 
 It is below the limit per address, so that a third party cannot use up another person's quota.
 """
 
-MAILS = 600
+MAX_EMAILS_TOTAL = 600
 """Maximum total number of sign-in e-mails per hour whose code is never entered.
 
 Without this limit, anyone could send unsolicited e-mail in the association's name.
 """
 
-ANYBODY = ""
+GLOBAL_LIMIT_KEY = ""
 """The rate limit key under which e-mails to all addresses are counted."""
 
 
@@ -47,7 +47,7 @@ class WrongCode(Exception):
     """Raised when a sign-in code is wrong but the user may try again."""
 
 
-class CodeOver(Exception):
+class CodeExpired(Exception):
     """Raised when a sign-in attempt has no valid code.
 
     The code was already used, has expired, was entered wrongly too often, or belongs to another browser.
@@ -69,7 +69,7 @@ class _Attempt:
     address: str
     code: str
     ends_at: float
-    tries: int = TRIES
+    tries: int = MAX_CODE_TRIES
     counted: list[tuple[str, int]] = field(default_factory=list)
 
 
@@ -79,7 +79,7 @@ class Codes:
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
         self._attempts: dict[str, _Attempt] = {}
-        self._limits = Limits(clock)
+        self._limits = RateLimiter(clock)
 
     def issue(self, address: str, former: str = "") -> tuple[str, str]:
         """Start a sign-in attempt and return its id, for the browser only, and its code, for the e-mail.
@@ -96,11 +96,11 @@ class Codes:
             code = f"{secrets.randbelow(10**DIGITS):0{DIGITS}}"
             former, attempt = secrets.token_urlsafe(24), _Attempt(address, code, now)
         self._attempts.pop(former, None)  # reinsert, so that the dict stays ordered by expiry
-        attempt.ends_at = now + LIFE_SECONDS
+        attempt.ends_at = now + CODE_LIFETIME_SECONDS
         self._attempts[former] = attempt
         return former, attempt.code
 
-    def count(self, id: str, place: str = "") -> bool:
+    def count(self, id: str, network: str = "") -> bool:
         """Charge one sign-in e-mail for this attempt against the rate limits.
 
         Return False if the global limit is exceeded, in which case only known addresses may get the e-mail. Raise
@@ -109,12 +109,12 @@ class Codes:
         """
         attempt = self._attempts[id]
         try:
-            self._count(attempt, f"{attempt.address} {place}", MAILS_FROM_ONE_PLACE)
-            self._count(attempt, attempt.address, MAILS_TO_ONE_ADDRESS)
+            self._count(attempt, f"{attempt.address} {network}", MAX_EMAILS_PER_NETWORK)
+            self._count(attempt, attempt.address, MAX_EMAILS_PER_ADDRESS)
         except TooOften:
             raise TooManyCodes from None
         try:
-            self._count(attempt, ANYBODY, MAILS)
+            self._count(attempt, GLOBAL_LIMIT_KEY, MAX_EMAILS_TOTAL)
         except TooOften:
             return False
         return True
@@ -139,17 +139,17 @@ class Codes:
         if is_right or attempt.tries == 0:
             del self._attempts[id]
         if is_right:
-            for name, most in attempt.counted:
-                self._limits.give_back(name, most, HOUR)
+            for name, limit in attempt.counted:
+                self._limits.give_back(name, limit, HOUR)
             return attempt.address
-        raise WrongCode if attempt.tries else CodeOver
+        raise WrongCode if attempt.tries else CodeExpired
 
     def _valid(self, id: str) -> _Attempt:
         attempt = self._attempts.get(id)
         if attempt is None or attempt.ends_at <= self._clock():
-            raise CodeOver
+            raise CodeExpired
         return attempt
 
-    def _count(self, attempt: _Attempt, name: str, most: int) -> None:
-        self._limits.check(name, most, HOUR)
-        attempt.counted.append((name, most))
+    def _count(self, attempt: _Attempt, name: str, limit: int) -> None:
+        self._limits.check(name, limit, HOUR)
+        attempt.counted.append((name, limit))

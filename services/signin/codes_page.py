@@ -18,9 +18,9 @@ from starlette.routing import Route
 from services.portal.api import Api, Refused, Visitor
 from services.portal.app import check_site
 from services.portal.words import LANGUAGES
-from services.signin.apps import Apps, Holder
-from services.signin.frame import Frame
-from services.signin.numbers import App, TooManyNumbers, WrongNumber
+from services.signin.apps import AuthenticatorStore, Holder
+from services.signin.frame import PageLayout
+from services.signin.numbers import Authenticator, TooManyTotpFailures, WrongTotpCode
 from services.signin.protocol import PREFIX, Provider
 from shared.kernel.codes import in_groups
 from shared.kernel.text import Text
@@ -42,7 +42,7 @@ NO_APP = Text(
 NO_COLLEAGUE = Text("请选择一位在任的同事。", "Choose a colleague who is in office.")
 
 
-async def tell(api: Api, what: str, colleague: Officer | None = None) -> None:
+async def report_2fa_action(api: Api, what: str, colleague: Officer | None = None) -> None:
     """Report the caller's 2FA action to the membership service, which notifies all officers.
 
     Raise ``Refused`` if the API call fails.
@@ -59,7 +59,7 @@ def holder_of(officer: Officer) -> Holder:
     return Holder(officer["sub"], officer["account"], officer["departures"])
 
 
-class CodesPage:
+class RecoveryCodesPage:
     """The web page for an officer's 2FA recovery codes and for reset codes for colleagues.
 
     ``http`` is a client for the API, and ``url`` is the installation's public URL. ``apps`` stores the officers'
@@ -67,7 +67,12 @@ class CodesPage:
     """
 
     def __init__(
-        self, provider: Provider, apps: Apps, http: httpx.AsyncClient, url: str, frame: Frame
+        self,
+        provider: Provider,
+        apps: AuthenticatorStore,
+        http: httpx.AsyncClient,
+        url: str,
+        frame: PageLayout,
     ) -> None:
         self._provider = provider
         self._apps = apps
@@ -96,17 +101,17 @@ class CodesPage:
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': request.url.path})}", 303)
         api = Api(self._http, Visitor(await self._provider.token_of(person)), language)
-        draw = await self._frame.around(api, "/codes")
+        render = await self._frame.around(api, "/codes")
         try:
             own = await api.get("officers/self")
             everybody = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
         except Refused as refused:
-            return draw("refused", refused.status, refusal=refused)
+            return render("refused", refused.status, refusal=refused)
         app = self._apps.find(holder_of(own))
         if app is None or not has_numbers:
-            return draw("codes", 200, left=None)
+            return render("codes", 200, left=None)
         others = [o for o in everybody if o["status"] != "left" and o["id"] != own["id"]]
-        show = partial(draw, "codes", others=others, chosen=chosen, left=len(app.printed))
+        show = partial(render, "codes", others=others, chosen=chosen, left=len(app.printed))
         if request.method != "POST":
             return show(200)
         try:
@@ -122,7 +127,7 @@ class CodesPage:
 
     async def _print(self, api: Api, own: Officer, number: str) -> dict[str, Any]:
         self._confirm(api, own, number)
-        await tell(api, "printed")
+        await report_2fa_action(api, "printed")
         codes = self._apps.print_codes(holder_of(own), self._app_of(api, own))
         now = datetime.fromtimestamp(self._apps.clock(), UTC).isoformat()
         return {"sheet": list(map(in_groups, codes)), "own": own, "url": self._url, "now": now}
@@ -131,31 +136,31 @@ class CodesPage:
         self, api: Api, own: Officer, number: str, colleague: Officer | None
     ) -> dict[str, Any]:
         if colleague is None:
-            raise _refused(api, 422, NO_COLLEAGUE)
+            raise _page_error(api, 422, NO_COLLEAGUE)
         self._app_of(api, colleague)
         self._confirm(api, own, number)
-        await tell(api, "given", colleague)
+        await report_2fa_action(api, "given", colleague)
         code = self._apps.give_code(holder_of(colleague), self._app_of(api, colleague))
         return {"code": in_groups(code), "colleague": colleague}
 
     def _confirm(self, api: Api, own: Officer, number: str) -> None:
         try:
             self._apps.take_number(holder_of(own), self._app_of(api, own), number)
-        except WrongNumber:
-            raise _refused(api, 422, WRONG) from None
-        except TooManyNumbers:
-            raise _refused(api, 429, BLOCKED) from None
+        except WrongTotpCode:
+            raise _page_error(api, 422, WRONG) from None
+        except TooManyTotpFailures:
+            raise _page_error(api, 429, BLOCKED) from None
 
-    def _app_of(self, api: Api, officer: Officer) -> App:
+    def _app_of(self, api: Api, officer: Officer) -> Authenticator:
         """Load the officer's current authenticator app, or raise ``Refused`` if there is none.
 
         Call this again after each API call, because concurrent requests may have changed the app.
         """
         app = self._apps.find(holder_of(officer))
         if app is None:
-            raise _refused(api, 409, NO_APP)
+            raise _page_error(api, 409, NO_APP)
         return app
 
 
-def _refused(api: Api, status: int, why: Text) -> Refused:
+def _page_error(api: Api, status: int, why: Text) -> Refused:
     return Refused(status, {"title": why.zh if api.language == "zh" else why.en})

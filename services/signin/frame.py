@@ -19,7 +19,7 @@ from services.signin.protocol import PREFIX
 HEADERS = {"Content-Security-Policy": POLICY, "Cache-Control": "no-store"}
 
 
-class Frame:
+class PageLayout:
     """The portal's page layout: header, menus and footer. ``zone`` is the association's time zone."""
 
     def __init__(self, association: KnownAssociation, zone: ZoneInfo) -> None:
@@ -38,7 +38,7 @@ class Frame:
         await self._association.refresh()
         words = Words(api.language, self._zone)
 
-        def draw(template: str, status: int, **shown: Any) -> Response:
+        def draw(template: str, status: int, **context: Any) -> Response:
             page = self._templates.get_template(f"{template}.html").render(
                 w=words,
                 t=words.text,
@@ -49,7 +49,7 @@ class Frame:
                 sections=SECTIONS,
                 groups=GROUPS,
                 chapter_for=chapter_for,
-                **shown,
+                **context,
             )
             return HTMLResponse(page, status, HEADERS)
 

@@ -18,11 +18,11 @@ from shared.kernel.mailbox import MailboxFault
 CACHE_SECONDS = 3
 """How long the mailbox status is cached. This is longer than the gateway caches a public response."""
 
-SIGN_IN = "sign-in"
+REPORTER_SUBJECT = "sign-in"
 """The ``sub`` claim of the token for mailbox reports. It is not an e-mail address, so it cannot belong to a person."""
 
 
-class KnownMailbox:
+class MailboxStatusCache:
     """The cached status of the association's outgoing mailbox.
 
     ``is_refusing`` is the same for every visitor. While the API is unavailable, it reflects the results of sending
@@ -51,7 +51,7 @@ class KnownMailbox:
         if fault is None and not self.is_refusing:
             return
         self.is_refusing, self._old_at = fault is not None, time.monotonic() + CACHE_SECONDS
-        token = self._signer.token(sub=SIGN_IN, roles=[Role.OPERATOR])
+        token = self._signer.token(sub=REPORTER_SUBJECT, roles=[Role.OPERATOR])
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):
                 api = Api(self._http, Visitor(token), "en")

@@ -10,26 +10,26 @@ from pyotp import TOTP
 from pyotp.exceptions import OTPVerificationError
 
 DAY = 24 * 3600
-WRONG_IN_A_DAY = 10
+MAX_FAILURES_PER_DAY = 10
 """Maximum number of wrong TOTP codes within a day.
 
 An attacker who can read an officer's e-mail and guesses for a year has a 1 in 90 chance of success.
 """
 
-EARLY_OR_LATE = 1
+MAX_DRIFT_STEPS = 1
 """Allowed clock drift of an authenticator app, in time steps of 30 seconds."""
 
 
-class WrongNumber(Exception):
+class WrongTotpCode(Exception):
     """Raised when a TOTP or recovery code is wrong or was already used. The user may try again."""
 
 
-class TooManyNumbers(Exception):
+class TooManyTotpFailures(Exception):
     """Raised when too many wrong TOTP codes were entered within a day. Even a correct code is then rejected."""
 
 
 @dataclass(frozen=True, slots=True)
-class App:
+class Authenticator:
     """The stored state of an officer's authenticator app (TOTP).
 
     - ``key``, ``salt``: the id of the signing key, and a random salt. The TOTP secret is derived from that key and the
@@ -59,23 +59,23 @@ class App:
         self.check_not_blocked(now)
         try:
             step = TOTP(secret).verify_and_get_timecode(
-                number, for_time=now, valid_window=EARLY_OR_LATE
+                number, for_time=now, valid_window=MAX_DRIFT_STEPS
             )
         except OTPVerificationError:
-            raise WrongNumber from None
+            raise WrongTotpCode from None
         if step <= self.step:
-            raise WrongNumber
+            raise WrongTotpCode
         return replace(self, step=step)
 
     def check_not_blocked(self, now: float) -> None:
         """Raise ``TooManyTotpFailures`` if too many wrong codes were entered within the last day."""
-        if len(self._wrong_lately(now)) >= WRONG_IN_A_DAY:
-            raise TooManyNumbers
+        if len(self._wrong_lately(now)) >= MAX_FAILURES_PER_DAY:
+            raise TooManyTotpFailures
 
     def after_printed(self, digest: str) -> Self:
         """Return a copy of the app with a recovery code used up. Raise ``WrongTotpCode`` if ``digest`` matches none."""
         if digest not in self.printed:
-            raise WrongNumber
+            raise WrongTotpCode
         return replace(self, printed=tuple(one for one in self.printed if one != digest))
 
     def with_given(self, digest: str, now: float) -> Self:

@@ -16,27 +16,27 @@ import httpx
 from services.portal.api import Api, Refused, Visitor
 from services.signin.signer import Signer
 from shared.kernel.actor import Role, Subject
-from shared.kernel.officer import Named, Officer
+from shared.kernel.officer import Officer, RolesByAddress
 
-ANSWERS = "offices.json"
+CACHE_FILE = "offices.json"
 """Name of the file, next to the signing key, that caches officer lookups for use while the membership service is
 down.
 """
 
-ASK_SECONDS = 5
+LOOKUP_TIMEOUT_SECONDS = 5
 
 
-class Offices:
+class OfficerDirectory:
     """A cache of officers and external reviewers by e-mail address, as of the last ``look_up`` of each address.
 
     ``named`` holds the officers listed in ``GONGYUE_OFFICERS``.
     """
 
-    def __init__(self, named: Named, signer: Signer, http: httpx.AsyncClient) -> None:
+    def __init__(self, named: RolesByAddress, signer: Signer, http: httpx.AsyncClient) -> None:
         self._named = named
         self._signer = signer
         self._http = http
-        self._file = signer.folder and signer.folder / ANSWERS
+        self._file = signer.folder and signer.folder / CACHE_FILE
         self._answers: dict[str, Mapping[str, Any]] = {}
         if self._file:
             with suppress(FileNotFoundError, ValueError):
@@ -49,7 +49,7 @@ class Offices:
         """
         api = Api(self._http, Visitor(self._signer.token(sub=address)), "en")
         try:
-            async with asyncio.timeout(ASK_SECONDS):
+            async with asyncio.timeout(LOOKUP_TIMEOUT_SECONDS):
                 found = await api.get("officers/self")
         except TimeoutError:
             return

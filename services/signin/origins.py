@@ -6,13 +6,13 @@ from typing import Self
 
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.logs import get_logger
-from shared.origins import origins_in
+from shared.origins import parse_origins
 from shared.settings import SuiteSettings
 
 log = get_logger(__name__)
 
 
-BACK = "/signed-in"
+CALLBACK_PATH = "/signed-in"
 
 _URI = re.compile(r"(https?://[^/?#@]+)(?:[/?][^#]*)?")
 
@@ -29,7 +29,7 @@ class Redirects:
         """Build the allowlist from the installation's own URL, the sign-in origins and the additional redirect URIs."""
         url = suite.public_url.rstrip("/")
         origins = {url, *(one for one in _sign_in_origins(suite) if _can_sign_in(one, url))}
-        signed_in = {origin + BACK for origin in origins}
+        signed_in = {origin + CALLBACK_PATH for origin in origins}
         for uri in suite.sign_in_redirect_uris.replace(",", " ").split():
             found = _URI.fullmatch(uri)
             if found and "*" not in uri and _can_sign_in(found[1], url):
@@ -65,7 +65,7 @@ def _sign_in_origins(suite: SuiteSettings) -> list[str]:
         return []
     if setting:
         warn_of_malformed_origins("GONGYUE_SIGN_IN_ORIGINS", setting)
-        return origins_in(setting)
+        return parse_origins(setting)
     if suite.origins:
         log.warning(
             "sign_in_origins_not_set",

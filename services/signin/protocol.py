@@ -20,46 +20,46 @@ from starlette.responses import JSONResponse, PlainTextResponse, RedirectRespons
 from starlette.routing import Route
 
 from services.portal.sign_in import TOKEN_COOKIES
-from services.signin.origins import BACK, Redirects
-from services.signin.sessions import SESSION_SECONDS, Renewal, Sessions, end_of
-from services.signin.signer import LIFETIME_SECONDS, PAGES, Signer
+from services.signin.origins import CALLBACK_PATH, Redirects
+from services.signin.sessions import SESSION_SECONDS, Renewal, Sessions, session_expiry
+from services.signin.signer import DEFAULT_CLIENT_ID, LIFETIME_SECONDS, Signer
 from shared.kernel.actor import Role, Scope
 from shared.kernel.headers import credentials_in
 
 PREFIX = "/issuer"
-SESSION = "gongyue_session"
+SESSION_COOKIE = "gongyue_session"
 DEVICE_SECONDS = 365 * 24 * 3600
 """Lifetime of the provider's cookies, and so how long a browser is recognized after its last sign-in."""
 
 CODE_SECONDS = 60
-LAST_SECONDS = 60
+MIN_REMAINING_SECONDS = 60
 """Minimum remaining session lifetime for issuing a token to another site.
 
 With shorter-lived tokens, client libraries would renew them every second.
 """
 
-SYSTEM = "system-"
+SYSTEM_PREFIX = "system-"
 """Prefix of the client ids of connected systems."""
 
 GRANT_TYPES = ("authorization_code", "refresh_token", "client_credentials")
-UNKNOWN_PAGE = (
-    f"unknown redirect_uri. It must be <origin>{BACK}, and the operator must name the origin in GONGYUE_SIGN_IN_ORIGINS and GONGYUE_ALLOWED_ORIGINS."
+UNKNOWN_REDIRECT_MESSAGE = (
+    f"unknown redirect_uri. It must be <origin>{CALLBACK_PATH}, and the operator must name the origin in GONGYUE_SIGN_IN_ORIGINS and GONGYUE_ALLOWED_ORIGINS."
     " The operator can list other addresses in GONGYUE_SIGN_IN_REDIRECT_URIS."
     " If this site has https, the page needs it too, except on localhost.\n"
-    f"redirect_uri 须为 <origin>{BACK}，且运维人员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
+    f"redirect_uri 须为 <origin>{CALLBACK_PATH}，且运维人员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
     "其他地址须列入 GONGYUE_SIGN_IN_REDIRECT_URIS。"
     "本站使用 https 时，该页面也须使用 https（localhost 除外）。"
 )
-ANEW = ("prompt", "max_age")
+REAUTH_PARAMS = ("prompt", "max_age")
 """The authorization request parameters with which a client can force the user to sign in again."""
 
-_READABLE = {"Access-Control-Allow-Origin": "*"}
+_CORS_HEADERS = {"Access-Control-Allow-Origin": "*"}
 """CORS headers for responses that do not depend on a cookie.
 
 Any origin may read them, because only an allowed origin can obtain an authorization code.
 """
 
-_NO_STORE = _READABLE | {"Cache-Control": "no-store"}
+_NO_STORE = _CORS_HEADERS | {"Cache-Control": "no-store"}
 
 
 class Account(NamedTuple):
@@ -147,40 +147,40 @@ class Provider(ABC):
                 "client_secret_post",
             ],
         }
-        return JSONResponse(described, headers=_READABLE)
+        return JSONResponse(described, headers=_CORS_HEADERS)
 
     async def jwks(self, _: Request) -> Response:
         """Serve the public keys as a JWKS. The first request generates the RSA key, which takes a moment."""
         keys = await asyncio.to_thread(self._signer.id_token_keys)
-        return JSONResponse(keys, headers=_READABLE)
+        return JSONResponse(keys, headers=_CORS_HEADERS)
 
     async def authorize(self, request: Request) -> Response:
         """Handle an authorization request: authenticate the user, then redirect to the client with an authorization
         code.
         """
-        asked, session = request.query_params, request.cookies.get(SESSION, "")
-        page = asked.get("redirect_uri", "")
+        params, session = request.query_params, request.cookies.get(SESSION_COOKIE, "")
+        page = params.get("redirect_uri", "")
         if page not in self._redirects.signed_in:
-            return PlainTextResponse(UNKNOWN_PAGE, 400)
-        if asked.get("code_challenge_method") != "S256" or not asked.get("code_challenge"):
+            return PlainTextResponse(UNKNOWN_REDIRECT_MESSAGE, 400)
+        if params.get("code_challenge_method") != "S256" or not params.get("code_challenge"):
             return PlainTextResponse("needs a code_challenge with S256", 400)
         known = await self.person_in(session)
-        if known and _wants_anew(asked, session):
+        if known and _requires_reauth(params, session):
             known = ""
-        is_silent = asked.get("prompt") == "none"
+        is_silent = params.get("prompt") == "none"
         person = known if is_silent else await self.recognise(request, known)
         if isinstance(person, Response):
             return person
         if not person:
-            return _back(page, asked, error="login_required")
+            return _redirect_to_client(page, params, error="login_required")
         # Read the roles now: a person who becomes an officer before the code is redeemed has not passed 2FA.
         account = await self.account_of(person)
         now, code = time.time(), secrets.token_urlsafe(24)
-        response = _back(page, asked, code=code)
+        response = _redirect_to_client(page, params, code=code)
         if person != known:
             session = self.begin_session(request, response, person)
         self._grants = {code: one for code, one in self._grants.items() if one.ends_at > now}
-        self._grants[code] = _Grant(account, session, asked, now + CODE_SECONDS)
+        self._grants[code] = _Grant(account, session, params, now + CODE_SECONDS)
         return response
 
     async def token(self, request: Request) -> Response:
@@ -205,7 +205,7 @@ class Provider(ABC):
         """
         if request.method == "OPTIONS":
             return Response(
-                None, 204, _READABLE | {"Access-Control-Allow-Headers": "Authorization"}
+                None, 204, _CORS_HEADERS | {"Access-Control-Allow-Headers": "Authorization"}
             )
         token = credentials_in(request.headers.get("authorization"), "Bearer")
         if sub := self._signer.subject_of(token or ""):
@@ -218,20 +218,20 @@ class Provider(ABC):
 
         A ``post_logout_redirect_uri`` that is not on the allowlist is ignored.
         """
-        asked = request.query_params
+        params = request.query_params
         if request.method == "POST":  # a cross-site request carries the cookie only with GET
             async with request.form() as form:
-                given = {**asked, **form}
-            kept: dict[str, object] = {
+                given = {**params, **form}
+            forwarded: dict[str, object] = {
                 name: given[name] for name in ("post_logout_redirect_uri", "state") if name in given
             }
-            return RedirectResponse(f"{PREFIX}/sign-out?{urlencode(kept)}", 303)
-        page = asked.get("post_logout_redirect_uri", "")
+            return RedirectResponse(f"{PREFIX}/sign-out?{urlencode(forwarded)}", 303)
+        page = params.get("post_logout_redirect_uri", "")
         if page not in self._redirects.signed_out:
-            page = self._url + BACK
-        self._sessions.end(request.cookies.get(SESSION, ""))
-        response = _back(page, asked)
-        response.delete_cookie(SESSION, path=PREFIX)
+            page = self._url + CALLBACK_PATH
+        self._sessions.end(request.cookies.get(SESSION_COOKIE, ""))
+        response = _redirect_to_client(page, params)
+        response.delete_cookie(SESSION_COOKIE, path=PREFIX)
         for name in request.cookies.keys() & TOKEN_COOKIES:
             response.delete_cookie(name)
         return response
@@ -241,7 +241,7 @@ class Provider(ABC):
 
         A session that expired up to ``late_seconds`` ago also counts, unless the person has signed out.
         """
-        return await self.person_in(request.cookies.get(SESSION, ""), late_seconds)
+        return await self.person_in(request.cookies.get(SESSION_COOKIE, ""), late_seconds)
 
     async def person_in(self, session: str, late_seconds: int = 0) -> str:
         """Return the name of the person signed in with the ``session`` token, or an empty string.
@@ -256,9 +256,9 @@ class Provider(ABC):
 
         The browser's previous session is revoked, because the user could not sign out of it afterwards.
         """
-        self._sessions.end(request.cookies.get(SESSION, ""))
+        self._sessions.end(request.cookies.get(SESSION_COOKIE, ""))
         session = self._signer.proof(name, SESSION_SECONDS)
-        self.remember(response, SESSION, session)
+        self.remember(response, SESSION_COOKIE, session)
         return session
 
     def remember(self, response: Response, name: str, value: str) -> None:
@@ -282,16 +282,16 @@ class Provider(ABC):
             or not self._sessions.name_in(grant.session)
         ):
             return None
-        asked, page = grant.asked, grant.asked["redirect_uri"]
+        params, page = grant.asked, grant.asked["redirect_uri"]
         digest = hashlib.sha256(str(form.get("code_verifier")).encode()).digest()
         challenge = base64.urlsafe_b64encode(digest).decode().rstrip("=")
-        if challenge != asked["code_challenge"] or form.get("redirect_uri", page) != page:
+        if challenge != params["code_challenge"] or form.get("redirect_uri", page) != page:
             return None
-        if page == self._url + BACK:  # the portal renews its tokens with the cookie
+        if page == self._url + CALLBACK_PATH:  # the portal renews its tokens with the cookie
             sub, roles = grant.account
             return {"access_token": self._signer.token(sub=sub, roles=roles), "scope": "openid"}
-        renewal = Renewal(grant.session, asked.get("client_id", PAGES))
-        claims = {"nonce": asked["nonce"]} if "nonce" in asked else {}
+        renewal = Renewal(grant.session, params.get("client_id", DEFAULT_CLIENT_ID))
+        claims = {"nonce": params["nonce"]} if "nonce" in params else {}
         return await self._for_page(renewal, self._sessions.refresh_token(renewal), **claims)
 
     async def _for_refresh_token(self, token: str) -> Mapping[str, object] | None:
@@ -309,13 +309,13 @@ class Provider(ABC):
         The session and the roles are checked on every call, so a token never outlives the session or has more roles
         than the user.
         """
-        person, ends_at = await self.person_in(renewal.session), end_of(renewal.session)
+        person, ends_at = await self.person_in(renewal.session), session_expiry(renewal.session)
         if not person:
             return None
         sub, roles = await self.account_of(person)
         now = int(time.time())
         seconds = min(LIFETIME_SECONDS, ends_at - now)
-        if seconds <= LAST_SECONDS:
+        if seconds <= MIN_REMAINING_SECONDS:
             return None
         return {
             "access_token": self._signer.token(
@@ -359,7 +359,7 @@ class Provider(ABC):
 
 def _is_system(name: str) -> bool:
     """Check whether ``name`` is a system's client id. A person's e-mail address may have the same prefix."""
-    return name.startswith(SYSTEM) and "@" not in name
+    return name.startswith(SYSTEM_PREFIX) and "@" not in name
 
 
 def _tokens(given: Mapping[str, object]) -> Response:
@@ -367,17 +367,17 @@ def _tokens(given: Mapping[str, object]) -> Response:
     return JSONResponse(answer, headers=_NO_STORE)
 
 
-def _back(page: str, asked: QueryParams, **result: str) -> Response:
-    if "state" in asked:
-        result["state"] = asked["state"]
+def _redirect_to_client(page: str, params: QueryParams, **result: str) -> Response:
+    if "state" in params:
+        result["state"] = params["state"]
     mark = "&" if "?" in page else "?"
     return RedirectResponse(f"{page}{mark}{urlencode(result)}" if result else page, 303)
 
 
-def _wants_anew(asked: QueryParams, session: str) -> bool:
+def _requires_reauth(params: QueryParams, session: str) -> bool:
     """Check whether ``prompt`` or ``max_age`` requires a new sign-in (OpenID Connect Core 1.0, section 3.1.2.1)."""
-    age = time.time() - (end_of(session) - SESSION_SECONDS)
+    age = time.time() - (session_expiry(session) - SESSION_SECONDS)
     with suppress(KeyError, ValueError):
-        if age > int(asked["max_age"]):
+        if age > int(params["max_age"]):
             return True
-    return "login" in asked.get("prompt", "").split()
+    return "login" in params.get("prompt", "").split()

@@ -6,17 +6,17 @@ from typing import NamedTuple
 import segno
 from pyotp import TOTP
 
-from services.signin.apps import Apps, Holder
-from services.signin.codes import CodeOver
-from services.signin.numbers import App, TooManyNumbers, WrongNumber
+from services.signin.apps import AuthenticatorStore, Holder
+from services.signin.codes import CodeExpired
+from services.signin.numbers import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-LIFE_SECONDS = 30 * 60
+ATTEMPT_LIFETIME_SECONDS = 30 * 60
 """Lifetime of a 2FA attempt, long enough to install an authenticator app."""
 
-TRIES = 5
+MAX_TOTP_TRIES = 5
 """Number of wrong TOTP codes after which the officer must request a new sign-in code by e-mail."""
 
 
@@ -42,11 +42,11 @@ class _Attempt:
     """
 
     holder: Holder
-    app: App
+    app: Authenticator
     ends_at: float
     relies_on: str = ""
     is_new_phone: bool = False
-    tries: int = TRIES
+    tries: int = MAX_TOTP_TRIES
 
 
 class SecondFactor:
@@ -56,9 +56,9 @@ class SecondFactor:
     id.
     """
 
-    def __init__(self, apps: Apps, place: str) -> None:
+    def __init__(self, apps: AuthenticatorStore, issuer_name: str) -> None:
         self._apps = apps
-        self._place = place
+        self._place = issuer_name
         self._attempts: dict[str, _Attempt] = {}
 
     def is_missing(self, holder: Holder, salt: str = "") -> bool:
@@ -69,17 +69,19 @@ class SecondFactor:
         app = self._apps.find(holder)
         return app is None or app.salt != salt
 
-    def ask(self, id: str, holder: Holder, *, is_by_paper: bool = False) -> None:
+    def ask(self, id: str, holder: Holder, *, is_recovery_code: bool = False) -> None:
         """Start a 2FA attempt for an officer whose e-mail address has been verified.
 
         ``is_recovery_code`` means that a recovery code replaced the e-mailed code, so only a TOTP code is accepted
         next.
         """
-        now, kept = self._apps.clock(), self._apps.find(holder)
+        now, current_app = self._apps.clock(), self._apps.find(holder)
         self._attempts = {id: one for id, one in self._attempts.items() if one.ends_at > now}
-        if kept or not is_by_paper:
-            relies_on = kept.salt if kept and is_by_paper else ""
-            self._attempts[id] = _Attempt(holder, self._apps.new(), now + LIFE_SECONDS, relies_on)
+        if current_app or not is_recovery_code:
+            relies_on = current_app.salt if current_app and is_recovery_code else ""
+            self._attempts[id] = _Attempt(
+                holder, self._apps.new(), now + ATTEMPT_LIFETIME_SECONDS, relies_on
+            )
 
     def is_asked(self, id: str) -> bool:
         """Check whether a valid 2FA attempt with this id is pending."""
@@ -111,7 +113,7 @@ class SecondFactor:
             return None
         try:
             self._apps.after_number(attempt.holder, attempt.app, typed)
-        except WrongNumber:
+        except WrongTotpCode:
             return None
         return attempt.holder
 
@@ -123,31 +125,35 @@ class SecondFactor:
         ``TooManyTotpFailures`` if the officer must start over.
         """
         if not self.is_asked(id):
-            raise CodeOver
+            raise CodeExpired
         attempt = self._attempts[id]
         holder = attempt.holder
-        kept = None if attempt.is_new_phone else self._apps.find(holder)
+        current_app = None if attempt.is_new_phone else self._apps.find(holder)
         try:
-            if kept is None:
+            if current_app is None:
                 self._apps.keep(holder, self._apps.after_number(holder, attempt.app, typed))
                 log.info("authenticator_app_set_up", address=holder.account)
-            elif self._take(attempt, kept, typed) or is_new_phone:
-                attempt.relies_on, attempt.is_new_phone, attempt.tries = kept.salt, True, TRIES
-                attempt.ends_at = self._apps.clock() + LIFE_SECONDS
+            elif self._take(attempt, current_app, typed) or is_new_phone:
+                attempt.relies_on, attempt.is_new_phone, attempt.tries = (
+                    current_app.salt,
+                    True,
+                    MAX_TOTP_TRIES,
+                )
+                attempt.ends_at = self._apps.clock() + ATTEMPT_LIFETIME_SECONDS
                 return None
-        except WrongNumber:
+        except WrongTotpCode:
             attempt.tries -= 1
             if attempt.tries:
                 raise
             self._end(id)
-            raise CodeOver from None
-        except TooManyNumbers:
+            raise CodeExpired from None
+        except TooManyTotpFailures:
             self._end(id)
             raise
         del self._attempts[id]
-        return holder.account, (kept or attempt.app).salt
+        return holder.account, (current_app or attempt.app).salt
 
-    def _take(self, attempt: _Attempt, app: App, typed: str) -> bool:
+    def _take(self, attempt: _Attempt, app: Authenticator, typed: str) -> bool:
         """Consume a TOTP code, a recovery code or a colleague's reset code. Return True only for a reset code.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.

@@ -14,7 +14,7 @@ import jwt
 from services.signin.signer import Signer
 
 SESSION_SECONDS = 12 * 3600
-RENEWALS = 20
+MAX_REFRESH_TOKENS = 20
 """Maximum number of refresh tokens per session, one for each browser window.
 
 Beyond this limit, the least recently used token is revoked.
@@ -48,20 +48,20 @@ class Sessions:
     def end(self, session: str) -> None:
         """Revoke a session and its refresh tokens, including any copies of the cookie."""
         # Ignore client secrets, which are signed the same way and would stay in memory forever.
-        if self.name_in(session) and end_of(session) <= time.time() + SESSION_SECONDS:
-            self._ended = _lasting(self._ended) | {_id_of(session): end_of(session)}
+        if self.name_in(session) and session_expiry(session) <= time.time() + SESSION_SECONDS:
+            self._ended = _unexpired(self._ended) | {_id_of(session): session_expiry(session)}
 
     def refresh_token(self, renewal: Renewal, after: str = "") -> str:
         """Issue a refresh token. ``after`` is the token that it replaces in a rotation."""
         id = _id_of(renewal.session)
         if id not in self._ends:
-            self._ends = _lasting(self._ends) | {id: end_of(renewal.session)}
+            self._ends = _unexpired(self._ends) | {id: session_expiry(renewal.session)}
             self._renewals = {one: self._renewals.get(one, {}) for one in self._ends}
         windows = self._renewals[id]
         window = after.split(".")[1] if after else secrets.token_urlsafe(16)
         token = f"{id}.{window}.{secrets.token_urlsafe(24)}"
         windows[window] = (token, renewal)
-        if len(windows) > RENEWALS:
+        if len(windows) > MAX_REFRESH_TOKENS:
             del windows[next(iter(windows))]
         return token
 
@@ -75,7 +75,7 @@ class Sessions:
         return renewal if secrets.compare_digest(token.encode(), newest.encode()) else None
 
 
-def end_of(session: str) -> int:
+def session_expiry(session: str) -> int:
     """Return a session's expiry as Unix time. The caller must have verified the session's signature."""
     return int(jwt.decode(session, options={"verify_signature": False})["exp"])
 
@@ -87,6 +87,6 @@ def _id_of(session: str) -> str:
     return sha256(session.rpartition(".")[0].encode()).hexdigest()[:32]
 
 
-def _lasting(ends: dict[str, int]) -> dict[str, int]:
+def _unexpired(ends: dict[str, int]) -> dict[str, int]:
     now = time.time()
     return {id: end for id, end in ends.items() if end > now}

@@ -30,7 +30,7 @@ from shared.logs import get_logger
 JWKS_PATH = "/.well-known/jwks.json"
 LIFETIME_SECONDS = 15 * 60
 AUDIENCE = "gongyue"
-PAGES = "pages"
+DEFAULT_CLIENT_ID = "pages"
 """The default OAuth client id, used in tokens issued to people."""
 
 RS256_CLIENT = "pages-rs256"
@@ -96,7 +96,7 @@ class Signer:
         *,
         sub: str,
         roles: Collection[Role] = (),
-        client: str = PAGES,
+        client: str = DEFAULT_CLIENT_ID,
         lifetime_seconds: int = LIFETIME_SECONDS,
         now: Callable[[], float] = time.time,
     ) -> str:

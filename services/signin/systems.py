@@ -25,8 +25,8 @@ from starlette.routing import Route
 from services.portal import app as portal
 from services.portal.api import Api, Refused, Visitor
 from services.portal.words import LANGUAGES
-from services.signin.frame import Frame
-from services.signin.protocol import PREFIX, SYSTEM, Provider
+from services.signin.frame import PageLayout
+from services.signin.protocol import PREFIX, SYSTEM_PREFIX, Provider
 from services.signin.signer import Signer
 
 CREDENTIAL_SECONDS = 100 * 365 * 24 * 3600
@@ -35,7 +35,7 @@ CREDENTIAL_SECONDS = 100 * 365 * 24 * 3600
 Access ends with the system's mandate. A separate expiry date would stop a system without warning.
 """
 
-ENDED = {
+SYSTEM_ENDED_ERROR = {
     "title": "该系统已停用，请重新打开本页。This system was ended. Open the page again to connect another."
 }
 
@@ -47,7 +47,7 @@ BUTTONS = {
 """The buttons shown for each system, each mapped to the API action on the system's mandate and the request body."""
 
 
-class Uses:
+class LastUseTracker:
     """Tracks when each system last obtained a token, as the modification time of a file in ``folder``.
 
     If ``folder`` is None, the times are held in memory.
@@ -71,7 +71,7 @@ class Uses:
         ``system`` can be any ``sub`` from the member register, so it is not necessarily a safe file name.
         """
         at = self._kept.get(system)
-        if self._folder and re.fullmatch(f"{SYSTEM}[0-9a-f]+", system):
+        if self._folder and re.fullmatch(f"{SYSTEM_PREFIX}[0-9a-f]+", system):
             file = self._folder / system
             at = file.stat().st_mtime if file.exists() else None
         return datetime.fromtimestamp(at, UTC).isoformat() if at else None
@@ -84,14 +84,19 @@ class Systems:
     """
 
     def __init__(
-        self, provider: Provider, signer: Signer, http: httpx.AsyncClient, url: str, frame: Frame
+        self,
+        provider: Provider,
+        signer: Signer,
+        http: httpx.AsyncClient,
+        url: str,
+        frame: PageLayout,
     ) -> None:
         self._provider = provider
         self._signer = signer
         self._http = http
         self._url = url
         self._frame = frame
-        self._uses = Uses(signer.folder and signer.folder / "systems")
+        self._uses = LastUseTracker(signer.folder and signer.folder / "systems")
 
     def routes(self) -> list[Route]:
         """Return the page's routes for both languages."""
@@ -123,7 +128,7 @@ class Systems:
             return RedirectResponse(f"/sign-in?{urlencode({'to': here})}", 303)
         member = quote(request.path_params["member"], safe="")
         api = Api(self._http, Visitor(await self._provider.token_of(person), member), language)
-        draw = partial(
+        render = partial(
             await self._frame.around(api, f"/systems/{member}"),
             token_endpoint=f"{self._url}{PREFIX}/token",
             key=secrets.token_urlsafe(16),
@@ -138,20 +143,20 @@ class Systems:
                         await _change(api, path, pressed, str(form[pressed]))
                         return RedirectResponse(here, 303)
                     credential = await self._connect(api, path, typed, form)
-                    return draw("systems", 200, credential=credential)
+                    return render("systems", 200, credential=credential)
                 except Refused as refused:
                     refusal = refused
         try:
-            unit, mandates = await api.get(path), await _machines(api, path)
+            unit, mandates = await api.get(path), await _system_mandates(api, path)
         except Refused as refused:
-            return draw("refused", refused.status, refusal=refused)
+            return render("refused", refused.status, refusal=refused)
         systems = [
             {**one, "used_at": self._uses.last(one["subject"]["sub"])}
             for one in mandates
             if one["status"] != "ended"
         ]
         status = refusal.status if refusal else 200
-        return draw("systems", status, unit=unit, systems=systems, refusal=refusal, typed=typed)
+        return render("systems", status, unit=unit, systems=systems, refusal=refusal, typed=typed)
 
     async def _connect(self, api: Api, path: str, name: str, form: FormData) -> tuple[str, str]:
         """Give a new system a mandate and return its client id and secret. Raise ``Refused`` if the request is
@@ -160,10 +165,12 @@ class Systems:
         The id is derived from the form and the user, so submitting the form twice connects only one system.
         """
         seed = "\0".join([str(api.visitor.sub), path, str(form.get("key")), name])
-        system = f"{SYSTEM}{sha256(seed.encode()).hexdigest()[:32]}"
-        known = [one for one in await _machines(api, path) if one["subject"]["sub"] == system]
+        system = f"{SYSTEM_PREFIX}{sha256(seed.encode()).hexdigest()[:32]}"
+        known = [
+            one for one in await _system_mandates(api, path) if one["subject"]["sub"] == system
+        ]
         if any(one["status"] == "ended" for one in known):
-            raise Refused(409, ENDED)
+            raise Refused(409, SYSTEM_ENDED_ERROR)
         if not known:
             await api.send(
                 "POST",
@@ -186,18 +193,18 @@ async def _change(api: Api, path: str, button: str, mandate: str) -> None:
     """
     action, body = BUTTONS[button]
     id = quote(mandate, safe="")
-    once = {"Idempotency-Key": f"{button}-{id}"}
-    await api.send("POST", f"{path}/representatives/{id}/{action}", headers=once, json=body)
+    headers = {"Idempotency-Key": f"{button}-{id}"}
+    await api.send("POST", f"{path}/representatives/{id}/{action}", headers=headers, json=body)
 
 
-async def _machines(api: Api, path: str) -> Sequence[dict[str, Any]]:
+async def _system_mandates(api: Api, path: str) -> Sequence[dict[str, Any]]:
     """Fetch all mandates that the unit has given to systems, including ended ones. Raise ``Refused`` on an API
     error.
     """
     found: list[dict[str, Any]] = []
-    asked: dict[str, Any] = {"limit": 200}
-    while asked:
-        page = (await api.send("GET", f"{path}/representatives", params=asked)).body
+    params: dict[str, Any] = {"limit": 200}
+    while params:
+        page = (await api.send("GET", f"{path}/representatives", params=params)).body
         found += (one for one in page["items"] if one["kind"] == "machine")
-        asked = {**asked, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
+        params = {**params, "cursor": page["next_cursor"]} if page["next_cursor"] else {}
     return found

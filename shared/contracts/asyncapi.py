@@ -47,9 +47,9 @@ def asyncapi(
     )
     operations: dict[str, Any] = {}
     for type_, entry in catalog.items():
-        operations[f"announce.{type_}"] = _announcing(type_, entry)
-        for listener in sorted(entry.listeners):
-            operations[f"{listener}.hear.{type_}"] = _hearing(type_, entry, listener)
+        operations[f"announce.{type_}"] = _send_operation(type_, entry)
+        for consumer in sorted(entry.listeners):
+            operations[f"{consumer}.hear.{type_}"] = _receive_operation(type_, entry, consumer)
     return {
         "asyncapi": "3.1.0",
         "info": {"title": "Gongyue events", "version": version, "description": _DESCRIPTION},
@@ -73,7 +73,7 @@ def asyncapi(
     }
 
 
-def meaning(entry: CatalogEntry) -> str:
+def event_description(entry: CatalogEntry) -> str:
     """Return the description of an event type, which is the docstring of its class."""
     return inspect.cleandoc(entry.event.__doc__ or "")
 
@@ -81,7 +81,7 @@ def meaning(entry: CatalogEntry) -> str:
 def _channel(type_: str, entry: CatalogEntry) -> dict[str, Any]:
     return {
         "address": type_,
-        "summary": meaning(entry).partition("\n")[0],
+        "summary": event_description(entry).partition("\n")[0],
         "servers": [{"$ref": "#/servers/broker"}],
         "messages": {type_: {"$ref": f"#/components/messages/{type_}"}},
         "tags": [{"name": entry.publisher}],
@@ -100,7 +100,7 @@ def _channel(type_: str, entry: CatalogEntry) -> dict[str, Any]:
     }
 
 
-def _announcing(type_: str, entry: CatalogEntry) -> dict[str, Any]:
+def _send_operation(type_: str, entry: CatalogEntry) -> dict[str, Any]:
     return {
         **_operation("send", type_, entry.publisher),
         "summary": f"{entry.publisher} publishes this event",
@@ -110,11 +110,11 @@ def _announcing(type_: str, entry: CatalogEntry) -> dict[str, Any]:
     }
 
 
-def _hearing(type_: str, entry: CatalogEntry, listener: str) -> dict[str, Any]:
+def _receive_operation(type_: str, entry: CatalogEntry, consumer: str) -> dict[str, Any]:
     return {
-        **_operation("receive", type_, listener),
-        "summary": f"{listener} consumes this event",
-        "description": f"The queue of {listener} is bound with `{entry.binding}`.",
+        **_operation("receive", type_, consumer),
+        "summary": f"{consumer} consumes this event",
+        "description": f"The queue of {consumer} is bound with `{entry.binding}`.",
         "bindings": {"amqp": {"ack": True, **_BINDING}},
     }
 
@@ -141,7 +141,7 @@ def _message(
     return {
         "name": type_,
         "title": entry.event.__name__,
-        "summary": meaning(entry),
+        "summary": event_description(entry),
         "contentType": MEDIA_TYPE,
         "tags": [{"name": entry.publisher}, {"name": classification}],
         "payload": {

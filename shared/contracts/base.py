@@ -14,7 +14,7 @@ from shared.kernel.chain import next_head
 
 MAX_ENVELOPE_BYTES = 256 * 1024
 SEQUENCE_DIGITS = 12
-UNITS_IN_AN_EVENT = 4_000
+MAX_UNITS_PER_EVENT = 4_000
 
 MemberId = Annotated[str, StringConstraints(pattern=r"^mem_[0-9a-f]{32}$")]
 Digest = Annotated[str, StringConstraints(pattern=r"^[0-9a-f]{64}$")]
@@ -46,11 +46,13 @@ class Unit(Value):
     member_id: MemberId
 
 
-def units_by_event(member_ids: Sequence[str], most: int = UNITS_IN_AN_EVENT) -> list[list[Unit]]:
+def batch_units(
+    member_ids: Sequence[str], batch_size: int = MAX_UNITS_PER_EVENT
+) -> list[list[Unit]]:
     """Split member ids into batches of at most ``batch_size``, so that each batch fits into one event."""
     return [
-        [Unit(member_id=member_id) for member_id in member_ids[start : start + most]]
-        for start in range(0, len(member_ids), most)
+        [Unit(member_id=member_id) for member_id in member_ids[start : start + batch_size]]
+        for start in range(0, len(member_ids), batch_size)
     ]
 
 

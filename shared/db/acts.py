@@ -28,7 +28,7 @@ acts = Table(
 Index("ix_acts_resource_id", acts.c.resource, acts.c.id)
 Index("ix_acts_member_id_id", acts.c.member_id, acts.c.id)
 
-BACKUPS = "/backups"
+BACKUPS_RESOURCE = "/backups"
 """The resource path of the audit log entries that ``gongyue backup`` writes."""
 
 _resource: Any = bindparam("resource")
@@ -37,7 +37,7 @@ ACTS = paginated(
 )
 """Query for the audit log entries whose resource path starts with the ``resource`` parameter, newest first."""
 
-OF_UNIT = paginated(
+ACTS_OF_UNIT = paginated(
     select(acts).where(acts.c.member_id == bindparam("member_id")), acts.c.id, descending=True
 )
 """Query for the audit log entries made on behalf of the member ``member_id``, newest first."""

@@ -26,9 +26,9 @@ calendars = Table(
 Index("ix_calendars_subject", calendars.c.subject)
 
 
-async def open_calendar(tx: Transaction, actor: Actor, secret: str) -> None:
+async def create_calendar_feed(tx: Transaction, actor: Actor, secret: str) -> None:
     """Create a calendar feed with this secret for the caller, revoking the caller's previous feed."""
-    await end_calendar(tx, actor)
+    await revoke_calendar_feed(tx, actor)
     owner = {"subject": actor.subject, "member_id": actor.member_id, "created_at": tx.now}
     await tx.save(calendars, {"digest": _digest(secret), **owner})
 
@@ -40,7 +40,7 @@ _END = delete(calendars).where(
 )
 
 
-async def end_calendar(tx: Transaction, actor: Actor) -> None:
+async def revoke_calendar_feed(tx: Transaction, actor: Actor) -> None:
     """Revoke the caller's calendar feed: the personal one, or the one for the member that the caller represents."""
     await tx.run(_END, subject=actor.subject, member_id=actor.member_id)
 
@@ -54,7 +54,7 @@ _OWNER = (
 )
 
 
-async def owner_of(db: Reader, secret: str) -> tuple[Actor, bool] | None:
+async def find_calendar_owner(db: Reader, secret: str) -> tuple[Actor, bool] | None:
     """Look up the owner of the calendar feed with this secret. Return None if the secret is unknown.
 
     The result is the owner, with their current roles, and a flag that is True if Gongyue itself manages those roles.

@@ -19,15 +19,15 @@ from shared.db.transaction import CACHED_STATEMENTS, Reader, Transaction
 from shared.db.wakeups import Wakeups
 from shared.kernel.pending import AwaitsSecondOfficer
 
-_LIMITS = """
+_SET_TIMEOUTS = """
     SET statement_timeout = '60s'; SET lock_timeout = '15s'; SET idle_in_transaction_session_timeout = '30s'
 """
 """Timeouts set once on each new connection. PgBouncer rejects them as startup parameters."""
 
 CONNECT_SECONDS = 5
-_TEMPORARY = ("08", "53", "55", "57")
+_TRANSIENT_SQLSTATE_CLASSES = ("08", "53", "55", "57")
 """SQLSTATE classes that indicate a transient connection failure in PostgreSQL or PgBouncer."""
-FULL_SECONDS = 60
+DISK_FULL_SECONDS = 60
 
 
 class Database:
@@ -56,7 +56,7 @@ class Database:
         )
         self._opened: WeakSet[Any] = WeakSet()
         listen(self.engine.sync_engine, "connect", self._prepare_opened, insert=True)
-        listen(self.engine.sync_engine, "checkout", _refuse_unusable)
+        listen(self.engine.sync_engine, "checkout", _discard_unusable)
         listen(self.engine.sync_engine, "handle_error", handle_error)
         listen(self.engine.sync_engine, "handle_error", self._note_full_disk)
         self.wakeups = Wakeups(self.engine, self.read)
@@ -108,11 +108,11 @@ class Database:
 
     def _prepare_opened(self, connection: Any, _record: object) -> None:
         self._opened.add(connection.driver_connection)
-        connection.run_async(lambda driver: driver.execute(_LIMITS, timeout=CONNECT_SECONDS))
+        connection.run_async(lambda driver: driver.execute(_SET_TIMEOUTS, timeout=CONNECT_SECONDS))
 
     def _note_full_disk(self, context: ExceptionContext) -> None:
         if sqlstate_of(context.original_exception) == DISK_FULL:
-            self._full_until = time.monotonic() + FULL_SECONDS
+            self._full_until = time.monotonic() + DISK_FULL_SECONDS
 
 
 @asynccontextmanager
@@ -142,13 +142,13 @@ async def _connect(engine: AsyncEngine) -> AsyncConnection:
         raise
     except (OSError, DBAPIError, InternalClientError, PostgresError) as error:
         # OSError covers a missing socket file, no route to the host and an unknown host name.
-        if (sqlstate_of(error) or "08")[:2] not in _TEMPORARY:
+        if (sqlstate_of(error) or "08")[:2] not in _TRANSIENT_SQLSTATE_CLASSES:
             raise
         cause = driver_error(error)
         raise ConnectionError(f"{type(cause).__name__}: {cause}") from error
 
 
-def _refuse_unusable(connection: Any, _record: object, _proxy: object) -> None:
+def _discard_unusable(connection: Any, _record: object, _proxy: object) -> None:
     """Make the pool discard connections that are closed or still in a transaction, without sending a query."""
     driver = connection.driver_connection
     if driver.is_closed() or driver.is_in_transaction():

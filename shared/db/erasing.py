@@ -11,7 +11,7 @@ from shared.contracts.membership import ContactsAnnounced, DataDeleted
 from shared.db.transaction import Transaction
 
 
-async def empty_events(tx: Transaction, deleted: DataDeleted) -> None:
+async def redact_events(tx: Transaction, deleted: DataDeleted) -> None:
     """Blank out the deleted e-mail addresses and names in the events stored in the outbox, inbox and replay queue."""
     await tx.run("SELECT pg_advisory_xact_lock(hashtext('empty events'))")
     members = {*deleted.former_contacts, *deleted.last_contacts}
@@ -52,7 +52,9 @@ async def _replace(tx: Transaction, old: str, event: Any) -> None:
     )
 
 
-def _remove_contacts(events: Sequence[Any], members: set[str], wholly: Sequence[str]) -> None:
+def _remove_contacts(
+    events: Sequence[Any], members: set[str], remove_all_of: Sequence[str]
+) -> None:
     """Remove the contact entries of ``members`` from ``ContactsAnnounced`` events, in place.
 
     Each member's latest entry is retained, because a replay must still deliver the current address. Members in
@@ -63,7 +65,7 @@ def _remove_contacts(events: Sequence[Any], members: set[str], wholly: Sequence[
         contact["member_id"]: event["sequence"]
         for event in sorted(lists, key=lambda event: event["sequence"])
         for contact in event["data"]["contacts"]
-        if contact["member_id"] not in wholly
+        if contact["member_id"] not in remove_all_of
     }
     for event in lists:
         event["data"]["contacts"] = [

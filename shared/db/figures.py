@@ -15,6 +15,6 @@ Figures = Mapping[str, Select[int]]
 """Count queries by the name of the statistic. They use ``FROM_DAY``, ``TO_DAY``, ``SINCE`` and ``UNTIL``."""
 
 
-def counted(figures: Figures) -> Select[Any]:
+def select_figures(figures: Figures) -> Select[Any]:
     """Combine the count queries in ``figures`` into a single SELECT with one labeled column each."""
     return select(*(count.scalar_subquery().label(name) for name, count in figures.items()))

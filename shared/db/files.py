@@ -65,7 +65,7 @@ async def find_chunk(db: Reader, chunks: Table, document_id: str, number: int) -
 
 
 @cache
-def _owned(documents: Table, by: frozenset[str]) -> Select[Any]:
+def _select_by_owner(documents: Table, by: frozenset[str]) -> Select[Any]:
     conditions = (documents.c[name] == bindparam(name) for name in sorted(by))
     return select(documents).where(*conditions).order_by(documents.c.id)
 
@@ -108,7 +108,7 @@ class FileStore:
     async def all(self, db: Reader, **owner: str) -> list[StoredFile]:
         """Return the metadata of the files that match the ``owner`` columns, oldest first."""
         return from_rows(
-            StoredFile, await db.rows(_owned(self.documents, frozenset(owner)), **owner)
+            StoredFile, await db.rows(_select_by_owner(self.documents, frozenset(owner)), **owner)
         )
 
     async def get(self, db: Reader, id: str, **owner: str) -> StoredFile:

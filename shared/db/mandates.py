@@ -33,10 +33,10 @@ Represented = Callable[[Reader, Subject, Grant, Former, str | None], Awaitable[S
 member id, unless it is None.
 """
 
-Concerned = Callable[[Reader, Sequence[str]], Awaitable[Sequence[str]]]
+OpenBusinessFilter = Callable[[Reader, Sequence[str]], Awaitable[Sequence[str]]]
 """Callback that filters former members' ids down to those that still have open business with the service."""
 
-AFTER_NEWS = timedelta(days=90)
+ACCESS_AFTER_NOTIFICATION = timedelta(days=90)
 """How long a former member retains read access after a late notification, even if its regular access has expired."""
 
 
@@ -50,7 +50,7 @@ def is_valid_at(mandates: FromClause, at: Any) -> ColumnElement[bool]:
     )
 
 
-def grants(mandates: FromClause) -> ColumnElement[bool]:
+def grants_scope(mandates: FromClause) -> ColumnElement[bool]:
     """Return a SQL condition that is true if the mandate grants the required scope.
 
     Build its bind parameters with ``grant_params``.
@@ -61,7 +61,7 @@ def grants(mandates: FromClause) -> ColumnElement[bool]:
     )
 
 
-def needing(grant: Grant) -> dict[str, Any]:
+def grant_params(grant: Grant) -> dict[str, Any]:
     """Return the bind parameters that make the ``grants_scope`` SQL condition require ``grant``."""
     to_read = grant == READS_ALL
     return {"scopes": [] if to_read else [grant, Scope.ALL], "to_read": to_read}
@@ -72,13 +72,13 @@ _periods, _mandates = roster_periods.c, roster_mandates.c
 
 _later = roster_periods.alias("later")
 _member_id: Any = bindparam("member_id", type_=Text)
-_HELD = (
+_HELD_MANDATES = (
     select(_mandates.member_id, _periods.left_at, TODAY.label("today"))
     .join(roster_periods, _periods.period_id == _mandates.period_id)
     .where(
         _mandates.subject == bindparam("subject"),
         or_(_member_id.is_(None), _mandates.member_id == _member_id),
-        grants(roster_mandates),
+        grants_scope(roster_mandates),
         is_valid_at(roster_mandates, NOW),
         or_(
             bindparam("earlier", type_=Boolean),
@@ -92,7 +92,7 @@ _HELD = (
 )
 
 
-async def represented(
+async def find_represented_members(
     db: Reader,
     subject: Subject,
     scope: Grant,
@@ -100,7 +100,7 @@ async def represented(
     after_exit: str | None = None,
     *,
     earlier: bool = False,
-    concerned: Concerned | None = None,
+    concerned: OpenBusinessFilter | None = None,
 ) -> list[str]:
     """Return the ids of the members for which ``subject`` holds a valid mandate (authorization) with ``scope``.
 
@@ -112,7 +112,7 @@ async def represented(
     ``concerned`` callback returns.
     """
     held = await db.rows(
-        _HELD, member_id=member_id, subject=subject, earlier=earlier, **needing(scope)
+        _HELD_MANDATES, member_id=member_id, subject=subject, earlier=earlier, **grant_params(scope)
     )
     members = [row.member_id for row in held if row.left_at is None]
     if after_exit is not None and len(members) < len(held):
@@ -128,15 +128,15 @@ async def represented(
     return list(dict.fromkeys(members))
 
 
-def represented_members(
-    after_exit: str | None = None, concerned: Concerned | None = None
+def represented_lookup(
+    after_exit: str | None = None, concerned: OpenBusinessFilter | None = None
 ) -> Represented:
     """Build the ``Service.represented`` callback, which looks up the members that a caller may represent.
 
     This is for services with a local copy of the member register. ``after_exit`` is the rulebook key of the period
     during which former members can still use the routes that are open to them.
     """
-    return lambda db, subject, scope, former, member_id: represented(
+    return lambda db, subject, scope, former, member_id: find_represented_members(
         db,
         subject,
         scope,

@@ -31,8 +31,10 @@ class Keyset:
         self._columns, self._descending = options["keyset"]
         selected = list(statement.selected_columns)
         unselected = [c for c in self._columns if not any(c is s for s in selected)]
-        shown = [*selected, *unselected]
-        self._indexes = [next(i for i, s in enumerate(shown) if s is c) for c in self._columns]
+        all_columns = [*selected, *unselected]
+        self._indexes = [
+            next(i for i, s in enumerate(all_columns) if s is c) for c in self._columns
+        ]
         self.parameters = [f"position_{number}" for number in range(len(self._columns))]
         self.first_page = statement.add_columns(*unselected).limit(bindparam("limit"))
 

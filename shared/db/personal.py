@@ -14,7 +14,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 
-STILL_OPEN = timedelta(days=30)
+OPEN_AFTER_LAST_STEP = timedelta(days=30)
 """How long a matter still counts as open after its last step, so that the response can be delivered."""
 
 _ACTS = """
@@ -29,7 +29,7 @@ def with_acts(query: str) -> str:
     return f"{_ACTS} UNION ALL {query}"
 
 
-def person(subject: Subject | None, address: str | None) -> dict[str, str | None]:
+def person_params(subject: Subject | None, address: str | None) -> dict[str, str | None]:
     """Return the bind parameters for a personal data search by user identity and e-mail address."""
     return {
         "subject": str(subject) if subject else None,
@@ -39,7 +39,7 @@ def person(subject: Subject | None, address: str | None) -> dict[str, str | None
     }
 
 
-def findings_in(rows: Sequence[Any]) -> list[Finding]:
+def findings_from_rows(rows: Sequence[Any]) -> list[Finding]:
     """Convert the result rows of a personal data search to ``Finding`` objects.
 
     The rows must have the same columns as ``_ACTS``.

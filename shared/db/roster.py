@@ -29,7 +29,7 @@ from sqlalchemy import (
 )
 
 from shared.db.base import IdText, Instant, SubjectText, new_metadata
-from shared.db.searching import searched
+from shared.db.searching import search_column
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.chain import EMPTY_HEAD
 
@@ -81,7 +81,7 @@ roster_particulars = Table(
     Column("legal_name_zh", Text, nullable=False),
     Column("legal_name_en", Text, nullable=False),
     Column("sectors", ARRAY(String(40)), nullable=False),
-    searched("searched_names", "legal_name_zh", "legal_name_en"),
+    search_column("searched_names", "legal_name_zh", "legal_name_en"),
 )
 
 roster_mandates = Table(

@@ -51,7 +51,7 @@ ROSTER_EVENTS = tuple(_ARRIVAL_TYPES.values())
 _ARRIVALS = select(roster_arrivals)
 
 
-async def enter_changes(
+async def apply_register_changes(
     tx: Transaction, changes: Sequence[RegisterChange]
 ) -> Sequence[RegisterChange]:
     """Apply member register changes to the local copy in version order, buffering those that arrive early.
@@ -71,18 +71,18 @@ async def enter_changes(
         if not are_complete:
             return []
         reached, changes = Watermark(0, EMPTY_HEAD), []
-    kept = {
+    buffered = {
         row.register_version: _ARRIVAL_TYPES[row.type].model_validate(row.data)
         for row in await tx.rows(_ARRIVALS)
     }
     waiting = {c.register_version: c for c in changes if c.register_version > reached.version}
-    waiting |= kept
+    waiting |= buffered
     next_changes: list[RegisterChange] = []
     version, head = reached.version, reached.head
     while (change := waiting.pop(version + 1, None)) is not None:
         if change.head_after(head) != change.register_head:
             log.error("roster_mismatch", register_version=change.register_version)
-            await start_over(tx)
+            await rebuild_roster(tx)
             return []
         version, head = change.register_version, change.register_head
         next_changes.append(change)
@@ -103,7 +103,7 @@ async def enter_changes(
             head=head,
         )
     await tx.add(
-        roster_arrivals, *(_arrival(c) for v, c in sorted(waiting.items()) if v not in kept)
+        roster_arrivals, *(_arrival(c) for v, c in sorted(waiting.items()) if v not in buffered)
     )
     return next_changes
 
@@ -113,7 +113,7 @@ def _arrival(change: RegisterChange) -> dict[str, Any]:
     return {"register_version": change.register_version, "type": change.type, "data": data}
 
 
-async def start_over(tx: Transaction) -> None:
+async def rebuild_roster(tx: Transaction) -> None:
     """Start rebuilding the local copy of the member register from replayed events.
 
     The existing copy stays readable until all changes have arrived again, and is then replaced atomically. The received
@@ -172,11 +172,11 @@ async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> 
     await _write_particulars(
         tx, [c for c in changes if isinstance(c, MemberAcceded | MemberParticularsChanged)]
     )
-    for right in corrections:
+    for correction in corrections:
         await tx.run(
             "UPDATE roster_periods SET opened_on = :day WHERE period_id = :period_id",
-            period_id=right.period_id,
-            day=right.effective_on,
+            period_id=correction.period_id,
+            day=correction.effective_on,
         )
     for c in changes:
         if isinstance(c, MemberEnded):

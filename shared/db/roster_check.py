@@ -8,14 +8,14 @@ from sqlalchemy import TextClause, text
 
 from shared.contracts.membership import RegisterDigested
 from shared.db.roster import lock_roster
-from shared.db.roster_changes import start_over
+from shared.db.roster_changes import rebuild_roster
 from shared.db.transaction import Transaction
 from shared.logs import get_logger
 
 log = get_logger(__name__)
 
 
-def digest_of(*, members: str, mandates: str, id: str) -> TextClause:
+def register_digest_query(*, members: str, mandates: str, id: str) -> TextClause:
     """Build a query for a SHA-256 checksum (hex) of all current members and their representatives' mandates.
 
     ``members`` is a SQL query for the members' ids and names. ``mandates`` is the name of the mandates table, and
@@ -37,7 +37,7 @@ def digest_of(*, members: str, mandates: str, id: str) -> TextClause:
     )
 
 
-_ROSTER = digest_of(
+_ROSTER = register_digest_query(
     members="""
         SELECT p.member_id, legal_name_zh, legal_name_en FROM roster_periods AS p
         LEFT JOIN roster_particulars AS n ON n.member_id = p.member_id AND n.until_version IS NULL
@@ -58,4 +58,4 @@ async def check_roster(tx: Transaction, event: RegisterDigested) -> None:
         return  # leave it to a later check
     if await tx.value(_ROSTER) != event.digest:
         log.error("roster_differs", register_version=known.version)
-        await start_over(tx)
+        await rebuild_roster(tx)

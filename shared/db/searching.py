@@ -21,28 +21,28 @@ from sqlalchemy import (
     select,
 )
 
-from shared.kernel.names import retyped
+from shared.kernel.names import normalize_pasted
 
 NO_CODE = null()
-SHORTEST = 4
+MIN_CODE_FRAGMENT_LENGTH = 4
 """Minimum length of a search term that matches in the middle of an identifier. Shorter terms match too many."""
 
 _typed = func.unnest(bindparam("words", type_=ARRAY(Text))).column_valued("typed")
 _WORDS = select(func.array_agg(func.searchable(_typed))).scalar_subquery()
 """The normalized search terms, as a subquery that is evaluated once per query instead of once per row."""
 
-_LETTERS = select(func.array_to_string(_WORDS, "")).scalar_subquery()
+_JOINED_WORDS = select(func.array_to_string(_WORDS, "")).scalar_subquery()
 """The normalized search terms joined together. Empty if the input was only punctuation, which matches nothing."""
 
 _word = func.unnest(_WORDS, type_=Text).column_valued("word")
 
 
-def words_of(q: str | None) -> list[str]:
+def split_search_terms(q: str | None) -> list[str]:
     """Split a search string into terms, for use as the ``words`` bind parameter."""
-    return re.split(r"[\s,、;・‧]+", retyped(q)) if q else []
+    return re.split(r"[\s,、;・‧]+", normalize_pasted(q)) if q else []
 
 
-def searched(name: str, *texts: str) -> Column[Any]:
+def search_column(name: str, *texts: str) -> Column[Any]:
     """Define a generated column that holds the normalized search text of the SQL expressions in ``texts``."""
     forms = " || ' ' || ".join(f"searchable(coalesce({text}, ''))" for text in texts)
     return Column(name, Text, Computed(forms, persisted=True))
@@ -59,9 +59,12 @@ def has_all_words(
     """
     is_there = or_(*(func.strpos(text, _word) > 0 for text in texts), _is_in_code(_word, code))
     missing = select(_word).where(~func.coalesce(is_there, False)).correlate(*within)
-    return and_(_LETTERS != "", or_(~exists(missing), _is_in_code(_LETTERS, code)))
+    return and_(_JOINED_WORDS != "", or_(~exists(missing), _is_in_code(_JOINED_WORDS, code)))
 
 
 def _is_in_code(typed: Any, code: Any) -> ColumnElement[bool]:
-    place = func.strpos(func.lower(code), typed)
-    return and_(typed != "", or_(place == 1, and_(place > 0, func.length(typed) >= SHORTEST)))
+    position = func.strpos(func.lower(code), typed)
+    return and_(
+        typed != "",
+        or_(position == 1, and_(position > 0, func.length(typed) >= MIN_CODE_FRAGMENT_LENGTH)),
+    )

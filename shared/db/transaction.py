@@ -15,7 +15,7 @@ from shared.contracts.base import Envelope, Event, envelope
 from shared.db.sql_time import TODAY
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
-from shared.kernel.pending import PendingAct, Question
+from shared.kernel.pending import ApprovalQuestion, PendingAct
 from shared.kernel.terms import civil_day
 from shared.logs import request_id, traceparent
 
@@ -24,7 +24,7 @@ CACHED_STATEMENTS = 1_000
 
 AnyRow = Row[*tuple[Any, ...]]
 
-ApprovalRequest = tuple[Question, Sequence[Event]]
+ApprovalRequest = tuple[ApprovalQuestion, Sequence[Event]]
 """The change that a second officer must approve, and the events to publish when the request is stored."""
 
 

@@ -30,10 +30,10 @@ NOTIFY = text("SELECT pg_notify(topic, :sender) FROM unnest(CAST(:topics AS text
 The ``sender`` payload lets the sending process ignore it, since its own workers are already awake.
 """
 
-CALM_SECONDS = 1.0
-LOOK_SECONDS = 120.0
-ANSWER_SECONDS = 5.0
-CLOCK_SECONDS = 1.0
+IDLE_DELAY_SECONDS = 1.0
+FALLBACK_POLL_SECONDS = 120.0
+PING_TIMEOUT_SECONDS = 5.0
+CLOCK_CHECK_SECONDS = 1.0
 
 
 class Topic(StrEnum):
@@ -56,14 +56,14 @@ class Alarm:
         self._woken.set()
 
     async def rest(
-        self, seconds_until_due: Callable[[], Awaitable[float | None]], at_first: float = 0.0
+        self, seconds_until_due: Callable[[], Awaitable[float | None]], initial_delay: float = 0.0
     ) -> bool:
         """Sleep until work is due or the worker is woken. Return True if it was woken.
 
         ``seconds_until_due`` returns None if no work is scheduled. It is not called during the first ``initial_delay``
         seconds, which saves busy workers a query.
         """
-        seconds = at_first * random.uniform(0.8, 1.2)
+        seconds = initial_delay * random.uniform(0.8, 1.2)
         while not await _happens_within(self._woken, seconds):
             try:
                 due_in = await seconds_until_due()
@@ -72,7 +72,7 @@ class Alarm:
                 return False
             if due_in is not None and due_in <= 0:
                 return False
-            longest = LOOK_SECONDS * random.uniform(0.8, 1.2)
+            longest = FALLBACK_POLL_SECONDS * random.uniform(0.8, 1.2)
             seconds = min(math.inf if due_in is None else due_in, longest)
         self._woken.clear()
         return True
@@ -131,9 +131,9 @@ class Wakeups:
         loop = asyncio.get_running_loop()
         ahead = read() - loop.time()
         while True:
-            await asyncio.sleep(CLOCK_SECONDS)
+            await asyncio.sleep(CLOCK_CHECK_SECONDS)
             before, ahead = ahead, read() - loop.time()
-            if abs(ahead - before) > CLOCK_SECONDS / 2:
+            if abs(ahead - before) > CLOCK_CHECK_SECONDS / 2:
                 self._ring(Topic)
 
     async def listen(self, topics: Collection[Topic]) -> None:
@@ -146,9 +146,9 @@ class Wakeups:
                 for topic in topics:
                     await driver.add_listener(topic.value, self._on_notify)
                 self._ring(topics)  # wake-ups may have been missed while disconnected
-                while not await _happens_within(ended, LOOK_SECONDS):
+                while not await _happens_within(ended, FALLBACK_POLL_SECONDS):
                     # Ping, because a connection dropped by a firewall would otherwise go unnoticed.
-                    await driver.execute("SELECT", timeout=ANSWER_SECONDS)
+                    await driver.execute("SELECT", timeout=PING_TIMEOUT_SECONDS)
                 raise ConnectionError("the database ended the connection for wake-ups")
             finally:
                 await db.invalidate()

@@ -8,7 +8,7 @@ from typing import Annotated, Any
 
 from fastapi import Depends, Request
 
-from shared.http.dependencies import READING, CurrentReader
+from shared.http.dependencies import READ_METHODS, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
 from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject, subject_of
 from shared.kernel.errors import Forbidden, NotFound, Refusal
@@ -33,14 +33,14 @@ def member_parameter(access: "Access") -> dict[str, Any]:
     }
 
 
-RepresentedNow = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
+MandateLookup = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
 """A function that returns the ids of the members that a subject represents.
 
 This is ``Represented``, bound to the current request's database connection.
 """
 
 
-async def mandates_in_session(request: Request, db: CurrentReader) -> RepresentedNow:
+async def mandates_in_session(request: Request, db: CurrentReader) -> MandateLookup:
     """Return a function that looks up the caller's mandates (authorizations to act for members).
 
     The lookup uses the request's database session, so that the permission check and the change share one transaction.
@@ -112,12 +112,12 @@ class Access:
     seen_by: "Access | None" = None
 
     async def __call__(
-        self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_session)]
+        self, request: Request, represented: Annotated[MandateLookup, Depends(mandates_in_session)]
     ) -> None:
         """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it."""
         request.state.actor = await self.check(request, request.state.actor, represented)
 
-    async def check(self, request: Request, actor: Actor, represented: RepresentedNow) -> Actor:
+    async def check(self, request: Request, actor: Actor, represented: MandateLookup) -> Actor:
         """Authorize the caller and return the ``Actor``, including the member that they act for.
 
         The member comes from the path or the ``Gongyue-Member`` header. If neither names one, the caller acts for the
@@ -134,7 +134,7 @@ class Access:
         if self._admits_without_member(actor, named):
             return actor
         try:
-            reads = self.systems and request.method in READING
+            reads = self.systems and request.method in READ_METHODS
             return await self._represent(actor, represented, named, reads=reads)
         except (Forbidden, MemberNotNamed) as error:
             if self.public:
@@ -151,7 +151,7 @@ class Access:
         return self.persons and (named == NO_MEMBER or (bool(actor.roles) and named is None))
 
     async def _may_see(
-        self, request: Request, actor: Actor, represented: RepresentedNow, named: str | None
+        self, request: Request, actor: Actor, represented: MandateLookup, named: str | None
     ) -> bool:
         """Check whether a rejected caller may know that the resource exists, and so gets 403 instead of 404."""
         if self.tells_systems(request.method) and await represented(
@@ -167,7 +167,7 @@ class Access:
         return True
 
     async def _represent(
-        self, actor: Actor, represented: RepresentedNow, named: str | None, *, reads: bool
+        self, actor: Actor, represented: MandateLookup, named: str | None, *, reads: bool
     ) -> Actor:
         """Find the member that the caller represents, and return the ``Actor`` with that member set.
 
@@ -175,13 +175,13 @@ class Access:
         """
         if self.scope is None or actor.roles or actor.subject is None:
             raise RoleMissing
-        whose = [Former(self.former)]
-        whose += [Former.LEFT] if self.after_exit else []
-        whose += [Former.EARLIER] if self.earlier else []
+        former_levels = [Former(self.former)]
+        former_levels += [Former.LEFT] if self.after_exit else []
+        former_levels += [Former.EARLIER] if self.earlier else []
         grants: list[Grant] = [self.scope, *self.partly]
         if reads:
             grants.append(READS_ALL)
-        for known, scope in product(whose, grants):
+        for known, scope in product(former_levels, grants):
             if members := await represented(actor.subject, scope, known, named):
                 break
         if len(members) > 1:
@@ -208,7 +208,9 @@ class Access:
 
         The system can read the resource, so 404 would be misleading.
         """
-        return method not in READING and self.scope is not None and (self.seen_by or self).systems
+        return (
+            method not in READ_METHODS and self.scope is not None and (self.seen_by or self).systems
+        )
 
     def errors(self, method: str) -> set[type[Refusal]]:
         """Return the error classes that ``check`` can raise for a request with this HTTP method."""
@@ -239,7 +241,7 @@ class Access:
         if self.after_exit:
             who.append("for what is its own, one of a unit that has left")
         who += (f"for what concerns it, one with scope {scope.value}" for scope in self.partly)
-        if self.systems and method in READING:
+        if self.systems and method in READ_METHODS:
             who.append("a system with reads_all")
         return ", or ".join(who)
 

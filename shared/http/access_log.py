@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-FAILED = 500
+SERVER_ERROR_STATUS = 500
 
 
 @dataclass(slots=True)
@@ -23,4 +23,4 @@ class AccessLogEntry:
         """Whether the request is included in the access log and the metrics."""
         if self.unrecorded:
             return False
-        return not self.uncounted or self.status >= FAILED
+        return not self.uncounted or self.status >= SERVER_ERROR_STATUS

@@ -17,19 +17,19 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import ApprovalRequest, Transaction
 from shared.http.bodies import BodyRule
 from shared.http.problems import problem
-from shared.http.views import SubjectOut, View, shown
+from shared.http.views import SubjectOut, View, response_example
 from shared.http.withheld import SentenceOut, WithheldActions, WithheldOut
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.pending import (
-    WORKING_DAYS,
+    APPROVAL_WORKING_DAYS,
+    ApprovalQuestion,
     AwaitsSecondOfficer,
     ChangedSince,
     PendingAct,
     PendingAction,
     PendingStatus,
-    Question,
     SecondOfficerNeeded,
 )
 from shared.kernel.terms import end_of, working_days_after
@@ -51,7 +51,7 @@ class PendingChangeOut(View):
 class PendingActOut(View):
     """A request that takes effect only after a second officer approves it."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "id": _EXAMPLE,
             "object": "pending_act",
@@ -140,18 +140,18 @@ async def store_for_approval(
     """
     tx, actor = request.state.tx, request.state.actor
     stored = await _as_pending(request, route.name, rule)
-    before = await pending.find_same(tx, stored.digest, lock=False)
+    before = await pending.find_by_digest(tx, stored.digest, lock=False)
     await tx.start_over()
-    act = await pending.find_same(tx, stored.digest, lock=True)
+    act = await pending.find_by_digest(tx, stored.digest, lock=True)
     if act is not None and act.status is PendingStatus.DONE and act != before:
         raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # approved concurrently
     if act is None or act.status is not PendingStatus.WAITING or act.lapses_at <= tx.now:
-        act = await _enter(request, tx, stored, approval_request)
+        act = await _create_pending_act(request, tx, stored, approval_request)
     elif act.entered_by != actor.subject:
         return await run_pending(request, tx, act)
     elif act.question != approval_request[0]:
-        await _ask_again(tx, act, approval_request[0])
-    view = shown_act(request, act, set(), tx.now)
+        await _update_question(tx, act, approval_request[0])
+    view = pending_act_view(request, act, set(), tx.now)
     if 202 in route.responses:
         response: Response = JSONResponse(view.model_dump(mode="json"), 202)
     else:
@@ -181,19 +181,19 @@ async def _as_pending(request: Request, operation: str, rule: BodyRule) -> Pendi
     )
 
 
-async def _enter(
+async def _create_pending_act(
     request: Request, tx: Transaction, stored: PendingRequest, approval_request: ApprovalRequest
 ) -> PendingAct:
-    (question, news), actor = approval_request, request.state.actor
+    (question, events), actor = approval_request, request.state.actor
     rulebook = await rulebook_in_force(tx)
     calendar = rulebook.countries, rulebook.days
-    last_day = working_days_after(tx.today, WORKING_DAYS, *calendar)
+    last_day = working_days_after(tx.today, APPROVAL_WORKING_DAYS, *calendar)
     first, *rest = stored.path.removeprefix("/v1/").split("/")
-    things = [first, *([f"{first}/{rest[0]}"] if request.path_params else [])]
+    resources = [first, *([f"{first}/{rest[0]}"] if request.path_params else [])]
     act = PendingAct(
         id=new_id("pnd"),
         question=question,
-        about=list(dict.fromkeys([*things, *(f"members/{id}" for id in question.members)])),
+        about=list(dict.fromkeys([*resources, *(f"members/{id}" for id in question.members)])),
         entered_by=subject_of(actor),
         entered_as=sorted(actor.roles),
         created_at=tx.now,
@@ -201,14 +201,16 @@ async def _enter(
     )
     if question.slow_if_alone and not await pending.can_another_decide(tx, act):
         act.alone_from = act.lapses_at
-        act.lapses_at = end_of(working_days_after(last_day, WORKING_DAYS, *calendar), tx.zone)
+        act.lapses_at = end_of(
+            working_days_after(last_day, APPROVAL_WORKING_DAYS, *calendar), tx.zone
+        )
     await pending.save_pending(tx, act, stored)
-    await pending.tell_of(tx, request.app.state.service.pending_event, act)
-    await tx.publish(*news)
+    await pending.publish_pending_status(tx, request.app.state.service.pending_event, act)
+    await tx.publish(*events)
     return act
 
 
-async def _ask_again(tx: Transaction, act: PendingAct, question: Question) -> None:
+async def _update_question(tx: Transaction, act: PendingAct, question: ApprovalQuestion) -> None:
     act.question, act.version = question, act.version + 1
     await pending.save_pending(tx, act)
 
@@ -216,7 +218,9 @@ async def _ask_again(tx: Transaction, act: PendingAct, question: Question) -> No
 async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
     actor, represented = request.state.actor, request.app.state.service.represented
-    act.check(action, actor, await pending.members_of(tx, represented, actor, [act]), tx.now)
+    act.check(
+        action, actor, await pending.members_represented_by(tx, represented, actor, [act]), tx.now
+    )
 
 
 async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Response:
@@ -241,11 +245,11 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
         await tx.start_over()
         again, _ = await pending.get_pending(tx, act.id, actor)
         if again.status is PendingStatus.WAITING:
-            await _ask_again(tx, again, question)
+            await _update_question(tx, again, question)
         request.state.is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, act)))
     await pending.save_pending(tx, act)
-    await pending.tell_of(tx, service.pending_event, act)
+    await pending.publish_pending_status(tx, service.pending_event, act)
     request.state.changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
         await record_act(tx, author, stored.operation, request.state.changed, request_id.get())
@@ -257,7 +261,7 @@ def _url_of(request: Request, act: PendingAct) -> str:
     return f"{state.public_url}/v1/{state.service.name}-pending-acts/{act.id}"
 
 
-def shown_act(
+def pending_act_view(
     request: Request,
     act: PendingAct,
     own: set[str],
@@ -275,9 +279,13 @@ def shown_act(
         act,
         object="pending_act",
         url=_url_of(request, act),
-        title=_said(act.question.title),
+        title=_serialize_text(act.question.title),
         changes=[
-            {"name": _said(one.name), "old": _said(one.old), "new": _said(one.new)}
+            {
+                "name": _serialize_text(one.name),
+                "old": _serialize_text(one.old),
+                "new": _serialize_text(one.new),
+            }
             for one in act.question.changes
             if is_officer or one.name != "only_case"
         ],
@@ -291,5 +299,5 @@ def shown_act(
     )
 
 
-def _said(value: Text | str | None) -> object:
+def _serialize_text(value: Text | str | None) -> object:
     return value._asdict() if isinstance(value, Text) else value

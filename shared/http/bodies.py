@@ -21,11 +21,11 @@ from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.strict import MAX_ITEMS, parse_json
 from shared.kernel.headers import JSON, allows_utf8, media_type_in
 
-IGNORED = "Gongyue-Ignored"
+IGNORED_FIELDS_HEADER = "Gongyue-Ignored"
 BODY_BYTES = 64 * 1024
 LARGE_BODY_BYTES = 1024 * 1024
-FIRST_SECONDS = 15
-LOWEST_SPEED = 16 * 1024
+INITIAL_TIMEOUT_SECONDS = 15
+MIN_BYTES_PER_SECOND = 16 * 1024
 """Minimum upload speed, in bytes per second.
 
 A body may take ``INITIAL_TIMEOUT_SECONDS``, plus one second for every ``MIN_BYTES_PER_SECOND`` bytes received.
@@ -117,22 +117,24 @@ class LimitedRequest(Request):
     def with_ignored_fields(self, response: Response) -> Response:
         """Set the ``Gongyue-Ignored`` response header if JSON fields were sent to a route that takes no body."""
         if self.ignored:
-            response.headers[IGNORED] = self.ignored
+            response.headers[IGNORED_FIELDS_HEADER] = self.ignored
         return response
 
     async def _chunks(self) -> AsyncIterator[bytes]:
         """Yield the body in chunks as it arrives. Raises BodyTooLarge or BodyTooSlow."""
-        announced = self.headers.get("content-length", "0")
-        if not announced.isdigit() or int(announced[:20]) > self._limit:
+        content_length = self.headers.get("content-length", "0")
+        if not content_length.isdigit() or int(content_length[:20]) > self._limit:
             raise BodyTooLarge(self._limit)
-        size, begun = 0, asyncio.get_running_loop().time()
+        size, started_at = 0, asyncio.get_running_loop().time()
         try:
-            async with asyncio.timeout(FIRST_SECONDS) as patience:
+            async with asyncio.timeout(INITIAL_TIMEOUT_SECONDS) as deadline:
                 async for chunk in self.stream():
                     size += len(chunk)
                     if size > self._limit:
                         raise BodyTooLarge(self._limit)
-                    patience.reschedule(begun + FIRST_SECONDS + size / LOWEST_SPEED)
+                    deadline.reschedule(
+                        started_at + INITIAL_TIMEOUT_SECONDS + size / MIN_BYTES_PER_SECOND
+                    )
                     yield chunk
         except TimeoutError:
             raise BodyTooSlow from None

@@ -14,13 +14,13 @@ from shared.settings import SuiteSettings
 V = TypeVar("V", bound=View)
 
 
-class WithAddress(Protocol):
+class HasUrl(Protocol):
     """A response model that has a ``url`` field."""
 
     url: str
 
 
-A = TypeVar("A", bound=WithAddress)
+A = TypeVar("A", bound=HasUrl)
 
 
 class RequestContext:

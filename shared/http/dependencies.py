@@ -10,7 +10,7 @@ from shared.db.wakeups import Topic
 from shared.kernel.actor import Actor
 from shared.kernel.ids import ID_DIGITS, id_pattern
 
-READING = frozenset({"GET", "HEAD"})
+READ_METHODS = frozenset({"GET", "HEAD"})
 
 
 async def open_session(request: Request) -> AsyncIterator[Reader]:
@@ -19,7 +19,7 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
     The transaction is rolled back if the handler raises an exception.
     """
     state = request.app.state
-    if request.method in READING:
+    if request.method in READ_METHODS:
         async with state.database.read() as db:
             yield db
         return

@@ -15,14 +15,14 @@ _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
 _GZIP = "gzip"
 """The suffix added to the ETag of a compressed response. The previous release also accepts such ETags."""
 
-FOR_EVERYONE = "public, max-age=1, stale-while-revalidate=9"
+CACHE_PUBLIC = "public, max-age=1, stale-while-revalidate=9"
 """The ``Cache-Control`` value for public responses.
 
 Caches send at most one request per second, and never serve a response older than 10 seconds.
 """
 
-FOR_ONE_CALLER = "private, no-cache"
-DESCRIBING_THE_BODY = ("content-type", "content-length")
+CACHE_PRIVATE = "private, no-cache"
+BODY_HEADERS = ("content-type", "content-length")
 
 RawHeaders = Sequence[tuple[bytes, bytes]]
 
@@ -51,11 +51,11 @@ def add_cache_headers(response: Response, *, is_public: bool) -> None:
     """
     if "cache-control" not in response.headers:
         add_etag(response)
-        response.headers["Cache-Control"] = FOR_EVERYONE if is_public else FOR_ONE_CALLER
+        response.headers["Cache-Control"] = CACHE_PUBLIC if is_public else CACHE_PRIVATE
         response.headers.add_vary_header("Authorization")
 
 
-def name_encoding(headers: RawHeaders) -> RawHeaders:
+def mark_gzip_etag(headers: RawHeaders) -> RawHeaders:
     """Return the response headers with a suffix added to the ``ETag`` if the body is gzip-compressed.
 
     A strong ETag must identify the exact bytes (RFC 9110, 8.8.3.3).
@@ -69,22 +69,22 @@ def _compressed(etag: str) -> str:
     return f'{etag[:-1]}{_GZIP}"'
 
 
-def unless_known(request: Request, response: Response) -> Response:
+def conditional_response(request: Request, response: Response) -> Response:
     """Return a 304 response if the request's ``If-None-Match`` matches ``response``, and otherwise ``response``.
 
     The header matches if it is ``*`` or lists the ETag of the compressed or uncompressed body. The 304 carries the ETag
     that the client sent, so that caches know which stored response is still valid.
     """
-    known, etag = _known(request), response.headers.get("ETag")
+    known, etag = _if_none_match_tags(request), response.headers.get("ETag")
     if etag is not None and _compressed(etag) in known:
         response.headers["ETag"] = _compressed(etag)
     elif etag not in known and "*" not in known:
         return response
-    headers = {k: v for k, v in response.headers.items() if k not in DESCRIBING_THE_BODY}
+    headers = {k: v for k, v in response.headers.items() if k not in BODY_HEADERS}
     return Response(status_code=304, headers=headers)
 
 
-def _known(request: Request) -> list[str]:
+def _if_none_match_tags(request: Request) -> list[str]:
     """Return the ETags listed in the request's ``If-None-Match`` header."""
     header = request.headers.get("If-None-Match", "")
     return [tag.strip().removeprefix("W/") for tag in header.split(",")]
@@ -101,7 +101,7 @@ async def _expected(
         ),
     ] = None,
 ) -> Expected:
-    if "*" in _known(request):
+    if "*" in _if_none_match_tags(request):
         return NO_VERSION
     if header is None or header.strip() == "*":
         return ANY_VERSION

@@ -71,7 +71,7 @@ _MESSAGES: Final[Mapping[str, Text]] = {
 }
 
 
-def message_of(code: str, limits: Mapping[str, Any], language: Language) -> str:
+def validation_message(code: str, limits: Mapping[str, Any], language: Language) -> str:
     """Return the localized message for a validation error ``code``, with its placeholders filled from ``limits``."""
     if code == "literal_error" and limits.get("expected") == "True":
         code = "not_ticked"

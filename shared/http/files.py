@@ -28,7 +28,7 @@ def download(
     Browsers save the file as ``name`` and never display it inline.
     """
     return StreamingResponse(
-        _pieces(database, chunks, document_id),
+        _stream_chunks(database, chunks, document_id),
         media_type=BYTES,
         headers={**download_headers(name), "Content-Length": str(size)},
     )
@@ -43,7 +43,9 @@ def download_headers(name: str) -> dict[str, str]:
     }
 
 
-async def _pieces(database: Database, chunks: Table, document_id: str) -> AsyncIterator[bytes]:
+async def _stream_chunks(
+    database: Database, chunks: Table, document_id: str
+) -> AsyncIterator[bytes]:
     """Yield a stored document chunk by chunk.
 
     Each chunk is read in a separate session, so that a slow client does not hold a database connection.

@@ -14,13 +14,13 @@ from fastapi import Depends, Request
 
 from shared.db.database import Database
 from shared.db.transaction import Transaction
-from shared.http.access import Access, RepresentedNow
+from shared.http.access import Access, MandateLookup
 from shared.http.problems import Unavailable, refusal_for
 from shared.kernel.actor import Former, Grant, Subject
 from shared.kernel.errors import Refusal
 
-BATCH = 1_000
-MOST_WAITING = 10_000
+BATCH_SIZE = 1_000
+MAX_QUEUED_ACTIONS = 10_000
 
 A = TypeVar("A")
 R = TypeVar("R")
@@ -38,19 +38,19 @@ class GroupCommit:
         self._waiting: dict[tuple[Write[Any, Any], str], list[_Waiting]] = {}
         self._writers: set[asyncio.Task[None]] = set()
 
-    async def submit(self, write: Write[A, R], thing: str, act: A) -> R:
+    async def submit(self, write: Write[A, R], resource_id: str, act: A) -> R:
         """Queue an action for the resource's next batch, and return its result once the batch has been committed.
 
         Raises the error that ``write`` returns for the action, or Unavailable if the queue is full.
         """
-        key = (write, thing)
+        key = (write, resource_id)
         queue = self._waiting.get(key)
         if queue is None:
             queue = self._waiting[key] = []
             task = asyncio.create_task(self._write_all(key, queue), context=Context())
             self._writers.add(task)
             task.add_done_callback(self._writers.discard)
-        if len(queue) >= MOST_WAITING:
+        if len(queue) >= MAX_QUEUED_ACTIONS:
             raise Unavailable
         future: asyncio.Future[R] = asyncio.get_running_loop().create_future()
         queue.append((act, future))
@@ -61,32 +61,32 @@ class GroupCommit:
         await asyncio.sleep(0)  # let other requests that are ready join the first batch
         try:
             while queue:
-                batch = queue[:BATCH]
-                del queue[:BATCH]
+                batch = queue[:BATCH_SIZE]
+                del queue[:BATCH_SIZE]
                 await self._write(key, batch)
         finally:
             del self._waiting[key]
-            _settle(queue, [Unavailable()] * len(queue))
+            _resolve_futures(queue, [Unavailable()] * len(queue))
 
     async def _write(self, key: tuple[Write[Any, Any], str], batch: Sequence[_Waiting]) -> None:
-        write, thing = key
+        write, resource_id = key
         try:
             async with self._database.begin() as tx:
-                outcomes = await write(tx, thing, [act for act, _ in batch])
+                outcomes = await write(tx, resource_id, [act for act, _ in batch])
         except asyncio.CancelledError:
-            _settle(batch, [Unavailable()] * len(batch))
+            _resolve_futures(batch, [Unavailable()] * len(batch))
             raise
         except Exception as error:
             if len(batch) == 1 or isinstance(refusal_for(error), Unavailable):
-                _settle(batch, [error] * len(batch))
+                _resolve_futures(batch, [error] * len(batch))
                 return
             for one in batch:  # retry one by one, so that only the bad action fails
                 await self._write(key, [one])
             return
-        _settle(batch, outcomes)
+        _resolve_futures(batch, outcomes)
 
 
-def _settle(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
+def _resolve_futures(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
     for (_, future), outcome in zip(batch, outcomes, strict=True):
         with suppress(asyncio.InvalidStateError):  # the request was cancelled
             if isinstance(outcome, BaseException):
@@ -95,7 +95,7 @@ def _settle(batch: Sequence[_Waiting], outcomes: Sequence[Any]) -> None:
                 future.set_result(outcome)
 
 
-async def mandates_in_batch(request: Request) -> RepresentedNow:
+async def mandates_in_batch(request: Request) -> MandateLookup:
     """Return the mandate lookup for routes that use group commit.
 
     If the caller names a member, it is accepted unchecked, and the batch must verify the mandate. Otherwise the
@@ -125,7 +125,7 @@ class BatchAccess(Access):
     """
 
     async def __call__(
-        self, request: Request, represented: Annotated[RepresentedNow, Depends(mandates_in_batch)]
+        self, request: Request, represented: Annotated[MandateLookup, Depends(mandates_in_batch)]
     ) -> None:
         """Authorize the caller, and store the member that they claim to act for."""
         await super().__call__(request, represented)

@@ -19,7 +19,7 @@ from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
 
 HEADER = "Idempotency-Key"
 WAIT_MILLISECONDS = 2000
-KEPT_HEADERS = ("content-type", "content-language", "etag", "location", "cache-control")
+STORED_HEADERS = ("content-type", "content-language", "etag", "location", "cache-control")
 
 _WELL_FORMED = re.compile(r"^[\x21-\x7e]{1,255}$")
 
@@ -47,7 +47,7 @@ async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActo
         raise KeyMalformed
     path, query = request.url.path, request.url.query
     subject = str(actor.subject or "public")
-    own = {
+    key_row = {
         # The member id comes first, because a subject can contain anything, including a member id.
         "principal": f"{actor.member_id or '-'} {subject}",
         "operation": f"POST {path}?{query}"[:200],
@@ -66,19 +66,19 @@ async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActo
             ON CONFLICT (principal, operation, key) DO UPDATE SET status = idempotency_keys.status
             RETURNING fingerprint, status, headers, body, set_config('lock_timeout', NULL, true)
             """,
-            **own,
+            **key_row,
             wait=str(WAIT_MILLISECONDS),
         )
     except DBAPIError as error:
         if sqlstate_of(error) == LOCK_NOT_AVAILABLE:
             raise StillRunning from None
         raise
-    if claimed.fingerprint != own["fingerprint"]:
+    if claimed.fingerprint != key_row["fingerprint"]:
         raise KeyUsedDifferently
     if claimed.status:
         headers = {**claimed.headers, "Idempotency-Replayed": "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
-    request.state.claimed_key = own
+    request.state.claimed_key = key_row
 
 
 async def _content(request: Request) -> bytes:
@@ -94,8 +94,8 @@ async def store_response(tx: Transaction, request: Request, response: Response) 
 
     If the response has ``Cache-Control: no-store``, the key is deleted instead.
     """
-    own = getattr(request.state, "claimed_key", None)
-    if own is None:
+    key_row = getattr(request.state, "claimed_key", None)
+    if key_row is None:
         return
     if response.headers.get("cache-control") == "no-store":
         await tx.run(
@@ -103,12 +103,12 @@ async def store_response(tx: Transaction, request: Request, response: Response) 
             DELETE FROM idempotency_keys
             WHERE principal = :principal AND operation = :operation AND key = :key
             """,
-            **own,
+            **key_row,
         )
     else:
-        answer = {
+        stored_response = {
             "status": response.status_code,
-            "headers": {k: v for k, v in response.headers.items() if k in KEPT_HEADERS},
+            "headers": {k: v for k, v in response.headers.items() if k in STORED_HEADERS},
             "body": bytes(response.body),
         }
-        await tx.save(idempotency_keys, {**own, **answer})
+        await tx.save(idempotency_keys, {**key_row, **stored_response})

@@ -21,7 +21,7 @@ KeyName = tuple[str, str]
 """The ``(kid, algorithm)`` pair that identifies a signing key. Both are in a token's header (RFC 7517, 4.5)."""
 
 FETCH_SECONDS = 5
-ANSWER_BYTES = 64 * 1024
+MAX_JWKS_BYTES = 64 * 1024
 FRESH_SECONDS = 10 * 60
 STALE_SECONDS = 24 * 60 * 60
 PAUSE_SECONDS = 60
@@ -39,7 +39,7 @@ class NoKeys(ConnectionError):
     """A token cannot be verified, because the issuer's keys were never fetched or are more than a day old."""
 
 
-def read_keys(answer: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName, PyJWK]":
+def read_keys(response: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName, PyJWK]":
     """Parse a JWKS document and return its usable public keys, indexed by ``(kid, algorithm)``.
 
     Each key is bound to one algorithm, and keys for different algorithms can share a ``kid``.
@@ -50,7 +50,7 @@ def read_keys(answer: bytes, algorithms: Collection[Algorithm]) -> "dict[KeyName
 
     Raises UnreadableBody for invalid JSON, and BadKeySet if no key is usable.
     """
-    match parse_json(answer):
+    match parse_json(response):
         case {"keys": [*entries]}:
             named = [e for e in entries if isinstance(e, dict) and isinstance(e.get("kid"), str)]
         case _:
@@ -148,8 +148,8 @@ class IssuerKeys:
 
     async def _refresh(self) -> None:
         try:
-            answer = await fetch_key_set(self._url, self._transport, self._tls)
-            self._keys = read_keys(answer, self._algorithms)
+            response = await fetch_key_set(self._url, self._transport, self._tls)
+            self._keys = read_keys(response, self._algorithms)
             self._fetched_at = self._clock()
         except Exception as error:  # the response is untrusted input and may break any library
             log.warning("issuer_keys_not_refreshed", fault=type(error).__name__, reason=str(error))
@@ -170,12 +170,12 @@ async def fetch_key_set(
     async with (
         asyncio.timeout(FETCH_SECONDS),
         httpx.AsyncClient(transport=transport, verify=tls or True, trust_env=False) as client,
-        client.stream("GET", url, headers=headers) as answer,
+        client.stream("GET", url, headers=headers) as response,
     ):
-        if answer.status_code != httpx.codes.OK:
-            raise BadKeySet(f"status {answer.status_code}")
-        async for chunk in answer.aiter_raw():
+        if response.status_code != httpx.codes.OK:
+            raise BadKeySet(f"status {response.status_code}")
+        async for chunk in response.aiter_raw():
             body += chunk
-            if len(body) > ANSWER_BYTES:
+            if len(body) > MAX_JWKS_BYTES:
                 raise BadKeySet("too large")
     return bytes(body)

@@ -11,7 +11,7 @@ from typing import Annotated, Any, TypeVar
 from fastapi.exceptions import RequestValidationError
 from pydantic import TypeAdapter, ValidationError
 
-from shared.http.problems import MOST_ERRORS
+from shared.http.problems import MAX_REPORTED_ERRORS
 from shared.http.validation import fields_of
 
 T = TypeVar("T")
@@ -25,7 +25,7 @@ def cut_invalid_lists(model: Any, given: object) -> None:
     if isinstance(given, dict):
         for name in fields_of(model):
             if isinstance(given.get(name), list):
-                given[name] = _up_to_enough_errors(_adapter_of(model, name), given[name])
+                given[name] = _truncate_at_error_limit(_adapter_of(model, name), given[name])
 
 
 async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any) -> T:
@@ -35,7 +35,7 @@ async def validate_list_in_thread(adapter: TypeAdapter[T], name: str, given: Any
     """
 
     def validate() -> T:
-        items = _up_to_enough_errors(adapter, given) if isinstance(given, list) else given
+        items = _truncate_at_error_limit(adapter, given) if isinstance(given, list) else given
         try:
             return adapter.validate_python(items, strict=True)
         except ValidationError as invalid:
@@ -52,7 +52,7 @@ def _adapter_of(model: Any, name: str) -> TypeAdapter[Any]:
     return TypeAdapter(kind)
 
 
-def _up_to_enough_errors(adapter: TypeAdapter[Any], items: list[Any]) -> list[Any]:
+def _truncate_at_error_limit(adapter: TypeAdapter[Any], items: list[Any]) -> list[Any]:
     errors = 0
     for count, item in enumerate(items, start=1):
         try:
@@ -60,6 +60,6 @@ def _up_to_enough_errors(adapter: TypeAdapter[Any], items: list[Any]) -> list[An
         except ValidationError as invalid:
             # An error without a location concerns the temporary one-item list, not the item.
             errors += sum(1 for error in invalid.errors() if error["loc"])
-        if errors >= MOST_ERRORS:
+        if errors >= MAX_REPORTED_ERRORS:
             return items[:count]
     return items

@@ -14,14 +14,14 @@ from pydantic import BaseModel
 
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.http.validation import Handle, fields_of
-from shared.kernel.headers import JSON, preferred
+from shared.kernel.headers import JSON, preferred_media_type
 
-MARK = "\ufeff"
+BYTE_ORDER_MARK = "\ufeff"
 """The byte order mark. Without it, spreadsheet programs decode a UTF-8 file with the local legacy encoding."""
 
-FOR_PROGRAMS = frozenset({"object", "url", "allowed_actions", "next_action", "withheld_actions"})
-DEEPEST = 3
-VERSION_MARK = "v"
+API_ONLY_FIELDS = frozenset({"object", "url", "allowed_actions", "next_action", "withheld_actions"})
+MAX_NESTING_DEPTH = 3
+VERSION_PREFIX = "v"
 """The prefix for version numbers, which makes spreadsheet programs treat them as text and leave them unchanged."""
 
 _INSTANT = re.compile(r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d(?:\.\d+)?)Z")
@@ -49,9 +49,9 @@ class ReleasedColumns:
         request.state.released_columns = self._names
 
 
-def wanted_table(request: Request) -> str | None:
+def requested_spreadsheet_type(request: Request) -> str | None:
     """Return the CSV or XLSX media type if the ``Accept`` header prefers it to JSON, and otherwise None."""
-    kind = preferred(request.headers.get("accept"), (JSON, CSV, XLSX))
+    kind = preferred_media_type(request.headers.get("accept"), (JSON, CSV, XLSX))
     return None if kind == JSON else kind
 
 
@@ -59,30 +59,30 @@ def _released_columns(request: Request) -> Sequence[str]:
     return getattr(request.state, "released_columns", ())
 
 
-def with_tables(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
+def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
     """Wrap a list route's handler so that its JSON page is converted to a spreadsheet if the caller asks for one."""
 
     async def respond(request: Request) -> Response:
         response = await handle(request)
-        kind, columns = wanted_table(request), _released_columns(request)
+        kind, columns = requested_spreadsheet_type(request), _released_columns(request)
         response.headers["Vary"] = "Accept"
         if kind is None:
             return response
         name = request.url.path.rpartition("/")[2]
         (view,) = get_args(page.model_fields["items"].annotation)
         body, released = bytes(response.body), RELEASED.get(operation)
-        content = await asyncio.to_thread(_table, body, kind, view, columns, released)
-        ending = "csv" if kind == CSV else "xlsx"
+        content = await asyncio.to_thread(_build_spreadsheet, body, kind, view, columns, released)
+        extension = "csv" if kind == CSV else "xlsx"
         headers = {
             "Vary": "Accept",
-            "Content-Disposition": f'attachment; filename="{name}.{ending}"',
+            "Content-Disposition": f'attachment; filename="{name}.{extension}"',
         }
         return Response(content, media_type=kind, headers=headers)
 
     return respond
 
 
-def _table(
+def _build_spreadsheet(
     page: bytes, kind: str, view: Any, first: Sequence[str], released: re.Pattern[str] | None
 ) -> bytes:
     """Convert a JSON page of items to a CSV or XLSX file.
@@ -95,7 +95,9 @@ def _table(
     erase data that the caller may not see.
     """
     rows = [dict(_cells(item, view)) for item in json.loads(page)["items"]]
-    blanks = [dict(_cells(_blank(view, depth) or {}, view)) for depth in range(DEEPEST + 1)]
+    blanks = [
+        dict(_cells(_blank(view, depth) or {}, view)) for depth in range(MAX_NESTING_DEPTH + 1)
+    ]
     shapes = rows if rows and first else [*rows, *blanks]
     found = list(dict.fromkeys(name for row in shapes for name in row))
     if released:
@@ -105,7 +107,7 @@ def _table(
     cells = ([row.get(name) for name in columns] for row in rows)
     if kind == XLSX:
         return as_xlsx(columns, cells)
-    return ("" if first else MARK).encode() + as_csv(columns, cells).encode()
+    return ("" if first else BYTE_ORDER_MARK).encode() + as_csv(columns, cells).encode()
 
 
 def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
@@ -125,7 +127,7 @@ def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
     return None
 
 
-def _cells(item: Mapping[str, Any], kind: Any, above: str = "") -> Iterator[tuple[str, object]]:
+def _cells(item: Mapping[str, Any], kind: Any, prefix: str = "") -> Iterator[tuple[str, object]]:
     """Flatten an item of type ``kind`` into ``(column name, cell value)`` pairs.
 
     The columns of a nested object are prefixed with its field name, except for ``contact``. Field names get special
@@ -134,14 +136,14 @@ def _cells(item: Mapping[str, Any], kind: Any, above: str = "") -> Iterator[tupl
     fields = _fields_by_key(kind)
     for name, value in item.items():
         field, inner = ("", kind) if fields is None else (name, fields.get(name))
-        if field in FOR_PROGRAMS:
+        if field in API_ONLY_FIELDS:
             continue
         if isinstance(value, dict):
-            yield from _cells(value, inner, "" if field == "contact" else f"{above}{name}_")
+            yield from _cells(value, inner, "" if field == "contact" else f"{prefix}{name}_")
         elif field == "version":
-            yield f"{above}{name}", f"{VERSION_MARK}{value}"
+            yield f"{prefix}{name}", f"{VERSION_PREFIX}{value}"
         elif field not in ("contact", "extras"):  # no column if hidden from the caller
-            yield f"{above}{name}", _cell(value, inner)
+            yield f"{prefix}{name}", _cell(value, inner)
 
 
 @cache
@@ -162,11 +164,11 @@ def _cell(value: object, kind: Any) -> object:
         return f"{instant[1]} {instant[2]}+00:00" if instant else value
     if not isinstance(value, list):
         return value
-    parts = [_line(one, kind) for one in value]
+    parts = [_format_element(one, kind) for one in value]
     return ("; " if any(" " in part for part in parts) else " ").join(parts)
 
 
-def _line(value: object, kind: Any) -> str:
+def _format_element(value: object, kind: Any) -> str:
     """Format one element of a list as text, for a cell that holds the whole list."""
     if isinstance(value, dict):
         cells = (str(cell) for _, cell in _cells(value, kind) if cell not in (None, ""))

@@ -16,11 +16,11 @@ from shared.db.pagination import Keyset
 from shared.db.transaction import CACHED_STATEMENTS, Reader
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor
-from shared.http.lists_as_sheets import wanted_table
+from shared.http.lists_as_sheets import requested_spreadsheet_type
 from shared.http.problems import CursorInvalid, TableTooLong
 
-DEFAULT_LIMIT, MOST = 50, 200
-MOST_OF_A_TABLE = 100_000
+DEFAULT_LIMIT, MAX_PAGE_SIZE = 50, 200
+MAX_SPREADSHEET_ROWS = 100_000
 MAC_BYTES = 16
 
 T = TypeVar("T")
@@ -58,7 +58,7 @@ class Pager:
         view: Callable[[Row[Any]], T],
         /,
         *,
-        most: int = MOST,
+        most: int = MAX_PAGE_SIZE,
         **values: Any,
     ) -> Page[T]:
         """Run ``statement`` for the requested page, and convert each row with ``view``.
@@ -71,7 +71,7 @@ class Pager:
         keyset = _keyset_of(statement)
         limit = min(self._limit, most)
         if self._is_whole:
-            limit = MOST_OF_A_TABLE if most == MOST else most
+            limit = MAX_SPREADSHEET_ROWS if most == MAX_PAGE_SIZE else most
         values["limit"] = limit + 1
         selected = keyset.first_page
         if self._cursor is not None:
@@ -110,7 +110,7 @@ async def _pager(
     request: Request,
     actor: CurrentActor,
     limit: Annotated[
-        int, Query(ge=1, le=MOST, description="The maximum number of items per page.")
+        int, Query(ge=1, le=MAX_PAGE_SIZE, description="The maximum number of items per page.")
     ] = DEFAULT_LIMIT,
     cursor: Annotated[
         str | None,
@@ -121,8 +121,10 @@ async def _pager(
         ),
     ] = None,
 ) -> Pager:
-    asked = request.query_params
-    filters = {k: ",".join(asked.getlist(k)) for k in asked if k not in ("limit", "cursor")}
+    query_params = request.query_params
+    filters = {
+        k: ",".join(query_params.getlist(k)) for k in query_params if k not in ("limit", "cursor")
+    }
     bound_to = json.dumps(
         [request.url.path, filters, str(actor.subject), actor.member_id], sort_keys=True
     )
@@ -131,7 +133,7 @@ async def _pager(
         cursor,
         request.app.state.cursor_key,
         bound_to.encode(),
-        is_whole=wanted_table(request) is not None,
+        is_whole=requested_spreadsheet_type(request) is not None,
     )
 
 

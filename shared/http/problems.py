@@ -19,7 +19,7 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from shared.db.errors import sqlstate_of
-from shared.http.field_problems import message_of
+from shared.http.field_problems import validation_message
 from shared.http.head import HeadMiddleware
 from shared.http.strict import UnreadableBody
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound, Refusal, TooOften
@@ -30,7 +30,7 @@ from shared.logs import get_logger, request_id
 log = get_logger(__name__)
 
 MEDIA_TYPE = "application/problem+json"
-MOST_ERRORS = 50
+MAX_REPORTED_ERRORS = 50
 
 _NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
@@ -245,7 +245,7 @@ def problem(request: Request, refusal: Refusal) -> Response:
         "code": refusal.code,
     }
     if refusal.errors:
-        body["errors"] = [_described(error, refusal, language) for error in refusal.errors]
+        body["errors"] = [_format_error(error, refusal, language) for error in refusal.errors]
     if (current := request_id.get()) is not None:
         body["request_id"] = current
     headers = {
@@ -264,8 +264,8 @@ def problem(request: Request, refusal: Refusal) -> Response:
 
 def invalid_request(exc: RequestValidationError) -> InvalidRequest:
     """Convert FastAPI's request validation error to an ``InvalidRequest`` error."""
-    errors = exc.errors()[:MOST_ERRORS]
-    return InvalidRequest(errors=[_with_place(error, exc.body) for error in errors])
+    errors = exc.errors()[:MAX_REPORTED_ERRORS]
+    return InvalidRequest(errors=[_with_location(error, exc.body) for error in errors])
 
 
 def refusal_for(error: BaseException) -> Refusal:
@@ -311,7 +311,7 @@ def install(app: Starlette) -> None:
         )
         response = problem(request, kind())
         if kind is MethodNotAllowed:
-            response.headers["Allow"] = _allowed(request, error.headers or {})
+            response.headers["Allow"] = _allow_header(request, error.headers or {})
         return response
 
     app.add_exception_handler(Refusal, on_refusal)
@@ -320,7 +320,7 @@ def install(app: Starlette) -> None:
     app.add_exception_handler(HTTPException, on_http)
 
 
-def _allowed(request: Request, named: Mapping[str, str]) -> str:
+def _allow_header(request: Request, named: Mapping[str, str]) -> str:
     """Return the ``Allow`` header value, listing all HTTP methods that the requested path supports.
 
     ``named`` holds the headers of Starlette's 405 error, which list only the methods of the first matching route, and
@@ -332,7 +332,7 @@ def _allowed(request: Request, named: Mapping[str, str]) -> str:
     return ", ".join(sorted(methods | {"HEAD"} if "GET" in methods else methods))
 
 
-def _described(
+def _format_error(
     error: Mapping[str, Any], refusal: Refusal, language: Language
 ) -> Mapping[str, object]:
     """Format one entry of a problem response's ``errors`` list: its location, code and localized message.
@@ -342,14 +342,14 @@ def _described(
     refusal = error.get("of", refusal)
     code, limits = str(error["code"]), error.get("limits", {})
     if isinstance(refusal, InvalidRequest | BodyUnreadable):
-        message = message_of(code, limits, language)
+        message = validation_message(code, limits, language)
     else:
         message = refusal.explained(language, code)
     place = {name: value for name, value in error.items() if name not in ("code", "limits", "of")}
     return {**place, "code": code.replace(" ", "_"), "message": message}
 
 
-def _with_place(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
+def _with_location(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
     """Convert a Pydantic validation error to a dict with its location, code and limits.
 
     The JSON pointer is cut off before any key that cannot be a field name, because such a key is caller input.
@@ -357,14 +357,14 @@ def _with_place(error: Mapping[str, Any], body: Any) -> dict[str, Any]:
     place, *path = error["loc"]
     known = list(takewhile(lambda part: _NAME.fullmatch(str(part)), path))
     if place == "body":
-        known = list(_sent(known, body))
+        known = list(_segments_in_body(known, body))
         where = {"pointer": "".join(f"/{part}" for part in known)}
     else:
         where = {"parameter": str(known[0]) if known else str(place)}
     return {**where, "code": error["type"], "limits": error.get("ctx", {})}
 
 
-def _sent(path: Sequence[int | str], body: Any) -> Iterator[int | str]:
+def _segments_in_body(path: Sequence[int | str], body: Any) -> Iterator[int | str]:
     """Yield the segments of a Pydantic error location that are actual keys or indexes in ``body``.
 
     The last segment is included even if it is absent, because it can be a missing field. Filtering is needed because,

@@ -12,9 +12,9 @@ from shared.kernel.text import clean_text
 
 CSV = "text/csv"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-MOST_CHARACTERS = 32_767
+MAX_CELL_LENGTH = 32_767
 """Maximum length of the text in an XLSX cell."""
-LONGEST_SHEET_NAME = 31
+MAX_SHEET_NAME_LENGTH = 31
 TEXT_FORMAT = "@"
 WIDTH = 24
 SHORTENED = "… [shortened: the CSV file has the whole text]"
@@ -62,21 +62,21 @@ def as_workbook(sheets: Mapping[str, Table], wide: int = 0, width: int = WIDTH) 
         as_text = book.add_format({"num_format": TEXT_FORMAT})
         as_number = book.add_format()  # otherwise numbers inherit the column's text format
         for name, (columns, rows) in sheets.items():
-            sheet = book.add_worksheet(name[:LONGEST_SHEET_NAME])
+            sheet = book.add_worksheet(name[:MAX_SHEET_NAME_LENGTH])
             if wide:
                 sheet.set_column(0, wide - 1, width, as_text)
             for line, row in enumerate(chain([columns], rows)):
-                for place, value in enumerate(row):
+                for column_index, value in enumerate(row):
                     if type(value) in (int, Decimal):
-                        sheet.write_number(line, place, value, as_number)
+                        sheet.write_number(line, column_index, value, as_number)
                     elif value is not None and (text := _cell_text(str(value))):
-                        sheet.write_string(line, place, text, as_text)
+                        sheet.write_string(line, column_index, text, as_text)
     return out.getvalue()
 
 
 def _cell_text(value: str) -> str:
     text = clean_text(value, keep_spaces=True)
     units = text.encode("utf-16-le")  # Excel measures length in UTF-16 code units
-    if len(units) <= 2 * MOST_CHARACTERS:
+    if len(units) <= 2 * MAX_CELL_LENGTH:
         return text
-    return units[: 2 * (MOST_CHARACTERS - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED
+    return units[: 2 * (MAX_CELL_LENGTH - len(SHORTENED))].decode("utf-16-le", "ignore") + SHORTENED

@@ -12,17 +12,17 @@ from fastapi import Request
 from shared.http.dependencies import CurrentActor
 from shared.kernel.errors import TooOften
 
-MOST_TRACKED = 10_000
-PATIENCE_SECONDS = 10
+MAX_TRACKED_KEYS = 10_000
+SLOT_TIMEOUT_SECONDS = 10
 
 
-class Limits:
+class RateLimiter:
     """An in-memory, per-process rate limiter that uses the token bucket algorithm."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
         self._full_at: dict[Hashable, float] = {}
-        self._most_tracked = MOST_TRACKED
+        self._most_tracked = MAX_TRACKED_KEYS
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
         """Count one use of ``key``. Raises TooOften if it exceeds the rate of ``most`` uses per ``seconds``."""
@@ -31,9 +31,11 @@ class Limits:
         if full_at - now > seconds:
             raise TooOften(retry_after=ceil(full_at - now - seconds))
         if len(self._full_at) >= self._most_tracked:
-            self._full_at = {kept: at for kept, at in self._full_at.items() if at > now}
+            self._full_at = {
+                tracked_key: at for tracked_key, at in self._full_at.items() if at > now
+            }
             self._most_tracked = max(
-                MOST_TRACKED, 2 * len(self._full_at)
+                MAX_TRACKED_KEYS, 2 * len(self._full_at)
             )  # so that a flood does not trigger a cleanup on every call
         self._full_at[key] = full_at
 
@@ -55,11 +57,11 @@ class Quota:
 
     async def __call__(self, request: Request, actor: CurrentActor) -> None:
         """Count the request against the caller's hourly quota. Raises TooOften if the quota is used up."""
-        limits: Limits = request.app.state.limits
+        limits: RateLimiter = request.app.state.limits
         limits.check((self, actor.subject, actor.member_id), self.per_hour, 3600)
 
 
-class Writers:
+class WriteLimiter:
     """Limits the number of concurrent write requests to ``most``. Others wait without holding a database connection."""
 
     def __init__(self, most: int) -> None:
@@ -68,7 +70,7 @@ class Writers:
     @asynccontextmanager
     async def slot(self) -> AsyncIterator[None]:
         """Hold a write slot until the block exits. Raises TimeoutError if no slot becomes free in time."""
-        async with asyncio.timeout(PATIENCE_SECONDS):
+        async with asyncio.timeout(SLOT_TIMEOUT_SECONDS):
             await self._places.acquire()
         try:
             yield

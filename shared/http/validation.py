@@ -52,11 +52,11 @@ def with_all_errors(handle: Handle, body: Any) -> Handle:
         given = await request.json() if body and await request.body() else None
         given = given if isinstance(given, dict) else {}
         if isinstance(refusal, Invalid) and not refusal.errors:
-            refusal.found_at(*_places_in(request, body, given, refusal.places))
-        if (ruled := list(_ruled(body, given))) and hasattr(request.state, "tx"):
+            refusal.found_at(*_error_locations(request, body, given, refusal.places))
+        if (ruled := list(_values_with_rules(body, given))) and hasattr(request.state, "tx"):
             rulebook = await rulebook_in_force(request.state.tx)
             for pointer, rule, value in ruled:
-                _ask(rule, value, rulebook, pointer, refusal)
+                _apply_rule(rule, value, rulebook, pointer, refusal)
         raise refusal
 
     return respond
@@ -69,7 +69,7 @@ def fields_of(kind: Any) -> Mapping[str, Any]:
     return {name: field for part in get_args(kind) for name, field in fields_of(part).items()}
 
 
-def _places_in(
+def _error_locations(
     request: Request, body: Any, given: Mapping[str, Any], places: Sequence[str]
 ) -> list[str]:
     """Return the candidate error locations in ``places`` for which the request supplied a value.
@@ -82,21 +82,21 @@ def _places_in(
     return [p for p in places if p in sent] or [p for p in places if p in possible][:1]
 
 
-def _ruled(body: Any, given: Any, above: str = "") -> Iterator[tuple[str, Rule, Any]]:
+def _values_with_rules(body: Any, given: Any, prefix: str = "") -> Iterator[tuple[str, Rule, Any]]:
     """Yield ``(JSON pointer, rule, value)`` for each well-formed body value whose field is annotated with a
     ``Rule``.
     """
     for name, field in fields_of(body).items():
         if not isinstance(given, dict) or given.get(name) is None:
             continue
-        yield from _ruled(field.annotation, given[name], f"{above}/{name}")
+        yield from _values_with_rules(field.annotation, given[name], f"{prefix}/{name}")
         for rule in (one for one in field.metadata if isinstance(one, Rule)):
             with suppress(ValidationError):
                 form: Any = Annotated[field.annotation, *field.metadata]
-                yield f"{above}/{name}", rule, TypeAdapter(form).validate_python(given[name])
+                yield f"{prefix}/{name}", rule, TypeAdapter(form).validate_python(given[name])
 
 
-def _ask(rule: Rule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal) -> None:
+def _apply_rule(rule: Rule, value: Any, rulebook: Rulebook, pointer: str, refusal: Refusal) -> None:
     """Check ``value`` against ``rule`` and append any errors to ``refusal``, unless the field already has an error."""
     if any(f"{error.get('pointer')}/".startswith(f"{pointer}/") for error in refusal.errors):
         return

@@ -19,12 +19,12 @@ SUBJECT = {"issuer": "https://issuer.example", "sub": "zhang.lei"}
 LONG_AGO = "2026-03-10T04:00:00Z"
 
 
-def shown(example: dict[str, Any]) -> ConfigDict:
+def response_example(example: dict[str, Any]) -> ConfigDict:
     """Return the Pydantic config for a response model with an OpenAPI ``example``. It forbids unknown fields."""
     return ConfigDict(extra="forbid", json_schema_extra={"examples": [example]})
 
 
-def sent(example: dict[str, Any]) -> ConfigDict:
+def request_example(example: dict[str, Any]) -> ConfigDict:
     """Return the Pydantic config for a request model with an OpenAPI ``example``."""
     return ConfigDict(json_schema_extra={"examples": [example]})
 

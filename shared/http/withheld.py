@@ -30,7 +30,9 @@ class WithheldOut(View):
     @classmethod
     def all_of(cls, withheld: Withheld) -> "list[WithheldOut]":
         """Convert a mapping of barred actions and their errors to a list of response models."""
-        return [cls(action=action, **_told(refusal)) for action, refusal in withheld.items()]
+        return [
+            cls(action=action, **_describe_refusal(refusal)) for action, refusal in withheld.items()
+        ]
 
 
 WithheldActions = Annotated[
@@ -41,15 +43,15 @@ WithheldActions = Annotated[
 ]
 
 
-def leads_to(refusal: Refusal, role: Role) -> dict[str, Any]:
+def bars_later_action(refusal: Refusal, role: Role) -> dict[str, Any]:
     """Return the ``openapi_extra`` for a route whose caller, if they have ``role``, is then barred from a later action.
 
     ``refusal`` is the error that the later action would raise.
     """
-    return {"x-withholds": {"from": role.value, **_told(refusal)}}
+    return {"x-withholds": {"from": role.value, **_describe_refusal(refusal)}}
 
 
-def _told(refusal: Refusal) -> dict[str, Any]:
+def _describe_refusal(refusal: Refusal) -> dict[str, Any]:
     return {
         "code": refusal.code,
         "reason": Text(refusal.explained("zh"), refusal.explained("en"))._asdict(),

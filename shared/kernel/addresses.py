@@ -4,15 +4,15 @@ import re
 
 from shared.kernel.text import clean_text, normal_form
 
-MOST_CHARACTERS = 254
-MOST_BEFORE_AT = 64
+MAX_EMAIL_LENGTH = 254
+MAX_LOCAL_PART_LENGTH = 64
 
-_ANY = r"[A-Za-z0-9_%+'&!$*=~-]"
+_LOCAL_PART_CHARACTER = r"[A-Za-z0-9_%+'&!$*=~-]"
 """The characters that RFC 5321 allows before the @, except those with a special meaning in URLs."""
 _LABEL = r"[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?"
 
-ADDRESS = (
-    rf"[A-Za-z0-9_]{_ANY}*(?:\.{_ANY}+)*"
+EMAIL_REGEX = (
+    rf"[A-Za-z0-9_]{_LOCAL_PART_CHARACTER}*(?:\.{_LOCAL_PART_CHARACTER}+)*"
     rf"@(?:{_LABEL}\.)+[A-Za-z](?:[A-Za-z0-9-]{{0,61}}[A-Za-z0-9])"
 )
 """An unanchored regular expression that matches an e-mail address.
@@ -21,10 +21,10 @@ A matching address cannot be read as a spreadsheet formula, and its domain conta
 names must be in their ASCII form (``xn--``).
 """
 
-_WHOLE = re.compile(ADDRESS)
+_COMPILED_EMAIL_REGEX = re.compile(EMAIL_REGEX)
 
 
-def address_in(text: str) -> str:
+def normalize_email(text: str) -> str:
     """Normalize a typed or pasted e-mail address.
 
     Surrounding spaces and invisible characters are removed, and full-width characters are converted to ASCII.
@@ -35,7 +35,7 @@ def address_in(text: str) -> str:
 def is_mail_address(text: str) -> bool:
     """Check whether ``text`` is a valid e-mail address within the length limits of RFC 5321."""
     return (
-        len(text) <= MOST_CHARACTERS
-        and len(text.partition("@")[0]) <= MOST_BEFORE_AT
-        and _WHOLE.fullmatch(text) is not None
+        len(text) <= MAX_EMAIL_LENGTH
+        and len(text.partition("@")[0]) <= MAX_LOCAL_PART_LENGTH
+        and _COMPILED_EMAIL_REGEX.fullmatch(text) is not None
     )

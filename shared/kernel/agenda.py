@@ -41,7 +41,7 @@ class Due:
 
 
 @dataclass(frozen=True, slots=True)
-class Span:
+class AgendaQuery:
     """The filter for an agenda query. It selects deadlines that end after ``after`` and no later than ``until``.
 
     - ``limit``: the number of items wanted. Items with the same end time are never split across pages.
@@ -67,5 +67,5 @@ class Span:
         return [due for due in wanted if due.ends_at <= complete_until], complete_until
 
     def _contains(self, due: Due) -> bool:
-        is_asked = (due.is_mine or not self.mine) and self.about in (None, due.path)
-        return is_asked and self.after < due.ends_at <= self.until
+        matches_filters = (due.is_mine or not self.mine) and self.about in (None, due.path)
+        return matches_filters and self.after < due.ends_at <= self.until

@@ -6,10 +6,10 @@ from email.header import Header
 from email.utils import parseaddr
 from typing import NamedTuple
 
-WIDTH = 70
+MAX_HEADER_LINE_LENGTH = 70
 """Maximum length of a line in an encoded e-mail header. Mail software leaves lines of this length unchanged."""
 
-ANY_SERVER = policy.SMTP.clone(cte_type="7bit")
+SEVEN_BIT_POLICY = policy.SMTP.clone(cte_type="7bit")
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,13 +55,17 @@ def from_header(sender: Sender) -> bytes:
     The name is always encoded (RFC 2047), so that quotes, commas and line breaks in it have no special meaning.
     """
     if sender.association.name_zh is None:
-        return ANY_SERVER.fold_binary("From", ANY_SERVER.header_factory("From", sender.mailbox))
-    name = Header(" ".join(sender.association.name_zh.split()), "utf-8", WIDTH, "From")
+        return SEVEN_BIT_POLICY.fold_binary(
+            "From", SEVEN_BIT_POLICY.header_factory("From", sender.mailbox)
+        )
+    name = Header(
+        " ".join(sender.association.name_zh.split()), "utf-8", MAX_HEADER_LINE_LENGTH, "From"
+    )
     encoded = name.encode(linesep="\r\n")
     return f"From: {encoded}\r\n <{parseaddr(sender.mailbox)[1]}>\r\n".encode()
 
 
-def signed(text: str, sender: Sender) -> str:
+def with_signature(text: str, sender: Sender) -> str:
     """Append the association's signature, if it has one, to the plain-text body of an e-mail."""
     lines = sender.association.signature
     return "\n".join([text, "-- ", *lines, ""]) if lines else text

@@ -4,19 +4,19 @@ import re
 
 from stdnum.cn import uscc
 
-from shared.kernel.names import retyped
+from shared.kernel.names import normalize_pasted
 
 LENGTH = 18
-_FORM = re.compile(r"[0-9A-HJ-NPQRTUWXY]{2}[0-9]{6}[0-9A-HJ-NPQRTUWXY]{10}")
+_FORMAT = re.compile(r"[0-9A-HJ-NPQRTUWXY]{2}[0-9]{6}[0-9A-HJ-NPQRTUWXY]{10}")
 """The format of a credit code: registering department, organization type, region, organization code, check digit."""
 
-_AROUND = re.compile(r"[\s'\"=‘’“”`·•・‧-]+")
+_SEPARATORS = re.compile(r"[\s'\"=‘’“”`·•・‧-]+")
 """Separators and quotes that people and spreadsheet programs put in and around a code."""
 
 
-def normalised(text: str) -> str:
+def normalize_code(text: str) -> str:
     """Normalize a code for storage and comparison: apply NFKC, uppercase it, and remove spaces, dashes and quotes."""
-    return _AROUND.sub("", retyped(text)).upper()
+    return _SEPARATORS.sub("", normalize_pasted(text)).upper()
 
 
 def identifier_error(number: str) -> str | None:
@@ -25,6 +25,6 @@ def identifier_error(number: str) -> str | None:
         return "missing"
     if len(number) != LENGTH:
         return "length"
-    if not _FORM.fullmatch(number):
+    if not _FORMAT.fullmatch(number):
         return "characters"
     return None if uscc.calc_check_digit(number) == number[-1] else "check digit"

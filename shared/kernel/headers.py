@@ -11,7 +11,7 @@ _SENT_BY_DEFAULT = "text/plain"
 """A media type that does not count as a preference, because some HTTP clients always send ``text/plain, */*``."""
 
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*+"?')
-_WEIGHT = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java omits the leading zero
+_Q_VALUE = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java omits the leading zero
 
 
 def media_type_in(header: str | None) -> str:
@@ -19,7 +19,7 @@ def media_type_in(header: str | None) -> str:
     return (header or "").partition(";")[0].strip().lower()
 
 
-def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
+def preferred_media_type(accept: str | None, offered: Sequence[str]) -> str | None:
     """Return the ``offered`` media type that the ``Accept`` header ranks highest, or None if it accepts none of them.
 
     If weights are equal, an explicitly named type wins over a wildcard match. Remaining ties go to the earlier offer.
@@ -38,14 +38,14 @@ def preferred(accept: str | None, offered: Sequence[str]) -> str | None:
 
 def prefers(accept: str | None, media_type: str) -> bool:
     """Check whether the ``Accept`` header prefers ``media_type`` to JSON."""
-    return preferred(accept, (JSON, media_type)) == media_type
+    return preferred_media_type(accept, (JSON, media_type)) == media_type
 
 
 def _weight_of(media_range: str) -> float:
     for parameter in media_range.lower().split(";")[1:]:
         name, _, value = (part.strip() for part in parameter.partition("="))
         if name == "q":
-            return float(value) if _WEIGHT.fullmatch(value) else 0
+            return float(value) if _Q_VALUE.fullmatch(value) else 0
     return 1
 
 

@@ -13,7 +13,7 @@ def new_id(prefix: str) -> str:
     return f"{prefix}_{uuid7().hex}"
 
 
-def least_id(prefix: str, at: datetime) -> str:
+def min_id_at(prefix: str, at: datetime) -> str:
     """Return a lower bound for the ids created at or after ``at``, for use in range comparisons."""
     return f"{prefix}_{int(at.timestamp() * 1000):012x}{'0' * 20}"
 

@@ -8,21 +8,21 @@ import re
 from collections.abc import Sequence
 from unicodedata import east_asian_width
 
-from shared.kernel.addresses import address_in, is_mail_address
-from shared.kernel.credit_code import normalised
-from shared.kernel.list_columns import meaning_of
-from shared.kernel.names import comparable, retyped
+from shared.kernel.addresses import is_mail_address, normalize_email
+from shared.kernel.credit_code import normalize_code
+from shared.kernel.list_columns import column_for_header
+from shared.kernel.names import comparison_key, normalize_pasted
 
-KEYS = ("legal_name_zh", "legal_name_en", "identifier", "id")
+KEY_COLUMNS = ("legal_name_zh", "legal_name_en", "identifier", "id")
 """The columns that identify the unit in a row."""
-LONGEST = 500
+MAX_EXAMINED_LENGTH = 500
 """Maximum number of characters of a cell that the heuristics examine."""
 
 _CODE = r"(?=[0-9A-Z]{0,9}[0-9]{6})[0-9A-Z]{15,20}"
-_HIDES_UNIT = re.compile(rf"{_CODE}|@|mem_")
+_UNIT_HINT = re.compile(rf"{_CODE}|@|mem_")
 _BRACKETS = re.compile(r"\([^()]*\)$")
 _COMPANY = re.compile(r"(?i)(公司|[^加工]厂|\b(ltd|limited|inc|llc|co|corp|gmbh)\.?)$")
-_BODY = re.compile(r"(集团|中心|[院所店社厂行馆站局]|大学|学校|[协学商金合进]会|联盟)$")
+_INSTITUTION = re.compile(r"(集团|中心|[院所店社厂行馆站局]|大学|学校|[协学商金合进]会|联盟)$")
 _NOTE = re.compile(
     r"""(?ix) [\W_]* (
       ( .{0,12}[合总小共累]\ ?计 | 总数 | 备\ ?注 | 附?注释? | (填表|填写)?说\ ?明 | 以下空白 | 以下无正文
@@ -46,13 +46,13 @@ _ASIDE = re.compile(
 )
 
 
-class Across(str):
+class MergedAcross(str):
     """The text of a spreadsheet cell that is merged across three or more columns."""
 
     __slots__ = ()
 
 
-class FromAbove(str):
+class MergedFromAbove(str):
     """The text of a vertically merged cell, as repeated in the rows below its first row."""
 
     __slots__ = ()
@@ -61,34 +61,39 @@ class FromAbove(str):
 def names_a_unit(cells: Sequence[str]) -> bool:
     """Check whether any cell is an e-mail address or looks like a credit code, even a mistyped one."""
     return any(
-        re.fullmatch(_CODE, normalised(cell)) or is_mail_address(address_in(cell))
-        for cell in (cell[:LONGEST] for cell in cells)
+        re.fullmatch(_CODE, normalize_code(cell)) or is_mail_address(normalize_email(cell))
+        for cell in (cell[:MAX_EXAMINED_LENGTH] for cell in cells)
     )
 
 
-def repeats(cells: Sequence[str], header: Sequence[str]) -> bool:
+def repeats_header(cells: Sequence[str], header: Sequence[str]) -> bool:
     """Check whether ``cells`` repeat the header row, with the columns in the same order."""
-    pairs = [(c[:LONGEST], n[:LONGEST]) for c, n in zip(cells, header, strict=False) if c.strip()]
+    pairs = [
+        (c[:MAX_EXAMINED_LENGTH], n[:MAX_EXAMINED_LENGTH])
+        for c, n in zip(cells, header, strict=False)
+        if c.strip()
+    ]
     return len(pairs) > 1 and all(
-        comparable(cell) == comparable(name) or meaning_of(cell) == meaning_of(name) != ""
+        comparison_key(cell) == comparison_key(name)
+        or column_for_header(cell) == column_for_header(name) != ""
         for cell, name in pairs
     )
 
 
-def is_no_unit(cells: Sequence[str], meanings: Sequence[str], titles: str = "") -> bool:
+def is_non_data_row(cells: Sequence[str], column_keys: Sequence[str], titles: str = "") -> bool:
     """Check whether a row is certainly not a data row, but a title, total, note or similar.
 
     ``column_keys`` gives the recognized key of each column. ``titles`` is the text above the header row.
     """
     if names_a_unit(cells):
         return False
-    row = _Row(cells, meanings)
+    row = _Row(cells, column_keys)
     if row.begins_like_a_note:
         return not (row.begins_with_a_name or row.has_another_company)
     if row.is_numbered or row.may_hide_a_unit:
         return False
-    above = comparable(titles)
-    return all(row.is_decoration(place, above) for place in row.imported)
+    above = comparison_key(titles)
+    return all(row.is_decoration(index, above) for index in row.imported)
 
 
 class _Row:
@@ -98,16 +103,18 @@ class _Row:
     ``KEY_COLUMNS``, and ``words`` those of the non-numeric cells.
     """
 
-    def __init__(self, cells: Sequence[str], meanings: Sequence[str]) -> None:
+    def __init__(self, cells: Sequence[str], column_keys: Sequence[str]) -> None:
         self._cells = cells
         self.texts = {
-            place: " ".join(retyped(cell[:LONGEST]).split())
-            for place, cell in enumerate(cells)
-            if cell.strip() and not isinstance(cell, FromAbove)
+            index: " ".join(normalize_pasted(cell[:MAX_EXAMINED_LENGTH]).split())
+            for index, cell in enumerate(cells)
+            if cell.strip() and not isinstance(cell, MergedFromAbove)
         }
-        ignored = {place for place, meaning in enumerate(meanings) if not meaning}
+        ignored = {index for index, column_key in enumerate(column_keys) if not column_key}
         self.imported = self.texts.keys() - ignored
-        self.keys = self.texts.keys() & {p for p, meaning in enumerate(meanings) if meaning in KEYS}
+        self.keys = self.texts.keys() & {
+            p for p, column_key in enumerate(column_keys) if column_key in KEY_COLUMNS
+        }
         self.words = [p for p, text in self.texts.items() if not text.rstrip(".、").isdecimal()]
 
     @property
@@ -124,51 +131,55 @@ class _Row:
     @property
     def begins_with_a_name(self) -> bool:
         """Whether the row starts with an organization's name that only resembles a note, like Total (China) Ltd."""
-        place, *others = self.words
-        first = self.texts[place]
-        if place not in self.keys or ":" in first:
+        index, *others = self.words
+        first = self.texts[index]
+        if index not in self.keys or ":" in first:
             return False
-        has_particulars = any(
-            p in self.imported and not _ASIDE.search(self.texts[p]) for p in others
+        has_details = any(p in self.imported and not _ASIDE.search(self.texts[p]) for p in others)
+        ends_as_name = any(
+            _has_suffix(ending, first.rstrip("。")) for ending in (_INSTITUTION, _COMPANY)
         )
-        ends_as_name = any(_ends(ending, first.rstrip("。")) for ending in (_BODY, _COMPANY))
-        return _ends(_COMPANY, first) or (self.is_numbered and (has_particulars or ends_as_name))
+        return _has_suffix(_COMPANY, first) or (self.is_numbered and (has_details or ends_as_name))
 
     @property
     def has_another_company(self) -> bool:
         """Whether an identifying column other than the row's first text cell contains a company name."""
-        return any(_ends(_COMPANY, self.texts[place]) for place in self.keys - {self.words[0]})
+        return any(
+            _has_suffix(_COMPANY, self.texts[index]) for index in self.keys - {self.words[0]}
+        )
 
     @property
     def may_hide_a_unit(self) -> bool:
         """Whether any cell contains an identifier, an e-mail address or a company name."""
-        return any(_HIDES_UNIT.search(t) or _ends(_COMPANY, t) for t in self.texts.values())
+        return any(_UNIT_HINT.search(t) or _has_suffix(_COMPANY, t) for t in self.texts.values())
 
-    def is_decoration(self, place: int, titles: str) -> bool:
+    def is_decoration(self, index: int, titles: str) -> bool:
         """Check whether a cell is a heading, part of the sheet's titles, or a standalone remark.
 
         ``titles`` must be normalized with ``comparison_key``.
         """
-        text, is_key = self.texts[place], place in self.keys
-        if isinstance(self._cells[place], Across) or (len(text) > 3 and comparable(text) in titles):
+        text, is_key = self.texts[index], index in self.keys
+        if isinstance(self._cells[index], MergedAcross) or (
+            len(text) > 3 and comparison_key(text) in titles
+        ):
             return True
         if not is_key:
             return bool(_ASIDE.search(text)) or len(self.texts) == 1
-        return bool(_ASIDE.search(text)) and (":" in text or not _ends(_BODY, text))
+        return bool(_ASIDE.search(text)) and (":" in text or not _has_suffix(_INSTITUTION, text))
 
 
-def _ends(ending: re.Pattern[str], text: str) -> bool:
+def _has_suffix(ending: re.Pattern[str], text: str) -> bool:
     return ending.search(_BRACKETS.sub("", text).strip()) is not None
 
 
-def in_one_line(name: str) -> str:
+def join_name_lines(name: str) -> str:
     """Join the lines of a multi-line name: without a space for Chinese, and with a space for English.
 
     Text that contains several units, as happens after a stray quotation mark, is returned unchanged and fails
     validation later.
     """
     lines = [line.strip() for line in re.split("[\r\n\v\u2028\u2029]", name) if line.strip()]
-    if len(lines) < 2 or _HIDES_UNIT.search(name) or name.count("有限公司") > 1:
+    if len(lines) < 2 or _UNIT_HINT.search(name) or name.count("有限公司") > 1:
         return name
     whole = lines[0]
     for line in lines[1:]:

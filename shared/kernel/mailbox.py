@@ -9,23 +9,23 @@ from enum import StrEnum
 
 LIMITS_END_WITHIN = timedelta(days=1)
 
-LONGEST_PAUSE_AFTER = 4
+MAX_BACKOFF_ATTEMPT = 4
 """The attempt number at which the retry delay stops growing (at two hours) while the sending account is failing."""
 
-REFUSED_RECIPIENTS = 5
+REJECTED_RECIPIENTS_THRESHOLD = 5
 """Number of recipients whose e-mails must be rejected for their content before the sending account is blamed.
 
 The rejections count only if the server accepts no e-mail in between.
 """
 
 FIRST_PROBE_AFTER = timedelta(seconds=10)
-LONGEST_PROBE_PAUSE = timedelta(minutes=10)
+MAX_PROBE_DELAY = timedelta(minutes=10)
 """Maximum delay between probes while the circuit breaker is open. The delay doubles from ``FIRST_PROBE_AFTER``."""
 
 WRONG_PASSWORD = 535
 _NOT_SIGNED_IN = frozenset({530, 534, 538})
 _CLOSING = 421
-_OF_RECIPIENT = re.compile(r"\s*[45]\.(?:1\.[1-6]|2\.[1-3])(?!\d)")
+_RECIPIENT_ERROR = re.compile(r"\s*[45]\.(?:1\.[1-6]|2\.[1-3])(?!\d)")
 _LIMIT = re.compile(
     r"^\s*[45]\.4\.5\b|daily|frequency limit|(?:send\w*|submission|relay) ?(?:rate )?(?:limit|quota)"
     r"|too many (?:messages|e?-?mails)|\b(?:RP:(?:QRC|TRC)|MI:(?:SFQ|DMC))\b",
@@ -54,7 +54,9 @@ class MailboxFault(StrEnum):
     AWAY = "away"
 
 
-def fault_in(code: int, words: str, otherwise: MailboxFault | None) -> MailboxFault | None:
+def classify_smtp_error(
+    code: int, reply_text: str, default: MailboxFault | None
+) -> MailboxFault | None:
     """Classify an SMTP error reply as a failure of the sending account.
 
     Returns None if the error concerns only one recipient or one e-mail. ``default`` is the failure that any rejection
@@ -62,17 +64,19 @@ def fault_in(code: int, words: str, otherwise: MailboxFault | None) -> MailboxFa
     """
     if code == WRONG_PASSWORD:
         return MailboxFault.PASSWORD
-    if otherwise is None and (_OF_RECIPIENT.match(words) or "recipient's" in words.lower()):
+    if default is None and (
+        _RECIPIENT_ERROR.match(reply_text) or "recipient's" in reply_text.lower()
+    ):
         return None
-    if _LIMIT.search(words) or (otherwise is MailboxFault.SENDER and _LATER.search(words)):
+    if _LIMIT.search(reply_text) or (default is MailboxFault.SENDER and _LATER.search(reply_text)):
         return MailboxFault.LIMIT
     if code in _NOT_SIGNED_IN:
         return MailboxFault.PASSWORD
-    is_passing = code == _CLOSING or (otherwise is not None and code < 500)
-    return MailboxFault.AWAY if is_passing else otherwise
+    is_temporary = code == _CLOSING or (default is not None and code < 500)
+    return MailboxFault.AWAY if is_temporary else default
 
 
-def decoded(reply: str) -> str:
+def decode_smtp_reply(reply: str) -> str:
     """Decode an SMTP server's reply as UTF-8, falling back to GB18030.
 
     ``reply`` contains surrogate escapes for the bytes that are not valid UTF-8.

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from shared.kernel.actor import Role, Subject
 
-Named = Mapping[str, frozenset[Role]]
+RolesByAddress = Mapping[str, frozenset[Role]]
 """The parsed ``GONGYUE_OFFICERS`` setting, which maps e-mail addresses to roles."""
 
 
@@ -48,19 +48,19 @@ class Officer:
         """Check whether the officer is known to have at least one of ``roles``."""
         return not (self.roles or frozenset()).isdisjoint(roles)
 
-    def following(self, named: Named) -> "Officer":
+    def following(self, roles_by_address: RolesByAddress) -> "Officer":
         """Return the officer with the ``GONGYUE_OFFICERS`` setting applied.
 
         Changes made in the portal take precedence until the person's entry in the setting changes.
         """
-        address = next((one for one in self.accounts if one in named), None)
+        address = next((one for one in self.accounts if one in roles_by_address), None)
         if address is None:
             gone = replace(self, roles=frozenset(), only_case=None, set_as=None)
             return gone if self.set_as or self.roles is None else self
-        entry = " ".join([address, *sorted(named[address])])
+        entry = " ".join([address, *sorted(roles_by_address[address])])
         if entry == self.set_as:
             return self
-        return replace(self, account=address, roles=named[address], set_as=entry)
+        return replace(self, account=address, roles=roles_by_address[address], set_as=entry)
 
     def differs_from(self, other: "Officer") -> bool:
         """Check whether ``other`` has a different sign-in account or different permissions."""

@@ -44,7 +44,7 @@ class KeptBecause(StrEnum):
 
 
 _K = KeptBecause
-EXPLAINED: Mapping[KeptBecause, Text] = {
+RETENTION_EXPLANATIONS: Mapping[KeptBecause, Text] = {
     _K.IN_USE: Text(
         "仍在使用。保留至申请或授权结束，或者单位更换联系方式；届时可再次请求删除。",
         "It is in use. It stays until the application or mandate ends, or the unit enters another contact. Then ask again.",
@@ -115,7 +115,7 @@ class ListedDeletion:
     entered_at: datetime | None = None
 
 
-GRACE = timedelta(days=10)
+RETENTION_GRACE_PERIOD = timedelta(days=10)
 """The grace period during which a new or shortened retention period deletes nothing.
 
 Not even restoring a backup undoes a deletion, so there must be time to notice a mistake.

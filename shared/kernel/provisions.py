@@ -10,14 +10,14 @@ PROVISION_ID_PATTERN = f"^(ch|art|anx)(?:_{_NUMBER})+$"
 SHALLOW_ID_PATTERN = f"^(ch|art|anx)_{_NUMBER}(?:_{_NUMBER})?$"
 """The provision id format of the first releases, which do not support nested items."""
 
-LONGEST_ID = 20
-WITHOUT_NUMBER = 901
+MAX_PROVISION_ID_LENGTH = 20
+UNNUMBERED_START = 901
 """The first number used in the ids of unnumbered provisions whose siblings are numbered."""
 
 
-def is_within(provision_id: str, holder_id: str) -> bool:
+def is_within(provision_id: str, ancestor_id: str) -> bool:
     """Check whether a provision is ``ancestor_id`` itself, or one of its items or sections.
 
     An inserted article such as ``art_9-1`` is not part of ``art_9``.
     """
-    return provision_id == holder_id or provision_id.startswith(f"{holder_id}_")
+    return provision_id == ancestor_id or provision_id.startswith(f"{ancestor_id}_")

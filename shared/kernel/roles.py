@@ -5,7 +5,7 @@ from collections.abc import Collection
 from shared.kernel.actor import Role
 from shared.kernel.text import Text
 
-_WORDS = {
+_LABELS = {
     Role.SECRETARY: Text("秘书", "secretary"),
     Role.REGISTRAR: Text("登记员", "registrar"),
     Role.BALLOT_OFFICER: Text("表决官员", "ballot officer"),
@@ -16,8 +16,8 @@ _WORDS = {
 }
 
 
-def in_words(roles: Collection[str] | None) -> Text | None:
+def format_roles(roles: Collection[str] | None) -> Text | None:
     """Return the display names of ``roles`` as a comma-separated text in both languages, or None if there are none."""
-    named = [words for role, words in _WORDS.items() if role in (roles or ())]
-    zh, en = "、".join(one.zh for one in named), ", ".join(one.en for one in named)
-    return Text(zh, en) if named else None
+    labels = [label for role, label in _LABELS.items() if role in (roles or ())]
+    zh, en = "、".join(one.zh for one in labels), ", ".join(one.en for one in labels)
+    return Text(zh, en) if labels else None

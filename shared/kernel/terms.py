@@ -16,7 +16,7 @@ from zoneinfo import ZoneInfo
 if TYPE_CHECKING:
     from holidays import HolidayBase
 
-OPENING = timedelta(hours=9)
+OFFICE_OPENING_TIME = timedelta(hours=9)
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,18 +35,18 @@ class Term:
 
 
 @dataclass(frozen=True, slots=True)
-class EnteredDays:
+class CalendarOverrides:
     """Dates that the association has recorded as non-working or working days. They override the official calendar."""
 
     off: frozenset[date] = frozenset()
     working: frozenset[date] = frozenset()
 
 
-NONE_ENTERED = EnteredDays()
+NO_CALENDAR_OVERRIDES = CalendarOverrides()
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class WaitingPeriod:
     """A waiting period that must pass before a change takes effect.
 
     If its last day is a non-working day in any of ``countries``, the period is extended to the next working day.
@@ -54,7 +54,7 @@ class Wait:
 
     term: Term = Term()
     countries: tuple[str, ...] = ()
-    entered: EnteredDays = NONE_ENTERED
+    entered: CalendarOverrides = NO_CALENDAR_OVERRIDES
 
     def day_of_effect(self, start: date) -> date:
         """Return the date on which the change takes effect: the day after the waiting period ends.
@@ -79,7 +79,7 @@ def start_of(day: date, zone: ZoneInfo) -> datetime:
 
 def morning_of(day: date, zone: ZoneInfo) -> datetime:
     """Return the UTC time at which offices open on ``day`` in ``zone``. Reminders are sent then, not at midnight."""
-    return start_of(day, zone) + OPENING
+    return start_of(day, zone) + OFFICE_OPENING_TIME
 
 
 def end_of(day: date, zone: ZoneInfo) -> datetime:
@@ -94,21 +94,23 @@ def moved_end(end: datetime, moves: Mapping[date, date], zone: ZoneInfo) -> date
 
 
 @cache
-def official_days(country: str) -> "HolidayBase":
+def official_holidays(country: str) -> "HolidayBase":
     """Return a country's public holidays, as far as the ``holidays`` package knows them."""
     from holidays import country_holidays  # noqa: PLC0415 - few rulebooks use holidays
 
     return country_holidays(country)
 
 
-def is_day_off(day: date, country: str, entered: EnteredDays = NONE_ENTERED) -> bool:
+def is_day_off(day: date, country: str, entered: CalendarOverrides = NO_CALENDAR_OVERRIDES) -> bool:
     """Check whether ``day`` is a non-working day: a holiday, or a weekend day that is not a make-up working day."""
     if day in entered.working:
         return False
-    return day in entered.off or not official_days(country).is_working_day(day)
+    return day in entered.off or not official_holidays(country).is_working_day(day)
 
 
-def next_working_day(day: date, country: str, entered: EnteredDays = NONE_ENTERED) -> date:
+def next_working_day(
+    day: date, country: str, entered: CalendarOverrides = NO_CALENDAR_OVERRIDES
+) -> date:
     """Return ``day`` if it is a working day in ``country``, otherwise the next working day."""
     while is_day_off(day, country, entered):
         day += timedelta(days=1)
@@ -116,7 +118,10 @@ def next_working_day(day: date, country: str, entered: EnteredDays = NONE_ENTERE
 
 
 def working_days_after(
-    start: date, count: int, countries: tuple[str, ...], entered: EnteredDays = NONE_ENTERED
+    start: date,
+    count: int,
+    countries: tuple[str, ...],
+    entered: CalendarOverrides = NO_CALENDAR_OVERRIDES,
 ) -> date:
     """Return the date ``count`` working days after ``start``. Without ``countries``, Monday to Friday are counted."""
     day = start
@@ -126,7 +131,9 @@ def working_days_after(
     return day
 
 
-def working_day(day: date, countries: tuple[str, ...], entered: EnteredDays = NONE_ENTERED) -> date:
+def working_day(
+    day: date, countries: tuple[str, ...], entered: CalendarOverrides = NO_CALENDAR_OVERRIDES
+) -> date:
     """Return ``day``, moved forward past the non-working days of each of ``countries`` in turn."""
     for country in countries:
         day = next_working_day(day, country, entered)

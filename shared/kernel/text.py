@@ -18,19 +18,19 @@ class Text(NamedTuple):
         return self.zh if language == "zh" else self.en
 
 
-_UNSEEN_KINDS: Final = frozenset({"Cc", "Cf", "Cs", "Zl", "Zp"})
+_INVISIBLE_CATEGORIES: Final = frozenset({"Cc", "Cf", "Cs", "Zl", "Zp"})
 _FILLERS: Final = "\u034f\u115f\u1160\u17b4\u17b5\u3164\uffa0"
 _VARIATION_SELECTORS: Final = (
     *range(0x180B, 0x1810),
     *range(0xFE00, 0xFE10),
     *range(0xE0100, 0xE01F0),
 )
-_UNSEEN: Final = frozenset(_FILLERS) | {chr(point) for point in _VARIATION_SELECTORS}
+_INVISIBLE: Final = frozenset(_FILLERS) | {chr(point) for point in _VARIATION_SELECTORS}
 
 
-def is_unseen(character: str) -> bool:
+def is_invisible(character: str) -> bool:
     """Check whether ``character`` is invisible, such as a control, bidirectional or zero-width character."""
-    return category(character) in _UNSEEN_KINDS or character in _UNSEEN
+    return category(character) in _INVISIBLE_CATEGORIES or character in _INVISIBLE
 
 
 IGNORABLE: Final = "".join(
@@ -74,20 +74,20 @@ def clean_text(text: str, *, keep_spaces: bool = False) -> str:
     return text if keep_spaces else _OTHER_SPACES.sub(" ", text)
 
 
-def has_many_marks(text: str, most: int) -> bool:
+def has_many_marks(text: str, limit: int) -> bool:
     """Check whether ``text`` has more than ``limit`` consecutive combining marks."""
     marks = {c for c in set(text) if category(c)[0] == "M" or c in _HALF_WIDTH_MARKS}
     run = 0
     for character in text if marks else "":
         run = run + 1 if character in marks else 0
-        if run > most:
+        if run > limit:
             return True
     return False
 
 
 _HALF_WIDTH_MARKS: Final = "\uff9e\uff9f"
 """Half-width characters that NFKC normalization turns into combining marks."""
-_MOST_MARKS_TO_SORT: Final = 200
+_MAX_MARKS_TO_SORT: Final = 200
 
 
 def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
@@ -97,7 +97,7 @@ def normal_form(form: Literal["NFC", "NFKC"], text: str) -> str:
     a very long run is therefore returned unchanged. No field accepts such text.
     """
     if text.isascii() or (
-        len(text) > _MOST_MARKS_TO_SORT and has_many_marks(text, _MOST_MARKS_TO_SORT)
+        len(text) > _MAX_MARKS_TO_SORT and has_many_marks(text, _MAX_MARKS_TO_SORT)
     ):
         return text
     return normalize(form, text)
@@ -110,14 +110,14 @@ The pattern is also valid in PostgreSQL.
 """
 
 
-def shortened(text: str, most: int) -> str:
+def shortened(text: str, limit: int) -> str:
     """Truncate ``text`` to at most ``limit`` characters.
 
     A truncated text ends with a whole word or a Chinese character, followed by ``…``.
     """
-    if len(text) <= most:
+    if len(text) <= limit:
         return text
-    return re.sub(LAST_WORD, "…", text[:most], count=1, flags=re.DOTALL)
+    return re.sub(LAST_WORD, "…", text[:limit], count=1, flags=re.DOTALL)
 
 
 def around_items(wording: str) -> tuple[list[str], list[str]]:

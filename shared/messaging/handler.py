@@ -11,27 +11,27 @@ from sqlalchemy import text
 
 from shared.contracts.base import Event
 from shared.db.database import Database
-from shared.db.stored_times import due_at
+from shared.db.stored_times import next_attempt_sql
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.errors import NotFound, Refusal
-from shared.logs import get_logger, origin
+from shared.logs import get_logger, request_context
 from shared.messaging.unknown_events import understood_types
 from shared.tracing import end_span, start_span
 
 log = get_logger(__name__)
 
-AGGREGATES = 500
-FOLLOWERS = 50
-EVENTS = 1000
-POLL_SECONDS, LOOK_AGAIN_SECONDS = 1.0, 0.05
+MAX_BATCH_AGGREGATES = 500
+MAX_EVENTS_PER_AGGREGATE = 50
+MAX_BATCH_EVENTS = 1000
+POLL_SECONDS, MIN_POLL_SECONDS = 1.0, 0.05
 RETRY_SECONDS = (1, 5, 30, 120, 600, *(3600,) * 72)
 """The delay in seconds before each retry, applied with 20% jitter. After the last retry, the event is marked dead.
 
 The retries span three days, because the cause may be another service that is down over a weekend.
 """
 
-_DUE_AT = due_at(1.2 * max(RETRY_SECONDS), "e")
+_DUE_AT = next_attempt_sql(1.2 * max(RETRY_SECONDS), "e")
 
 
 Aggregate: TypeAlias = tuple[str, str]
@@ -39,7 +39,7 @@ Aggregate: TypeAlias = tuple[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Incoming:
+class IncomingEvent:
     """An unhandled event in the event inbox.
 
     ``follows`` is the sequence number of the event that must be handled first. ``is_due`` is False while the event
@@ -127,9 +127,9 @@ class EventDispatcher:
         pause = POLL_SECONDS
         while True:
             handled = await self.handle_waiting()
-            if handled < FOLLOWERS:  # otherwise more may be pending
+            if handled < MAX_EVENTS_PER_AGGREGATE:  # otherwise more may be pending
                 is_woken = await self._alarm.rest(self._seconds_until_due, pause)
-                pause = LOOK_AGAIN_SECONDS if is_woken else min(2 * pause, POLL_SECONDS)
+                pause = MIN_POLL_SECONDS if is_woken else min(2 * pause, POLL_SECONDS)
 
     async def handle_waiting(self) -> int:
         """Handle one batch of pending events and return their number. If the batch fails, retry the events one by
@@ -141,11 +141,11 @@ class EventDispatcher:
             log.info("batch_failed", fault=type(error).__name__)
             return await self._handle(self._one_by_one)
 
-    def unknown_types(self, events: Iterable[Incoming]) -> list[str]:
+    def unknown_types(self, events: Iterable[IncomingEvent]) -> list[str]:
         """Return the types of the ``events`` that this release does not understand and retains for a later release."""
         return [event.type for event in events if event.type not in self._understood]
 
-    async def dispatch(self, tx: Transaction, events: Sequence[Incoming]) -> None:
+    async def dispatch(self, tx: Transaction, events: Sequence[IncomingEvent]) -> None:
         """Run the handlers for ``events`` in order. Exceptions propagate, so that the transaction is rolled back."""
         known = [(row, event) for row in events if (event := self._event(row)) is not None]
         together: dict[EventHandler, list[Event]] = defaultdict(list)
@@ -163,22 +163,22 @@ class EventDispatcher:
             seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
-    async def _handle(self, how: "_How") -> int:
+    async def _handle(self, strategy: "_How") -> int:
         async with self._database.begin() as tx:
-            claimed = await tx.rows(_CLAIM, aggregates=AGGREGATES)
+            claimed = await tx.rows(_CLAIM, aggregates=MAX_BATCH_AGGREGATES)
             if not claimed:
                 return 0
             # Cached query plans may date from when the tables were empty, and would make every batch scan whole tables.
             await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
             handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
-            runs = _contiguous_runs(handled, await _next_of(tx, handled))
+            runs = _contiguous_runs(handled, await _next_events(tx, handled))
             tx.wakes.add(Topic.TIMERS)
-            return await how(tx, runs)
+            return await strategy(tx, runs)
 
     async def _all_at_once(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
         rows = [row for run in runs for row in run.rows]
         await self.dispatch(tx, rows)
-        await _settle(tx, rows, "done", unknown=self.unknown_types(rows))
+        await _set_final_status(tx, rows, "done", unknown=self.unknown_types(rows))
         return len(rows)
 
     async def _one_by_one(self, tx: Transaction, runs: Sequence["_Run"]) -> int:
@@ -189,25 +189,25 @@ class EventDispatcher:
                     async with tx.savepoint():
                         if (event := self._event(row)) is not None:
                             await _handle(tx, row, event, self._handlers[type(event)])
-                except NotFound as refusal:
+                except NotFound as rejection:
                     # The handler may depend on an event of another aggregate that has not arrived yet.
-                    await _retry_later(tx, row, refusal.code)
+                    await _retry_later(tx, row, rejection.code)
                     break
-                except Refusal as refusal:
+                except Refusal as rejection:
                     log.warning(
-                        "event_refused", type=row.type, event_id=row.event_id, code=refusal.code
+                        "event_refused", type=row.type, event_id=row.event_id, code=rejection.code
                     )
-                    await _settle(tx, [row], "refused", error=refusal.code)
+                    await _set_final_status(tx, [row], "refused", error=rejection.code)
                 except Exception as error:
                     log.exception("reaction_failed", type=row.type, event_id=row.event_id)
                     await _retry_later(tx, row, type(error).__name__)
                     break
                 else:
-                    await _settle(tx, [row], "done", unknown=self.unknown_types([row]))
+                    await _set_final_status(tx, [row], "done", unknown=self.unknown_types([row]))
                 count += 1
         return count
 
-    def _event(self, row: Incoming) -> Event | None:
+    def _event(self, row: IncomingEvent) -> Event | None:
         """Parse the event in an inbox row, or return None if its type has no handler."""
         event = self._events.get(row.type)
         return None if event is None else event.model_validate(json.loads(row.body)["data"])
@@ -218,10 +218,10 @@ class _Run:
     """The next consecutive events of one aggregate. ``handled`` is the sequence number of the last of them."""
 
     handled: int
-    rows: list[Incoming]
+    rows: list[IncomingEvent]
 
 
-_How = Callable[[Transaction, Sequence[_Run]], Awaitable[int]]
+_BatchStrategy = Callable[[Transaction, Sequence[_Run]], Awaitable[int]]
 
 
 _NEXT = text(
@@ -240,18 +240,18 @@ _NEXT = text(
 )
 
 
-async def _next_of(tx: Transaction, aggregates: Collection[Aggregate]) -> list[Incoming]:
+async def _next_events(tx: Transaction, aggregates: Collection[Aggregate]) -> list[IncomingEvent]:
     rows = await tx.rows(
         _NEXT,
         sources=[source for source, _ in aggregates],
         ids=[aggregate_id for _, aggregate_id in aggregates],
-        followers=FOLLOWERS,
-        events=EVENTS,
+        followers=MAX_EVENTS_PER_AGGREGATE,
+        events=MAX_BATCH_EVENTS,
     )
-    return [Incoming(*row) for row in rows]
+    return [IncomingEvent(*row) for row in rows]
 
 
-def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[Incoming]) -> list[_Run]:
+def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[IncomingEvent]) -> list[_Run]:
     runs = {aggregate: _Run(last, []) for aggregate, last in handled.items()}
     open_runs = dict(runs)
     for row in rows:
@@ -267,22 +267,22 @@ def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[Incoming])
 
 
 async def _handle(
-    tx: Transaction, row: Incoming, event: Event, handlers: Sequence[EventHandler]
+    tx: Transaction, row: IncomingEvent, event: Event, handlers: Sequence[EventHandler]
 ) -> None:
     if not handlers:
         return
     envelope = json.loads(row.body)
     tx.event_id = row.event_id
     span, trace = start_span(envelope.get("traceparent"), is_request=False)
-    with origin(envelope.get("requestid"), trace):
+    with request_context(envelope.get("requestid"), trace):
         for handle in handlers:
             await handle.handle(tx, [event])
     end_span(span, f"handle {row.type}", {})
 
 
-async def _settle(
+async def _set_final_status(
     tx: Transaction,
-    rows: Sequence[Incoming],
+    rows: Sequence[IncomingEvent],
     status: str,
     *,
     error: str | None = None,
@@ -318,7 +318,7 @@ async def _settle(
     )
 
 
-async def _retry_later(tx: Transaction, row: Incoming, error: str) -> None:
+async def _retry_later(tx: Transaction, row: IncomingEvent, error: str) -> None:
     is_dead = row.attempts >= len(RETRY_SECONDS)
     if is_dead:
         log.error("event_dead", type=row.type, event_id=row.event_id, error=error)

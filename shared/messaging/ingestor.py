@@ -20,14 +20,14 @@ from shared.db.event_tables import poison_messages
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.logs import get_logger
-from shared.messaging.handler import Aggregate, EventDispatcher, Incoming
+from shared.messaging.handler import Aggregate, EventDispatcher, IncomingEvent
 
 log = get_logger(__name__)
 
-PROMPT = 20
+MAX_IMMEDIATE_BATCH = 20
 """Maximum size of a batch that is handled immediately on receipt. A larger batch indicates a backlog."""
 
-MOST_TRIES = 3
+MAX_CRASHES = 3
 """Maximum number of process crashes that a message can cause before it is quarantined as a poison message."""
 
 _ARRIVED = """
@@ -67,7 +67,7 @@ class Ingestor:
         That requires a small batch with no earlier event missing.
         """
         await self._begin()
-        if len(bodies) > PROMPT or not await self._handle_promptly(bodies):
+        if len(bodies) > MAX_IMMEDIATE_BATCH or not await self._handle_promptly(bodies):
             await self.ingest(bodies)
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
@@ -78,7 +78,7 @@ class Ingestor:
         await self._begin()
         try:
             async with self._database.begin_untimed() as tx:
-                self._note_duplicates(await take_in(tx, bodies))
+                self._note_duplicates(await store_messages(tx, bodies))
         except DBAPIError as error:
             if not is_invalid_value(error):
                 raise
@@ -93,7 +93,7 @@ class Ingestor:
         sha256 = hashlib.sha256(body).hexdigest()
         if sha256 not in self._tried:
             async with self._database.begin_untimed() as tx:
-                kept = body[:MAX_ENVELOPE_BYTES]
+                truncated = body[:MAX_ENVELOPE_BYTES]
                 tries = await tx.value(
                     """
                     INSERT INTO poison_messages (sha256, reason, body, tries)
@@ -103,8 +103,8 @@ class Ingestor:
                     RETURNING tries
                     """,
                     sha256=sha256,
-                    body=kept,
-                    most=MOST_TRIES,
+                    body=truncated,
+                    most=MAX_CRASHES,
                 )
             if tries is None:
                 log.error("poison_messages_kept", count=1)
@@ -187,12 +187,12 @@ It also lowers their ``follows``, so that they do not wait for earlier events th
 """
 
 
-async def take_in(tx: Transaction, bodies: Sequence[bytes]) -> int:
+async def store_messages(tx: Transaction, bodies: Sequence[bytes]) -> int:
     """Store messages in the event inbox, skipping duplicates, and return the number of duplicates.
 
     Invalid messages are stored as poison messages.
     """
-    events: dict[str, tuple[Incoming, bytes]] = {}
+    events: dict[str, tuple[IncomingEvent, bytes]] = {}
     poison: list[tuple[bytes, str]] = []
     for body in bodies:
         try:
@@ -224,7 +224,7 @@ class _NotNext(Exception):
     """
 
 
-def _decode(body: bytes) -> Incoming:
+def _decode(body: bytes) -> IncomingEvent:
     if len(body) > MAX_ENVELOPE_BYTES:
         raise _Poison("too large")
     try:
@@ -235,7 +235,7 @@ def _decode(body: bytes) -> Incoming:
     if not event.type.startswith(f"{event.publisher}."):
         raise _Poison("published by the wrong service")
     sequence = int(event.sequence)
-    return Incoming(
+    return IncomingEvent(
         source=event.publisher,
         aggregate_id=event.partitionkey,
         event_id=event.id,
@@ -246,7 +246,7 @@ def _decode(body: bytes) -> Incoming:
     )
 
 
-def _columns(events: Sequence[Incoming]) -> dict[str, list[Any]]:
+def _columns(events: Sequence[IncomingEvent]) -> dict[str, list[Any]]:
     return {
         "sources": [e.source for e in events],
         "event_ids": [e.event_id for e in events],
@@ -300,7 +300,7 @@ the same order as in ``_STORE``.
 
 
 async def _store_as_handled(
-    tx: Transaction, events: Sequence[Incoming], unknown: Sequence[str]
+    tx: Transaction, events: Sequence[IncomingEvent], unknown: Sequence[str]
 ) -> None:
     """Store ``events`` in the inbox with the status ``done``. The caller must handle them in the same transaction.
 

@@ -41,7 +41,7 @@ class MemoryBus:
             share = [i for i, m in enumerate(messages) if service in self._routes(m)]
             if not share:
                 continue
-            if not await _is_stored(service, consumer, [messages[i].body for i in share]):
+            if not await _try_ingest(service, consumer, [messages[i].body for i in share]):
                 for i in share:  # the relay will retry these messages
                     outcomes[i] = PublishResult.UNKNOWN
         return outcomes
@@ -68,7 +68,7 @@ class MemoryBus:
         ]
 
 
-async def _is_stored(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
+async def _try_ingest(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
     if consumer is None:
         return False
     try:

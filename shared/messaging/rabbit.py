@@ -40,13 +40,13 @@ If a queue is deleted and immediately redeclared, the broker silently moves the 
 then has no event bindings or delivers nothing.
 """
 
-Arrived: TypeAlias = "asyncio.Queue[DeliveredMessage | BusUnavailable | None]"
+DeliveryQueue: TypeAlias = "asyncio.Queue[DeliveredMessage | BusUnavailable | None]"
 """A queue of delivered messages awaiting processing. An exception item ends the subscription, and None renews it.
 
 Hot paths use aiormq directly, because aio-pika's message objects would double their cost.
 """
 
-_LOST = (AMQPError, ChannelInvalidStateError, ConnectionError, OSError, RuntimeError)
+_CONNECTION_ERRORS = (AMQPError, ChannelInvalidStateError, ConnectionError, OSError, RuntimeError)
 
 
 def queue_name(service: str) -> str:
@@ -90,11 +90,11 @@ class RabbitBus:
                     CONNECT_SECONDS,
                 )
                 self._frames = cast("FrameChannel", await self._channel.get_underlay_channel())
-            except (*_LOST, TimeoutError) as error:
+            except (*_CONNECTION_ERRORS, TimeoutError) as error:
                 await self._drop()
-                _end_if_cancelled()
+                _raise_if_cancelled()
                 raise BusUnavailable(type(error).__name__) from error
-            _end_if_cancelled()
+            _raise_if_cancelled()
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
         """Publish all messages concurrently and wait for their confirms for up to ``BATCH_SECONDS``."""
@@ -133,20 +133,20 @@ class RabbitBus:
     async def _subscribe(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
         connection = await _connect(self._url)
         try:
-            arrived: Arrived = asyncio.Queue()
-            connection.close_callbacks.add(partial(_end, arrived))
+            arrived: DeliveryQueue = asyncio.Queue()
+            connection.close_callbacks.add(partial(_end_subscription, arrived))
             channel = await _listening_channel(connection, self._prefetch, arrived)
             queue = await channel.declare_queue(queue_name(service), passive=True)
             for key in (*bindings, direct_key(service)):
                 await queue.bind(EVENTS_EXCHANGE, key)
-            await _deliver(channel, queue.name, arrived)
-            rescuing = await _listening_channel(connection, 1, arrived)
-            await _deliver(rescuing, dead_letter_queue_name(service), arrived)
+            await _start_consuming(channel, queue.name, arrived)
+            dead_letter_channel = await _listening_channel(connection, 1, arrived)
+            await _start_consuming(dead_letter_channel, dead_letter_queue_name(service), arrived)
             log.info("consumer_connected", service=service)
             loop = asyncio.get_running_loop()
             loop.call_later(self._subscription_seconds, arrived.put_nowait, None)
             while (batch := await _next_batch(arrived, self._prefetch)) is not None:
-                await _take(consumer, batch)
+                await _store_and_ack(consumer, batch)
         finally:
             await _close(connection)
 
@@ -157,7 +157,7 @@ class RabbitBus:
             await _close(connection)
 
 
-def _end_if_cancelled() -> None:
+def _raise_if_cancelled() -> None:
     """Raise ``CancelledError`` if the current task has been cancelled.
 
     aiormq can swallow a cancellation or turn it into a different exception.
@@ -185,7 +185,7 @@ async def _publish_one(frames: FrameChannel, message: Message) -> PublishResult:
         return PublishResult.UNROUTABLE
     except DeliveryError:
         return PublishResult.REJECTED
-    except (*_LOST, asyncio.CancelledError):
+    except (*_CONNECTION_ERRORS, asyncio.CancelledError):
         return PublishResult.UNKNOWN
     return PublishResult.ACCEPTED
 
@@ -256,26 +256,26 @@ async def _close(connection: AbstractConnection) -> None:
 async def _listening_channel(
     connection: AbstractConnection,
     prefetch: int,
-    arrived: Arrived,
+    arrived: DeliveryQueue,
 ) -> AbstractChannel:
     channel = await connection.channel(publisher_confirms=False)
     await channel.set_qos(prefetch_count=prefetch)
-    channel.close_callbacks.add(partial(_end, arrived))
+    channel.close_callbacks.add(partial(_end_subscription, arrived))
     return channel
 
 
-async def _deliver(channel: AbstractChannel, queue: str, arrived: Arrived) -> None:
+async def _start_consuming(channel: AbstractChannel, queue: str, arrived: DeliveryQueue) -> None:
     frames = await channel.get_underlay_channel()
-    frames.on_consumer_cancel_callbacks.add(partial(_end, arrived))
+    frames.on_consumer_cancel_callbacks.add(partial(_end_subscription, arrived))
     await frames.basic_consume(queue, arrived.put)
 
 
-def _end(arrived: Arrived, _sender: object, reason: object = None) -> None:
+def _end_subscription(arrived: DeliveryQueue, _sender: object, reason: object = None) -> None:
     """Signal that the subscription has ended. ``reason`` is why the broker closed the connection or channel."""
     arrived.put_nowait(BusUnavailable(str(reason or "the broker ended the subscription")))
 
 
-async def _take(consumer: Consumer, batch: Sequence[DeliveredMessage]) -> None:
+async def _store_and_ack(consumer: Consumer, batch: Sequence[DeliveredMessage]) -> None:
     """Store a batch of messages and acknowledge them.
 
     Redelivered messages are stored one at a time, because any of them might crash this process.
@@ -283,12 +283,12 @@ async def _take(consumer: Consumer, batch: Sequence[DeliveredMessage]) -> None:
     first_time = []
     for message in batch:
         if message.redelivered or message.exchange == DEAD_LETTER_EXCHANGE:
-            await _insist(partial(consumer.ingest_in_doubt, message.body))
+            await _retry_forever(partial(consumer.ingest_in_doubt, message.body))
             await _acknowledge(message)
         else:
             first_time.append(message)
     if first_time:
-        await _insist(partial(consumer.store_and_handle, [m.body for m in first_time]))
+        await _retry_forever(partial(consumer.store_and_handle, [m.body for m in first_time]))
         await _acknowledge(first_time[-1], multiple=True)
 
 
@@ -297,7 +297,7 @@ async def _acknowledge(message: DeliveredMessage, *, multiple: bool = False) -> 
     await message.channel.basic_ack(tag, multiple=multiple)
 
 
-async def _insist(store: Callable[[], Awaitable[None]]) -> None:
+async def _retry_forever(store: Callable[[], Awaitable[None]]) -> None:
     """Retry ``store`` with backoff until it succeeds.
 
     Closing the connection instead would make the broker count each attempt against the messages' delivery limit,
@@ -311,19 +311,19 @@ async def _insist(store: Callable[[], Awaitable[None]]) -> None:
         await asyncio.sleep(pause)
 
 
-async def _next_batch(arrived: Arrived, most: int) -> list[DeliveredMessage] | None:
+async def _next_batch(arrived: DeliveryQueue, max_size: int) -> list[DeliveredMessage] | None:
     """Wait for delivered messages and return up to ``max_size`` of them.
 
     Return None if the subscription must be renewed. Raise ``BusUnavailable`` if it has ended.
     """
-    _end_if_cancelled()
+    _raise_if_cancelled()
     batch: list[DeliveredMessage] = []
     item = await arrived.get()
     while item is not None:
         if isinstance(item, BusUnavailable):
             raise item
         batch.append(item)
-        if len(batch) == most or arrived.empty():
+        if len(batch) == max_size or arrived.empty():
             return batch
         item = arrived.get_nowait()
     return None

@@ -9,21 +9,21 @@ from typing import Any
 from sqlalchemy import Row, text
 
 from shared.db.database import Database
-from shared.db.stored_times import due_at
+from shared.db.stored_times import next_attempt_sql
 from shared.db.transaction import Transaction
-from shared.db.wakeups import CALM_SECONDS, Topic
+from shared.db.wakeups import IDLE_DELAY_SECONDS, Topic
 from shared.messaging.bus import Bus, BusUnavailable, Message, PublishResult
 from shared.workers import part_failed
 
-HEADS = 200
-FOLLOWERS = 50
-REJECTED_PAUSE, LONGEST_REJECTED_PAUSE = 1, 60
-UNROUTABLE_PAUSE, LONGEST_UNROUTABLE_PAUSE = 5, 300
+MAX_BATCH_AGGREGATES = 200
+MAX_EVENTS_PER_AGGREGATE = 50
+REJECTED_PAUSE, MAX_REJECTED_PAUSE = 1, 60
+UNROUTABLE_PAUSE, MAX_UNROUTABLE_PAUSE = 5, 300
 
 _UNCONFIRMED = frozenset({PublishResult.REJECTED, PublishResult.UNKNOWN})
 
 
-_DUE_AT = due_at(LONGEST_UNROUTABLE_PAUSE)
+_DUE_AT = next_attempt_sql(MAX_UNROUTABLE_PAUSE)
 
 _CLAIM = text(
     f"""
@@ -83,8 +83,10 @@ class Relay:
         """
         while True:
             moved = await self.publish_waiting()
-            if moved < min(HEADS, FOLLOWERS):  # otherwise more may be pending
-                await self._alarm.rest(self._seconds_until_due, CALM_SECONDS)
+            if moved < min(
+                MAX_BATCH_AGGREGATES, MAX_EVENTS_PER_AGGREGATE
+            ):  # otherwise more may be pending
+                await self._alarm.rest(self._seconds_until_due, IDLE_DELAY_SECONDS)
 
     async def _seconds_until_due(self) -> float | None:
         async with self._database.read() as db:
@@ -102,7 +104,9 @@ class Relay:
         """Publish one batch of outbox events. Return the number accepted, and whether replays may be pending."""
         await self._bus.ready()
         async with self._database.begin_untimed() as tx:
-            rows = await tx.rows(_CLAIM, heads=HEADS, followers=FOLLOWERS)
+            rows = await tx.rows(
+                _CLAIM, heads=MAX_BATCH_AGGREGATES, followers=MAX_EVENTS_PER_AGGREGATE
+            )
             if not rows:
                 return 0, True
             outcomes = await self._bus.publish(
@@ -114,7 +118,7 @@ class Relay:
             self._reached("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
                 part_failed(BusUnavailable("the broker does not confirm events"))
-            return await _note_outcomes(tx, rows, outcomes), rows[0].replays_wait
+            return await _record_outcomes(tx, rows, outcomes), rows[0].replays_wait
 
     async def _publish_replays(self) -> int:
         async with self._database.begin_untimed() as tx:
@@ -127,7 +131,7 @@ class Relay:
                 """
                 SELECT position, asker, event_id, type, body FROM outgoing_replays ORDER BY position LIMIT :heads
                 """,
-                heads=HEADS,
+                heads=MAX_BATCH_AGGREGATES,
             )
             batch = _without_repeated_ids(rows)
             if not batch:
@@ -158,7 +162,7 @@ def _without_repeated_ids(rows: Sequence[Row[Any]]) -> list[Row[Any]]:
     return batch
 
 
-async def _note_outcomes(
+async def _record_outcomes(
     tx: Transaction, rows: Sequence[Row[Any]], outcomes: Sequence[PublishResult]
 ) -> int:
     stopped: set[str] = set()
@@ -178,7 +182,7 @@ async def _note_outcomes(
             """,
             id=row.event_id,
             counted=outcome is not PublishResult.UNKNOWN,
-            pause=_pause(outcome, row.attempts),
+            pause=_retry_delay(outcome, row.attempts),
             error=outcome.value,
         )
     if published:
@@ -194,10 +198,10 @@ async def _note_outcomes(
     return len(published)
 
 
-def _pause(outcome: PublishResult, attempts: int) -> float:
+def _retry_delay(outcome: PublishResult, attempts: int) -> float:
     first, longest = (
-        (UNROUTABLE_PAUSE, LONGEST_UNROUTABLE_PAUSE)
+        (UNROUTABLE_PAUSE, MAX_UNROUTABLE_PAUSE)
         if outcome is PublishResult.UNROUTABLE
-        else (REJECTED_PAUSE, LONGEST_REJECTED_PAUSE)
+        else (REJECTED_PAUSE, MAX_REJECTED_PAUSE)
     )
     return min(first * 2.0 ** min(attempts, 20), longest)

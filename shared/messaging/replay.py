@@ -10,7 +10,7 @@ from shared.db.event_tables import RETAINED
 from shared.db.roster import watermark
 from shared.db.roster_changes import ROSTER_EVENTS
 from shared.db.rulebooks import rulebooks
-from shared.db.stored_times import past
+from shared.db.stored_times import past_or_epoch
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
@@ -19,14 +19,14 @@ from shared.messaging.handler import EventHandlers, each
 
 log = get_logger(__name__)
 
-GAP = timedelta(seconds=60)
+REPLAY_DELAY = timedelta(seconds=60)
 """How long to wait for a missing event before requesting a replay, and before repeating that request."""
 
 
 _ANY_RULEBOOK = select(rulebooks.c.version).limit(1)
 
 
-def answers_of(publisher: str) -> EventHandlers:
+def replay_handlers(publisher: str) -> EventHandlers:
     """Return the event handlers with which the service ``publisher`` serves other services' replay requests."""
 
     async def answer(tx: Transaction, request: ReplayRequested) -> None:
@@ -71,14 +71,14 @@ _GAPS = text(
     f"""
     WITH late AS MATERIALIZED (
         SELECT DISTINCT source, aggregate_id FROM incoming_events
-        WHERE status = 'pending' AND {past("received_at")} < clock_timestamp() - CAST(:gap AS interval)
+        WHERE status = 'pending' AND {past_or_epoch("received_at")} < clock_timestamp() - CAST(:gap AS interval)
     ), gaps AS (
         SELECT a.source, a.aggregate_id FROM late JOIN incoming_aggregates AS a USING (source, aggregate_id)
-        WHERE {past("a.asked_at")} < clock_timestamp() - CAST(:gap AS interval)
+        WHERE {past_or_epoch("a.asked_at")} < clock_timestamp() - CAST(:gap AS interval)
           AND EXISTS (SELECT FROM incoming_events AS e
             WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id
               AND e.status = 'pending' AND e.follows > a.handled
-              AND {past("e.received_at")} < clock_timestamp() - CAST(:gap AS interval))
+              AND {past_or_epoch("e.received_at")} < clock_timestamp() - CAST(:gap AS interval))
           AND NOT EXISTS (SELECT FROM incoming_events AS e
             WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id
               AND e.status IN ('pending', 'dead') AND e.follows <= a.handled)
@@ -96,7 +96,7 @@ It starts from the pending events, because they are few, whereas there can be as
 
 
 async def request_missing_events(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
 ) -> int:
     """Request a replay for each aggregate that has a gap in its event sequence. Return the number of requests."""
     rows = await tx.rows(_GAPS, gap=gap)
@@ -118,7 +118,7 @@ async def request_missing_events(
 _NEXT_GAP = text(
     f"""
     SELECT procedure_now() - clock_timestamp()
-           + min(greatest({past("e.received_at")}, {past("a.asked_at")}))
+           + min(greatest({past_or_epoch("e.received_at")}, {past_or_epoch("a.asked_at")}))
            + CAST(:gap AS interval)
     FROM incoming_events AS e JOIN incoming_aggregates AS a USING (source, aggregate_id)
     WHERE e.status = 'pending' AND e.follows > a.handled
@@ -127,7 +127,7 @@ _NEXT_GAP = text(
 """Query for the time of the next replay request for a sequence gap, converted from system to procedure time."""
 
 
-async def next_gap(tx: Transaction, gap: timedelta) -> datetime | None:
+async def next_gap_request(tx: Transaction, gap: timedelta) -> datetime | None:
     """Return when ``request_missing_events`` is next due to request a replay, or None if no event is missing."""
     due_at: datetime | None = await tx.value(_NEXT_GAP, gap=gap)
     return due_at
@@ -135,13 +135,13 @@ async def next_gap(tx: Transaction, gap: timedelta) -> datetime | None:
 
 _ARRIVALS_ARE_LATE = text(
     f"""
-    SELECT min({past("received_at")}) < clock_timestamp() - CAST(:gap AS interval) FROM roster_arrivals
+    SELECT min({past_or_epoch("received_at")}) < clock_timestamp() - CAST(:gap AS interval) FROM roster_arrivals
     """  # noqa: S608 - no user input
 )
 
 
 async def request_missing_register(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
 ) -> int:
     """Request a replay of the member register changes that are missing from the local copy.
 
@@ -150,7 +150,7 @@ async def request_missing_register(
     """
     known = await watermark(tx)
     if known.is_rebuilt:
-        asked = await _ask(tx, service, request, "membership", 10 * gap, 1)
+        asked = await _request_retained_events(tx, service, request, "membership", 10 * gap, 1)
         if asked:
             # Delete changes that were received during the rebuild but not buffered, so that their replay is not ignored
             # as a duplicate.
@@ -168,12 +168,14 @@ async def request_missing_register(
     if known.version and not is_late:
         return 0
     pause = gap if is_late else 10 * gap
-    return await _ask(tx, service, request, "membership", pause, known.version + 1)
+    return await _request_retained_events(
+        tx, service, request, "membership", pause, known.version + 1
+    )
 
 
 _NEXT_LATE_ARRIVAL = text(
     f"""
-    SELECT procedure_now() - clock_timestamp() + min({past("received_at")}) + CAST(:gap AS interval)
+    SELECT procedure_now() - clock_timestamp() + min({past_or_epoch("received_at")}) + CAST(:gap AS interval)
     FROM roster_arrivals
     """  # noqa: S608 - no user input
 )
@@ -193,7 +195,7 @@ async def next_register_request(tx: Transaction, gap: timedelta) -> datetime | N
 
 
 async def request_missing_convention(
-    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = GAP
+    tx: Transaction, service: str, request: type[ReplayRequested], gap: timedelta = REPLAY_DELAY
 ) -> int:
     """Request a replay of all convention and rulebook versions if this service has no rulebook yet.
 
@@ -201,7 +203,7 @@ async def request_missing_convention(
     """
     if await tx.value(_ANY_RULEBOOK):
         return 0
-    return await _ask(tx, service, request, "amendments", 10 * gap)
+    return await _request_retained_events(tx, service, request, "amendments", 10 * gap)
 
 
 async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime | None:
@@ -214,7 +216,7 @@ async def next_convention_request(tx: Transaction, gap: timedelta) -> datetime |
 _ASK_AGAIN_AT = text(
     f"""
     SELECT procedure_now() - clock_timestamp()
-           + coalesce(max({past("asked_at")}) + CAST(:pause AS interval), to_timestamp(0))
+           + coalesce(max({past_or_epoch("asked_at")}) + CAST(:pause AS interval), to_timestamp(0))
     FROM incoming_aggregates WHERE source = :publisher AND aggregate_id = :retained
     """  # noqa: S608 - no user input
 )
@@ -233,13 +235,13 @@ _ASK_AGAIN = text(
     INSERT INTO incoming_aggregates (source, aggregate_id, asked_at)
     VALUES (:publisher, :retained, clock_timestamp())
     ON CONFLICT (source, aggregate_id) DO UPDATE SET asked_at = excluded.asked_at
-    WHERE {past("incoming_aggregates.asked_at")} < excluded.asked_at - CAST(:pause AS interval)
+    WHERE {past_or_epoch("incoming_aggregates.asked_at")} < excluded.asked_at - CAST(:pause AS interval)
     RETURNING true
     """  # noqa: S608 - no user input
 )
 
 
-async def _ask(
+async def _request_retained_events(
     tx: Transaction,
     service: str,
     request: type[ReplayRequested],

@@ -17,7 +17,7 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-AGAIN_SECONDS = 60.0
+REQUEUE_INTERVAL_SECONDS = 60.0
 
 FIRST_TYPES = Path(__file__).with_name("first_types.txt").read_text("utf-8").split()
 """The event types that every release understands.
@@ -33,8 +33,10 @@ def understood_types(handlers: Collection[type[Event]]) -> frozenset[str]:
     A service also receives, and ignores, the other event types of the aggregates that it handles. Events of any other
     aggregate arrive only because a newer release has subscribed to them and has a handler.
     """
-    heard = {(event.type.partition(".")[0], event.aggregate) for event in handlers}
-    ignored = (t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in heard)
+    handled_aggregates = {(event.type.partition(".")[0], event.aggregate) for event in handlers}
+    ignored = (
+        t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in handled_aggregates
+    )
     return frozenset((*(event.type for event in handlers), *ignored))
 
 
@@ -55,12 +57,12 @@ class UnknownEvents:
         while True:
             await self.take_up()
             self.are_taken_up.set()
-            await asyncio.sleep(AGAIN_SECONDS)
+            await asyncio.sleep(REQUEUE_INTERVAL_SECONDS)
 
     async def take_up(self) -> int:
         """Reset the events that an older release did not understand to ``pending``, and return their number."""
         async with self._database.begin() as tx:
-            taken = await tx.rows(
+            requeued = await tx.rows(
                 """
                 UPDATE incoming_events
                 SET status = 'pending', attempts = 0, next_attempt_at = clock_timestamp(), handled_at = NULL
@@ -74,7 +76,7 @@ class UnknownEvents:
                 types=self._types,
                 first=FIRST_TYPES,
             )
-            if taken:
+            if requeued:
                 tx.wakes.add(Topic.INCOMING_EVENTS)
-                log.info("kept_events_taken_up", count=len(taken))
-        return len(taken)
+                log.info("kept_events_taken_up", count=len(requeued))
+        return len(requeued)

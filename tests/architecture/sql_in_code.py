@@ -9,7 +9,7 @@ from sqlalchemy import TextClause, text
 
 from tests.architecture.source_code import ROOT, module_name, sources, tree_of
 
-RUN = {"one", "row", "rows", "run", "value"}
+EXECUTING_METHODS = {"one", "row", "rows", "run", "value"}
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ def statements_run(tree: ast.AST) -> Iterator[tuple[ast.expr, ast.Call]]:
     """Yield each statement in ``tree`` that a ``Reader`` or ``Transaction`` executes, together with the call."""
     for node in ast.walk(tree):
         if isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args:
-            if node.func.attr in RUN and _is_reader(node.func.value):
+            if node.func.attr in EXECUTING_METHODS and _is_reader(node.func.value):
                 yield node.args[0], node
             elif node.func.attr == "page" and ast.unparse(node.args[0]).endswith("db"):
                 yield node.args[1], node

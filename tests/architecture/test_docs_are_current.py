@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from deploy.trial.tries import TRIES
+from deploy.trial.tries import TRY_LINKS
 from tests.architecture.generate_docs import DOCUMENTS, text_of
 from tests.architecture.source_code import ROOT
 
 NAMED_FILE = re.compile(r"`((?:services|shared|deploy|docs|tests|unit|integration|e2e)/[\w./-]+)`")
 LINKED_FILE = re.compile(r"\]\((?!https?:)([^)#]+)")
 LINKED_SECTION = re.compile(r"\]\((?!https?:)([^)#]*)#([^)]+)\)")
-WRITTEN = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
+MARKDOWN_FILES = [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]
 
 
 @pytest.mark.parametrize("document", DOCUMENTS)
@@ -21,7 +21,7 @@ def test_a_generated_document_is_current(document: str) -> None:
     assert written == text_of(document), f"{document} is out of date, run: make docs"
 
 
-@pytest.mark.parametrize("document", WRITTEN, ids=lambda file: file.name)
+@pytest.mark.parametrize("document", MARKDOWN_FILES, ids=lambda file: file.name)
 def test_the_files_that_a_document_names_exist(document: Path) -> None:
     named = NAMED_FILE.findall(document.read_text(encoding="utf-8"))
     missing = [
@@ -30,7 +30,7 @@ def test_the_files_that_a_document_names_exist(document: Path) -> None:
     assert missing == []
 
 
-@pytest.mark.parametrize("document", WRITTEN, ids=lambda file: file.name)
+@pytest.mark.parametrize("document", MARKDOWN_FILES, ids=lambda file: file.name)
 def test_the_pages_and_pictures_that_a_document_links_exist(document: Path) -> None:
     linked = LINKED_FILE.findall(document.read_text(encoding="utf-8"))
     assert [name for name in linked if not (document.parent / name).exists()] == []
@@ -42,7 +42,7 @@ def anchors_in(document: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("document", WRITTEN, ids=lambda file: file.name)
+@pytest.mark.parametrize("document", MARKDOWN_FILES, ids=lambda file: file.name)
 def test_linked_sections_exist(document: Path) -> None:
     links = LINKED_SECTION.findall(document.read_text(encoding="utf-8"))
     missing = [
@@ -69,10 +69,8 @@ def test_pages_that_released_versions_refer_to_link_to_the_manual(page: str) -> 
 
 
 @pytest.mark.parametrize(("readme", "language"), [("README.md", "en"), ("README.zh-CN.md", "zh")])
-def test_a_readme_has_the_links_of_the_example_and_commands_that_exist(
-    readme: str, language: str
-) -> None:
+def test_readme_has_valid_demo_links_and_make_targets(readme: str, language: str) -> None:
     text = (ROOT / readme).read_text(encoding="utf-8")
-    assert re.findall(rf"\(http://127.0.0.1:8000/{language}/try/(\w+)\)", text) == list(TRIES)
+    assert re.findall(rf"\(http://127.0.0.1:8000/{language}/try/(\w+)\)", text) == list(TRY_LINKS)
     targets = re.findall(r"^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
     assert {"try", "test"} <= set(re.findall(r"\bmake ([a-z-]+)", text)) <= set(targets)

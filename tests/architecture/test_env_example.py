@@ -5,7 +5,7 @@ import shlex
 
 import pytest
 
-from tests.architecture.generate_docs import TO_ENTER, settings_classes
+from tests.architecture.generate_docs import REQUIRED_SETTINGS, settings_classes
 from tests.architecture.source_code import ROOT
 
 
@@ -29,7 +29,7 @@ def test_every_setting_has_a_description() -> None:
 
 def test_the_example_contains_the_defaults(monkeypatch: pytest.MonkeyPatch) -> None:
     for name, value in example().items():
-        if name not in TO_ENTER:
+        if name not in REQUIRED_SETTINGS:
             monkeypatch.setenv(name, value)
     for settings in settings_classes():
         assert settings().model_dump() == settings.model_construct().model_dump()

@@ -9,7 +9,7 @@ from shared.http.validation import fields_of
 from shared.kernel.errors import Invalid
 
 IN_THE_DRAFT = "It is about the stored draft. The request has no such field."
-WITHOUT_PLACE = {
+ERRORS_WITHOUT_FIELD = {
     "AcknowledgeByTooEarly": IN_THE_DRAFT,
     "MisprintInMeaning": IN_THE_DRAFT,
     "MisprintInNumber": IN_THE_DRAFT,
@@ -20,7 +20,7 @@ WITHOUT_PLACE = {
 }
 
 ROOT = Path(__file__).parents[2]
-KINDS = {
+VALIDATION_ERRORS = {
     kind.__name__: kind
     for service in services()
     for kind in service.all_refusals()
@@ -28,7 +28,7 @@ KINDS = {
 }
 
 
-def raised_without_place() -> set[str]:
+def raised_without_field() -> set[str]:
     """Return the names of all classes that are raised or instantiated anywhere without ``pointers`` or ``errors``."""
     found = set()
     for file in (*ROOT.glob("services/**/*.py"), *ROOT.glob("shared/**/*.py")):
@@ -42,13 +42,17 @@ def raised_without_place() -> set[str]:
     return found
 
 
-def test_each_refusal_of_a_value_has_a_place_or_a_reason_to_have_none() -> None:
-    without = {name for name in raised_without_place() & set(KINDS) if not KINDS[name].places}
-    assert without == set(WITHOUT_PLACE)
+def test_every_validation_error_names_a_field_or_is_exempt() -> None:
+    without = {
+        name
+        for name in raised_without_field() & set(VALIDATION_ERRORS)
+        if not VALIDATION_ERRORS[name].places
+    }
+    assert without == set(ERRORS_WITHOUT_FIELD)
 
 
-def test_each_place_is_in_a_request_that_can_be_refused_so() -> None:
-    unused = {(kind, place) for kind in KINDS.values() for place in kind.places}
+def test_fields_named_by_an_error_exist_in_a_route_that_raises_it() -> None:
+    unused = {(kind, place) for kind in VALIDATION_ERRORS.values() for place in kind.places}
     for route in (route for s in services() for router in s.routers for route in router.routes):
         assert isinstance(route, ServiceRoute)
         body = route.body_field and route.body_field.field_info.annotation

@@ -13,7 +13,7 @@ from tests.architecture.source_code import ROOT, SERVICES, declared, layer_files
 each_service = pytest.mark.parametrize("service", SERVICES)
 
 
-def heard_by(service: str) -> set[type[Event]]:
+def consumed_by(service: str) -> set[type[Event]]:
     """The event classes that ``service`` consumes according to the catalogue."""
     return {entry.event for entry in CATALOG.values() if service in entry.listeners}
 
@@ -35,13 +35,13 @@ def test_all_consumers_in_the_catalogue_exist() -> None:
 
 @each_service
 def test_a_service_handles_the_events_it_consumes(service: str) -> None:
-    assert set(declared(service).all_handlers()) == heard_by(service)
+    assert set(declared(service).all_handlers()) == consumed_by(service)
 
 
 @each_service
 def test_publishers_answer_the_replay_requests_of_their_consumers(service: str) -> None:
-    heard = {entry for entry in CATALOG.values() if service in entry.listeners}
-    publishers = {e.publisher for e in heard if not issubclass(e.event, ReplayRequested)}
+    consumed = {entry for entry in CATALOG.values() if service in entry.listeners}
+    publishers = {e.publisher for e in consumed if not issubclass(e.event, ReplayRequested)}
     replay_request = declared(service).replay_request
     assert replay_request is not None
     assert CATALOG[replay_request.type].listeners == publishers
@@ -51,15 +51,15 @@ def test_publishers_answer_the_replay_requests_of_their_consumers(service: str) 
 def test_every_event_of_a_service_is_published_by_a_use_case(service: str) -> None:
     """Events that ``shared`` publishes for every service are exempt: replay requests and two-person approvals."""
     common = (declared(service).replay_request, declared(service).pending_event)
-    announced = {event for event in published_by(service) if event not in common}
-    assert {event.__name__ for event in announced} <= constructed_by(service)
+    published = {event for event in published_by(service) if event not in common}
+    assert {event.__name__ for event in published} <= constructed_by(service)
 
 
 @each_service
 def test_a_consumer_is_bound_to_all_events_of_an_aggregate(service: str) -> None:
     """Otherwise the consumer would wait for sequence numbers that it never gets."""
     bindings = bindings_of(service)
-    aggregates = {(event.type.split(".")[0], event.aggregate) for event in heard_by(service)}
+    aggregates = {(event.type.split(".")[0], event.aggregate) for event in consumed_by(service)}
     of_them = [t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in aggregates]
     assert [t for t in of_them if not any(topic_matches(b, t) for b in bindings)] == []
 
@@ -67,10 +67,10 @@ def test_a_consumer_is_bound_to_all_events_of_an_aggregate(service: str) -> None
 @each_service
 def test_a_service_gets_only_the_restricted_events_it_consumes(service: str) -> None:
     """A service stores every event that its queue is bound to, so other services' restricted data must not reach it."""
-    bindings, heard = bindings_of(service), {event.type for event in heard_by(service)}
+    bindings, consumed = bindings_of(service), {event.type for event in consumed_by(service)}
     restricted = {
         t for t, e in CATALOG.items() if e.event.classification is Classification.RESTRICTED
     }
     sent = {t for t in restricted if any(topic_matches(b, t) for b in bindings)}
     assert restricted
-    assert sent <= heard
+    assert sent <= consumed

@@ -66,7 +66,7 @@ VIOLATIONS = [
 
 
 @pytest.fixture
-def copy(tmp_path: Path) -> Path:
+def source_copy(tmp_path: Path) -> Path:
     """A copy of the source code and of the contracts."""
     for package in SOURCE_PACKAGES:
         shutil.copytree(ROOT / package, tmp_path / package, ignore=_other_than_code)
@@ -105,32 +105,32 @@ def broken_in(folder: Path) -> list[str]:
     return [contracts()[name] for name, verdict in verdicts.items() if verdict == "BROKEN"]
 
 
-def test_the_code_keeps_all_contracts() -> None:
+def test_the_code_satisfies_all_import_contracts() -> None:
     assert broken_in(ROOT) == []
 
 
-def test_every_service_with_a_database_has_a_contract_for_its_subjects() -> None:
+def test_every_service_with_a_database_has_a_layers_contract() -> None:
     assert set(SERVICES) <= set(contracts().values())
     packages = {file.parent.name for file in ROOT.glob("services/*/__init__.py")}
     assert packages == {*SERVICES, "portal", "signin"}
 
 
-def plant(folder: Path, module: str, imported: str) -> None:
+def add_import(folder: Path, module: str, imported: str) -> None:
     with (folder / f"{module.replace('.', '/')}.py").open("a", encoding="utf-8") as file:
         file.write(f"\nimport {imported}\n")
 
 
-def test_the_violations_together_break_every_contract(copy: Path) -> None:
+def test_the_violations_together_break_every_contract(source_copy: Path) -> None:
     for _, module, imported in VIOLATIONS:
-        plant(copy, module, imported)
-    assert broken_in(copy) == list(contracts().values())
+        add_import(source_copy, module, imported)
+    assert broken_in(source_copy) == list(contracts().values())
     assert {contract for contract, _, _ in VIOLATIONS} == set(contracts().values())
 
 
 @pytest.mark.soak  # each case takes a second
 @pytest.mark.parametrize(("contract", "module", "imported"), VIOLATIONS)
 def test_each_violation_alone_breaks_its_contract(
-    copy: Path, contract: str, module: str, imported: str
+    source_copy: Path, contract: str, module: str, imported: str
 ) -> None:
-    plant(copy, module, imported)
-    assert contract in broken_in(copy)
+    add_import(source_copy, module, imported)
+    assert contract in broken_in(source_copy)

@@ -66,7 +66,7 @@ def test_a_module_with_a_side_effect_is_detected(code: str, tmp_path: Path) -> N
         fresh_python(IMPORTING, "example", folder=tmp_path)
 
 
-def test_commands_that_only_call_the_api_import_of_the_services_only_the_signer() -> None:
+def test_api_client_commands_import_no_service_code_except_the_signer() -> None:
     """These commands must start quickly: ``gongyue token`` is called before most requests."""
     fresh_python(
         "import sys, deploy.cli\n"

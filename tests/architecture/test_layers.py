@@ -222,7 +222,7 @@ def test_the_kernel_imports_only_pure_libraries() -> None:
 
 @pytest.mark.parametrize("service", SERVICES)
 @pytest.mark.parametrize("tier", ["unit", "integration"])
-def test_the_folders_of_the_tests_are_subjects(tier: str, service: str) -> None:
+def test_test_folders_match_the_packages_of_the_service(tier: str, service: str) -> None:
     tests = ROOT / "tests" / tier / service
     folders = {file.relative_to(tests).parts[0] for file in tests.glob("*/**/*.py")}
     assert folders

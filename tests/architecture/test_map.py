@@ -33,7 +33,7 @@ def test_each_step_of_the_map_is_defined_in_its_file() -> None:
     assert [(f, name) for f, name in STEPS if name not in defined_in(tree_of(ROOT / f).body)] == []
 
 
-def test_the_map_leads_through_all_ten_files_and_stays_in_the_core() -> None:
+def test_the_map_covers_the_ten_core_files_and_no_optional_feature() -> None:
     ten = set(re.findall(r"^\| \d+ \| \[(.+)\]\(\1\)", CORE.read_text("utf-8"), re.MULTILINE))
     assert len(ten) == 10
     assert ten <= {file for file, _ in STEPS}
@@ -41,7 +41,7 @@ def test_the_map_leads_through_all_ten_files_and_stays_in_the_core() -> None:
 
 
 @pytest.mark.parametrize("page", [CORE, *PAGES], ids=lambda page: page.name)
-def test_a_module_that_a_page_names_by_the_end_of_its_path_exists(page: Path) -> None:
+def test_modules_mentioned_in_architecture_pages_exist(page: Path) -> None:
     files = [
         str(file) for top in (*SOURCE_PACKAGES, "tests") for file in (ROOT / top).rglob("*.py")
     ]
@@ -58,7 +58,7 @@ def test_each_page_is_linked_and_each_optional_feature_is_listed() -> None:
     assert sorted(listed) == sorted(str(file.parent.relative_to(ROOT)) for file in features)
 
 
-def test_the_architecture_lists_all_subjects_in_their_order() -> None:
+def test_the_architecture_page_lists_all_packages_in_layer_order() -> None:
     listed = re.findall(r"^\| `(\w+)/(\w+)` \|", CORE.read_text(encoding="utf-8"), re.MULTILINE)
     for service in SERVICES:
         assert [subject for owner, subject in listed if owner == service] == subjects_of(service)

@@ -17,7 +17,7 @@ TOOLS = {
     "typer",
     "xlsxwriter",
 }
-LATER = {"holidays", "httpx", "jwt"}
+LAZY_IMPORTS = {"holidays", "httpx", "jwt"}
 """Libraries that a service imports lazily, to start faster."""
 
 STARTING = """
@@ -51,5 +51,5 @@ def test_a_service_serves_its_paths_without_the_other_services(
     others = [other for other in SERVICES if other != service]
     paths, modules = fresh_python(STARTING, service, *others, folder=tmp_path).splitlines()
     assert sorted(paths.split()) == sorted(declared(service).paths)
-    assert set(modules.split()).isdisjoint(TOOLS | LATER)
+    assert set(modules.split()).isdisjoint(TOOLS | LAZY_IMPORTS)
     assert service == "notifications" or "jinja2" not in modules.split()

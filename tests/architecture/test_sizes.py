@@ -8,17 +8,17 @@ import pytest
 
 from tests.architecture.source_code import SOURCE_PACKAGES, sources, tree_of
 
-LINES_OF_A_FILE = 650
-LINES_OF_A_FUNCTION = 60
+MAX_FILE_LINES = 650
+MAX_FUNCTION_LINES = 60
 
 
 def too_long(file: Path) -> Iterator[str]:
     """Yield ``file`` and each of its functions if they exceed the line limits."""
-    if len(file.read_text(encoding="utf-8").splitlines()) > LINES_OF_A_FILE:
+    if len(file.read_text(encoding="utf-8").splitlines()) > MAX_FILE_LINES:
         yield str(file)
     for node in ast.walk(tree_of(file)):
         is_function = isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
-        if is_function and node.end_lineno - node.lineno >= LINES_OF_A_FUNCTION:
+        if is_function and node.end_lineno - node.lineno >= MAX_FUNCTION_LINES:
             yield f"{file}: {node.name}"
 
 

@@ -16,7 +16,7 @@ from tests.architecture.source_code import ROOT, module_name, sources, tree_of
 from tests.architecture.sql_in_code import statements_run
 
 FILES = [file for file in sources("shared", "services") if "sqlalchemy" in file.read_text()]
-SHAPES = (bool, Enum, NoneType, Table, frozenset)
+BOUNDED_TYPES = (bool, Enum, NoneType, Table, frozenset)
 
 
 def cached_functions(tree: ast.AST) -> set[str]:
@@ -32,28 +32,28 @@ def cached_functions(tree: ast.AST) -> set[str]:
 CACHED = {name for file in FILES for name in cached_functions(tree_of(file))}
 
 
-def is_written_once(statement: ast.expr) -> bool:
+def is_built_once(statement: ast.expr) -> bool:
     """True for plain text, a constant, a choice between them, and the result of a cached function."""
     if isinstance(statement, ast.Constant | ast.JoinedStr | ast.BinOp):
         return isinstance(statement, ast.Constant)
     if isinstance(statement, ast.IfExp):
-        return is_written_once(statement.body) and is_written_once(statement.orelse)
+        return is_built_once(statement.body) and is_built_once(statement.orelse)
     if isinstance(statement, ast.Call):
         return ast.unparse(statement.func).rpartition(".")[2] in CACHED
     return ast.unparse(statement).rpartition(".")[2].isupper()
 
 
-def values_of(function: Any) -> list[Any]:
+def unbounded_parameter_types(function: Any) -> list[Any]:
     """Return the parameter types of a cached statement builder that allow an unbounded number of values."""
     hints = get_type_hints(function.__wrapped__)
     made = hints.pop("return")
     if not issubclass(get_origin(made) or made, Executable):
         return []
-    kinds = [k for hint in hints.values() for k in kinds_of(hint)]
-    return [kind for kind in kinds if not issubclass(kind, SHAPES)]
+    kinds = [k for hint in hints.values() for k in classes_in_hint(hint)]
+    return [kind for kind in kinds if not issubclass(kind, BOUNDED_TYPES)]
 
 
-def kinds_of(hint: Any) -> list[type]:
+def classes_in_hint(hint: Any) -> list[type]:
     """The classes in a type hint."""
     if isinstance(hint, UnionType):
         return list(get_args(hint))
@@ -65,7 +65,7 @@ def test_no_statement_is_built_per_call() -> None:
         f"{file.relative_to(ROOT)}:{statement.lineno}"
         for file in sources("services", "shared/db", "shared/messaging")
         for statement, _ in statements_run(tree_of(file))
-        if not is_written_once(statement)
+        if not is_built_once(statement)
     ]
     assert built == []
 
@@ -76,18 +76,18 @@ def test_cached_statements_do_not_depend_on_values() -> None:
         name: values
         for file in FILES
         for name in cached_functions(tree_of(file))
-        if (values := values_of(getattr(import_module(module_name(file)), name)))
+        if (values := unbounded_parameter_types(getattr(import_module(module_name(file)), name)))
     }
     assert cached == {}
 
 
 def test_a_statement_built_per_call_is_detected() -> None:
     source = "tx.row(select(t).where(t.c.id == id)); db.rows(found); db.rows(_ALL)"
-    found = [is_written_once(statement) for statement, _ in statements_run(ast.parse(source))]
+    found = [is_built_once(statement) for statement, _ in statements_run(ast.parse(source))]
     assert found == [False, False, True]
 
 
-def test_sql_that_is_put_together_from_values_is_detected() -> None:
+def test_interpolated_or_concatenated_sql_is_detected() -> None:
     source = 'tx.row("SELECT :id", id=1); tx.row(f"SELECT {ID}"); tx.row("SELECT " + ID)'
-    found = [is_written_once(statement) for statement, _ in statements_run(ast.parse(source))]
+    found = [is_built_once(statement) for statement, _ in statements_run(ast.parse(source))]
     assert found == [True, False, False]

@@ -28,7 +28,7 @@ ROWS = size(5_000, 50)
 KNOWN = size(200, 2)
 """The number of members that are updated in rotation, because each update makes a member's record longer."""
 QUIET_SECONDS = size(5, 1)
-PAUSE, LOOK_PAUSE = 0.2, 0.5
+PAUSE, POLL_INTERVAL = 0.2, 0.5
 SignIn = Callable[[], Caller]
 """Returns a client with a new token. It is called for each request, because tokens expire after 15 minutes."""
 CSV = {"Content-Type": "text/csv"}
@@ -44,17 +44,17 @@ LISTS = (
 async def measure(_servers: Servers, rows: int = ROWS) -> Measured:
     """Measure the latency of listing members and of updating a member before, during and after an import."""
     async with _suite() as registrar:
-        await _imported(registrar, invented_member_list(KNOWN, seed=1), [])
+        await _run_import(registrar, invented_member_list(KNOWN, seed=1), [])
         quiet = await _waits_during(registrar, asyncio.sleep(QUIET_SECONDS))
         seen: list[int] = []
         begun = time.monotonic()
         busy = await _waits_during(
-            registrar, _imported(registrar, invented_member_list(rows), seen)
+            registrar, _run_import(registrar, invented_member_list(rows), seen)
         )
         took = time.monotonic() - begun
         register = await registrar().get("/v1/register")
         after = await _waits_during(registrar, asyncio.sleep(QUIET_SECONDS))
-        lists = [await _took(registrar, path) for path in LISTS]
+        lists = [await _time_request(registrar, path) for path in LISTS]
     figures = [Figure(f"import of {rows} members", "s", [took])]
     figures += [Figure(f"GET {p}", "ms", [t]) for p, t in zip(LISTS, lists, strict=True)]
     for when, waits in (("before", quiet), ("during", busy), ("after", after)):
@@ -72,7 +72,7 @@ async def _waits_during(registrar: SignIn, act: Awaitable[object]) -> dict[str, 
     members = cycle((await registrar().get(f"/v1/members?limit={KNOWN}"))["items"])
 
     async def read() -> float:
-        return await _took(registrar, "/v1/members?limit=10")
+        return await _time_request(registrar, "/v1/members?limit=10")
 
     async def change() -> float:
         path = f"/v1/members/{next(members)['id']}"
@@ -94,7 +94,7 @@ async def _waits_during(registrar: SignIn, act: Awaitable[object]) -> dict[str, 
     return {"read 10 members": reads.result(), "change a member": changes.result()}
 
 
-async def _took(registrar: SignIn, path: str) -> float:
+async def _time_request(registrar: SignIn, path: str) -> float:
     begun = time.monotonic()
     await registrar().get(path)
     return (time.monotonic() - begun) * 1000
@@ -110,13 +110,13 @@ async def _repeated(
     return waits
 
 
-async def _imported(registrar: SignIn, file: bytes, seen: list[int]) -> None:
+async def _run_import(registrar: SignIn, file: bytes, seen: list[int]) -> None:
     """Import a member list and poll until it finishes, appending each progress count to ``seen``."""
     job: dict[str, Any] = await registrar().post(
         "/v1/imports", content=file, headers=CSV, expect=202
     )
     while job["finished_at"] is None:
-        await asyncio.sleep(LOOK_PAUSE)
+        await asyncio.sleep(POLL_INTERVAL)
         job = await registrar().get(f"/v1/imports/{job['id']}")
         seen.append(job["rows_checked"] + job.get("rows_written", 0))
     if job["status"] != "done":
@@ -137,7 +137,7 @@ async def _suite() -> AsyncIterator[SignIn]:
         url = f"http://127.0.0.1:{port}"
         async with httpx.AsyncClient(base_url=url, timeout=300, trust_env=False) as http:
             try:
-                await eventually(lambda: _answers(http))
+                await eventually(lambda: _is_ready(http))
                 issuer = DevelopmentIssuer(
                     Path(name) / "keys" / "issuer.json",
                     issuer=OWN_ISSUER,
@@ -150,7 +150,7 @@ async def _suite() -> AsyncIterator[SignIn]:
                 await process.wait()
 
 
-async def _answers(http: httpx.AsyncClient) -> bool:
+async def _is_ready(http: httpx.AsyncClient) -> bool:
     with contextlib.suppress(httpx.HTTPError):
         return (await http.get("/v1/register")).status_code == 200
     return False

@@ -20,12 +20,12 @@ from tests.bench import inbox, matters, textbook_models
 from tests.bench.apps import issuer, load, running_app
 from tests.bench.goal import Figure, Measured, Ratio, interleaved, size
 from tests.bench.rosters import MEMBER, REPRESENTATIVE
-from tests.bench.servers import Servers, opened
+from tests.bench.servers import Servers, open_database
 from tests.support.gateway import running_gateway
 from tests.support.suite import ISSUER
 
 SECONDS, CONNECTIONS = size(2, 1), 16
-OWED = 0.8
+TARGET_RATIO = 0.8
 """The target for our throughput divided by that of the textbook app."""
 
 MEMBERS, SECTOR = size(1_200, 20), "access_service"
@@ -94,7 +94,7 @@ Urls = Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Everyday:
+class EverydayRequest:
     """A request to one of our services, and the textbook app's request for the same fields.
 
     ``claims`` are the claims of the access token. If empty, the request is anonymous.
@@ -116,19 +116,21 @@ DRAFT = {
 }
 _UNIT = {"sub": REPRESENTATIVE}
 REQUESTS = (
-    Everyday("one member", "membership", f"/v1/members/{MEMBER}", f"/v1/members/{MEMBER}"),
-    Everyday("own member", "membership", f"/v1/members/{MEMBER}", "/v1/own", claims=_UNIT),
-    Everyday("50 members", "membership", "/v1/members", "/v1/members"),
-    Everyday("register", "membership", "/v1/register", "/v1/register"),
-    Everyday("inbox of 20", "notifications", "/v1/inbox?limit=20", "/v1/inbox", claims=_UNIT),
-    Everyday(
+    EverydayRequest("one member", "membership", f"/v1/members/{MEMBER}", f"/v1/members/{MEMBER}"),
+    EverydayRequest("own member", "membership", f"/v1/members/{MEMBER}", "/v1/own", claims=_UNIT),
+    EverydayRequest("50 members", "membership", "/v1/members", "/v1/members"),
+    EverydayRequest("register", "membership", "/v1/register", "/v1/register"),
+    EverydayRequest(
+        "inbox of 20", "notifications", "/v1/inbox?limit=20", "/v1/inbox", claims=_UNIT
+    ),
+    EverydayRequest(
         "case, as an officer",
         "cases",
         f"/v1/violation-cases/{CASE}",
         f"/v1/violation-cases/{CASE}",
         claims={"sub": "officer", "roles": [Role.CASE_OFFICER]},
     ),
-    Everyday(
+    EverydayRequest(
         "POST circular",
         "notifications",
         "/v1/circulars",
@@ -153,7 +155,7 @@ async def measure(servers: Servers) -> Measured:
                     _rate(urls[one.service] + one.path, *options),
                     _rate(urls["textbook"] + one.textbook, *options),
                 )
-                ratio = partial(Ratio, what=one.what, unit="1/s", at_least=OWED)
+                ratio = partial(Ratio, what=one.what, unit="1/s", at_least=TARGET_RATIO)
                 ratios.append(ratio(ours=ours, peer="textbook ORM app", peers=textbook))
                 if not one.claims:
                     (rates,) = await interleaved(_rate(apps[one.service] + one.path))
@@ -161,7 +163,7 @@ async def measure(servers: Servers) -> Measured:
     return Measured(ratios, figures=figures)
 
 
-def _options(one: Everyday, folder: Path) -> list[str]:
+def _options(one: EverydayRequest, folder: Path) -> list[str]:
     """The options of wrk for a request, with a token if it has claims."""
     options = []
     if one.claims:
@@ -198,7 +200,7 @@ async def _running(servers: Servers, folder: Path) -> AsyncIterator[tuple[Urls, 
     await fill(migrated["membership"], *REGISTER)
     await fill(migrated["cases"], *matters.FILL)
     await fill(textbook, *_TEXTBOOK, tables=textbook_models.Base.metadata)
-    notifications = opened(migrated["notifications"])
+    notifications = open_database(migrated["notifications"])
     await inbox.fill(notifications)
     await notifications.close()
     async with AsyncExitStack() as stack:

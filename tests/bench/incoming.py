@@ -12,26 +12,26 @@ from sqlalchemy import select
 from shared.contracts.base import Envelope
 from shared.db.database import Database
 from shared.db.roster import members_at, watermark
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import EventHandler, EventHandlers
 from shared.messaging.rabbit import RabbitBus
 from tests.bench import textbook
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
-from tests.bench.parts import LISTENER, consumer, until_left
-from tests.bench.servers import Servers, opened
+from tests.bench.parts import LISTENER, consumer, in_background
+from tests.bench.servers import Servers, open_database
 from tests.support.eventually import eventually
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 
 OURS, TEXTBOOK = size(6_000, 100), size(250, 10)
 CHANGES_OF_A_MEMBER = 2
 PUBLISHED_AT_ONCE = 500
 DUPLICATES = 10
 """Every tenth message is published twice."""
-PATIENCE_SECONDS = 60.0
+TIMEOUT_SECONDS = 60.0
 
-KEEP_ROSTER: EventHandlers = {
-    event: [EventHandler(enter_changes, at_once=True)] for event in ROSTER_EVENTS
+ROSTER_HANDLERS: EventHandlers = {
+    event: [EventHandler(apply_register_changes, at_once=True)] for event in ROSTER_EVENTS
 }
 
 Names = dict[str, tuple[str, str]]
@@ -51,15 +51,15 @@ async def measure(servers: Servers) -> Measured:
         workload = Workload(OURS)
         await servers.listening_queue(LISTENER)
         await workload.publish(bus)
-        database = opened(await servers.new_database())
+        database = open_database(await servers.new_database())
 
         async def has_all() -> bool:
             async with database.begin() as tx:
                 return (await watermark(tx)).version == len(workload.sent)
 
         begun = time.perf_counter()
-        async with until_left(*consumer(database, bus, KEEP_ROSTER, lambda *_: None)):
-            await eventually(has_all, within=PATIENCE_SECONDS)
+        async with in_background(*consumer(database, bus, ROSTER_HANDLERS, lambda *_: None)):
+            await eventually(has_all, within=TIMEOUT_SECONDS)
             elapsed = time.perf_counter() - begun
         compare("roster", await _roster(database), workload)
         await database.close()
@@ -93,7 +93,7 @@ class Workload:
     """Changes of the register, and the members' names that a consumer must have in the end."""
 
     def __init__(self, changes: int) -> None:
-        register = MadeUpRegister(datetime(2026, 3, 10, 4, 0, tzinfo=UTC))
+        register = FakeRegister(datetime(2026, 3, 10, 4, 0, tzinfo=UTC))
         members = [register.accede() for _ in range(changes // CHANGES_OF_A_MEMBER)]
         for member in members:
             register.change_particulars(member, name="改名")
@@ -142,5 +142,5 @@ async def _consume(
         await channel.set_qos(prefetch_count=1)
         queue = await channel.get_queue(queue_name)
         await queue.consume(handle)
-        await asyncio.wait_for(done.wait(), PATIENCE_SECONDS)
+        await asyncio.wait_for(done.wait(), TIMEOUT_SECONDS)
         return time.perf_counter() - begun

@@ -19,31 +19,31 @@ from pydantic import TypeAdapter, ValidationError
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
-from services.amendments.founding.domain.founding import MOST_UNITS
+from services.amendments.founding.domain.founding import MAX_INITIATING_UNITS
 from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
 from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
 from shared.http.validation import fields_of
-from shared.serve import keep_what_exists
+from shared.serve import freeze_gc
 from tests.bench.goal import Count, Measured, Ratio, size
 from tests.bench.servers import Servers
 from tests.support import large_inputs as large
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.founding import an_initiating_unit
 from tests.support.requests import REQUESTS
-from tests.support.text_requests import ONCE
+from tests.support.text_requests import FOUNDING_OPERATIONS
 from tests.support.world import (
     Request,
     Who,
     World,
     a_circular,
     fresh_services,
-    peopled_world,
+    populated_world,
     running_world,
 )
 
-MOST_SECONDS, MOST_MEGABYTES = 0.5, 100
+MAX_SECONDS, MAX_MEGABYTES = 0.5, 100
 PAUSE = 0.005
 FILE_BYTES = size(20 * 1024 * 1024, 200_000)
 ROWS = size(3_000, 300)  # with fewer, the workbook compresses like a zip bomb
@@ -114,18 +114,18 @@ async def measure(servers: Servers) -> Measured:
     """Report the five highest latencies and the five largest memory increases, each compared with its limit."""
     meter = Meter()
     async with running_world(await asyncio.to_thread(fresh_services, servers.postgres)) as world:
-        keep_what_exists()  # as a server does at startup
+        freeze_gc()  # as a server does at startup
         await _found_convention(meter, world)
         await _draft_proposals(meter, world)
-    async with peopled_world(servers.postgres) as world:
-        keep_what_exists()
+    async with populated_world(servers.postgres) as world:
+        freeze_gc()
         await _every_route(meter, world)
         await _reply_slips(meter, world)
         await _member_lists(meter, world)
     return Measured(
         [
-            *_highest(meter.waits, "wait of /livez", "s", MOST_SECONDS),
-            *_highest(meter.growths, "growth of memory", "MB", MOST_MEGABYTES),
+            *_highest(meter.waits, "wait of /livez", "s", MAX_SECONDS),
+            *_highest(meter.growths, "growth of memory", "MB", MAX_MEGABYTES),
         ],
         [Count(f"unexpected responses to {what}", 0, 1) for what in meter.unexpected],
     )
@@ -148,12 +148,12 @@ async def _found_convention(meter: Meter, world: World) -> None:
         ("a convention of 900 articles", large.convention(299_000, 900), True),
         ("a convention of 100 articles", large.convention(299_000), True),
     ):
-        body = an_import(text=text, title={"zh": "示例公约"}, awaits_founding=True)
+        body = convention_import_body(text=text, title={"zh": "示例公约"}, awaits_founding=True)
         await meter.send(world, what, replace(importing, json=body), valid=valid)
     draw = random.Random(3)
     units = [
         an_initiating_unit(invented_identifier(draw), Who.LEGAL) | {"legal_name_zh": f"示例{n}公司"}
-        for n in range(MOST_UNITS)
+        for n in range(MAX_INITIATING_UNITS)
     ]
     naming = Request("POST", "/v1/founding", Who.SECRETARY)
     await meter.send(
@@ -188,7 +188,7 @@ async def _every_route(meter: Meter, world: World) -> None:
         request = await REQUESTS[service, route.name](world)
         for what, invalid in _invalid(route, request):
             await meter.send(world, f"{route.name}, {what}", invalid, valid=False)
-        if (service, route.name) not in ONCE:
+        if (service, route.name) not in FOUNDING_OPERATIONS:
             await meter.send(world, f"{route.name}, valid", _valid(route, request), valid=True)
 
 
@@ -222,7 +222,7 @@ def _valid(route: ServiceRoute, request: Request) -> Request:
 
 def _with_long_texts(body_type: Any, body: dict[str, Any]) -> dict[str, Any]:
     adapter, longest = TypeAdapter(body_type), TypeAdapter(dict).validate_json(large.as_json(body))
-    for holder, name in list(_places(longest)):
+    for holder, name in list(_string_locations(longest)):
         for length in (LONG_PROSE_LENGTH, PROSE_LENGTH):
             before, holder[name] = holder[name], large.prose(length)
             with suppress(ValidationError):
@@ -232,13 +232,13 @@ def _with_long_texts(body_type: Any, body: dict[str, Any]) -> dict[str, Any]:
     return longest
 
 
-def _places(value: Any) -> Iterator[tuple[Any, Any]]:
+def _string_locations(value: Any) -> Iterator[tuple[Any, Any]]:
     """Yield (container, key) for each string in a body, except reply slip answers, which must match their questions."""
     for name, inner in value.items() if isinstance(value, dict) else enumerate(value):
         if isinstance(inner, str):
             yield value, name
         elif isinstance(inner, dict | list) and name != "answers":
-            yield from _places(inner)
+            yield from _string_locations(inner)
 
 
 async def _reply_slips(meter: Meter, world: World) -> None:
@@ -250,7 +250,7 @@ async def _reply_slips(meter: Meter, world: World) -> None:
     await meter.send(world, "the preview of that slip", preview, valid=True)
     for questions in (1_000, 1):
         audience = {"kind": "members", "members": [world.own]}
-        await world.circular("issue", audience=audience, reply_slip=large.slip(questions))
+        await world.circular("issue", audience=audience, reply_slip=large.reply_slip(questions))
         notice = (await world.as_(Who.FULL).get("/v1/inbox?unacknowledged=true"))["items"][0]
         for value, rows in (([], 110), ("是", 85)):
             reply = Request("PUT", f"{path_of(notice)}/reply", Who.FULL, large.answers(value, rows))

@@ -16,15 +16,15 @@ from shared.db.database import Database
 from shared.kernel.ids import new_id
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
 from tests.bench.goal import Count, Measured, Ratio, interleaved, p99, size
-from tests.bench.parts import EFFECTS, LISTENER, Effects, consumer, relay, until_left
-from tests.bench.servers import Servers, opened
+from tests.bench.parts import EFFECTS, LISTENER, Effects, consumer, in_background, relay
+from tests.bench.servers import Servers, open_database
 from tests.support.events import a_numbered_event
 
-EVENTS, WARMING_UP, A_SECOND = size(300, 10), size(30, 2), 50
-PATIENCE_SECONDS = 30.0
+EVENTS, WARMING_UP, EVENTS_PER_SECOND = size(300, 10), size(30, 2), 50
+TIMEOUT_SECONDS = 30.0
 
 
-class Course:
+class LatencyRecorder:
     """Records when events are committed and when they are handled, by the machine's monotonic clock."""
 
     def __init__(self) -> None:
@@ -44,13 +44,13 @@ class Course:
     async def run(self, begin: Callable[[str], Awaitable[None]]) -> float:
         """Start events at a constant rate. Returns the 99th percentile in milliseconds, without the warm-up events."""
         ids = [new_id("bul") for _ in range(WARMING_UP + EVENTS)]
-        async with asyncio.TaskGroup() as beginning, asyncio.timeout(PATIENCE_SECONDS):
+        async with asyncio.TaskGroup() as beginning, asyncio.timeout(TIMEOUT_SECONDS):
             for id in ids[:WARMING_UP]:
                 await begin(id)
             await self._all_ended(WARMING_UP)
             start = time.monotonic()
             for i, id in enumerate(ids[WARMING_UP:]):
-                await asyncio.sleep(start + i / A_SECOND - time.monotonic())
+                await asyncio.sleep(start + i / EVENTS_PER_SECOND - time.monotonic())
                 beginning.create_task(_begun(begin, id))
             await self._all_ended(len(ids))
         return p99([(self._ended[id] - self._begun[id]) * 1000 for id in ids[WARMING_UP:]])
@@ -66,21 +66,21 @@ async def measure(servers: Servers) -> Measured:
     counts: list[Count] = []
 
     async def one_process() -> float:
-        course, bus = Course(), RabbitBus(servers.broker)
-        effects = Effects(course.end)
+        recorder, bus = LatencyRecorder(), RabbitBus(servers.broker)
+        effects = Effects(recorder.end)
         async with (
             _pair(servers, "one process", counts) as (publisher, listener),
-            until_left(
+            in_background(
                 relay(publisher, bus),
                 *consumer(listener, bus, effects.handlers, effects.told),
             ),
         ):
-            figure = await course.run(lambda event: _commit(publisher, course, event))
+            figure = await recorder.run(lambda event: _commit(publisher, recorder, event))
         await bus.close()
         return figure
 
     async def three_processes() -> float:
-        course = Course()
+        recorder = LatencyRecorder()
         async with (
             _pair(servers, "three processes", counts) as (publisher, listener),
             AsyncExitStack() as stack,
@@ -88,10 +88,12 @@ async def measure(servers: Servers) -> Measured:
             urls = [
                 d.engine.url.render_as_string(hide_password=False) for d in (publisher, listener)
             ]
-            await stack.enter_async_context(_process("relay", urls[0], servers.broker, course))
-            await stack.enter_async_context(_process("consumer", urls[1], servers.broker, course))
-            await stack.enter_async_context(until_left(publisher.wakeups.notify_other_processes()))
-            return await course.run(lambda event: _commit(publisher, course, event))
+            await stack.enter_async_context(_process("relay", urls[0], servers.broker, recorder))
+            await stack.enter_async_context(_process("consumer", urls[1], servers.broker, recorder))
+            await stack.enter_async_context(
+                in_background(publisher.wakeups.notify_other_processes())
+            )
+            return await recorder.run(lambda event: _commit(publisher, recorder, event))
 
     async def direct() -> float:
         queue = await servers.listening_queue(LISTENER)
@@ -121,7 +123,10 @@ async def _pair(
 ) -> AsyncIterator[tuple[Database, Database]]:
     """Yields the databases of a publisher and a consumer. Counts the consumer's effects at the end of the block."""
     await servers.listening_queue(LISTENER)
-    publisher, listener = opened(await servers.new_database()), opened(await servers.new_database())
+    publisher, listener = (
+        open_database(await servers.new_database()),
+        open_database(await servers.new_database()),
+    )
     async with listener.begin() as tx:
         await tx.run(text(EFFECTS))
     yield publisher, listener
@@ -134,17 +139,17 @@ async def _pair(
     await listener.close()
 
 
-async def _commit(publisher: Database, course: Course, id: str) -> None:
+async def _commit(publisher: Database, recorder: LatencyRecorder, id: str) -> None:
     async with publisher.begin() as tx:
         await tx.publish(a_numbered_event(id, 1))
-    course.begin(id)
+    recorder.begin(id)
 
 
 async def _publish_directly(broker: str, queue_name: str) -> float:
-    course = Course()
+    recorder = LatencyRecorder()
 
     async def arrive(message: AbstractIncomingMessage) -> None:
-        course.end(str(message.message_id), time.monotonic())
+        recorder.end(str(message.message_id), time.monotonic())
         await message.ack()
 
     async with AsyncExitStack() as stack:
@@ -156,7 +161,7 @@ async def _publish_directly(broker: str, queue_name: str) -> float:
         body = a_numbered_event(new_id("bul"), 1).model_dump_json().encode()
 
         async def publish(id: str) -> None:
-            course.begin(id)
+            recorder.begin(id)
             await exchange.publish(
                 aio_pika.Message(
                     body, message_id=id, delivery_mode=aio_pika.DeliveryMode.PERSISTENT
@@ -164,11 +169,13 @@ async def _publish_directly(broker: str, queue_name: str) -> float:
                 routing_key="membership.bulletin.published.v1",
             )
 
-        return await course.run(publish)
+        return await recorder.run(publish)
 
 
 @asynccontextmanager
-async def _process(part: str, url: str, broker: str, course: Course) -> AsyncIterator[None]:
+async def _process(
+    part: str, url: str, broker: str, recorder: LatencyRecorder
+) -> AsyncIterator[None]:
     process = await asyncio.create_subprocess_exec(
         *(sys.executable, "-m", "tests.bench.parts", part, url, broker),
         stdout=asyncio.subprocess.PIPE,
@@ -178,10 +185,10 @@ async def _process(part: str, url: str, broker: str, course: Course) -> AsyncIte
         assert process.stdout is not None
         async for line in process.stdout:
             id, instant = line.decode().split()
-            course.end(id, float(instant))
+            recorder.end(id, float(instant))
 
     try:
-        async with until_left(read()):
+        async with in_background(read()):
             yield
     finally:
         with contextlib.suppress(ProcessLookupError):

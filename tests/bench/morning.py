@@ -22,7 +22,7 @@ from tests.bench.servers import Servers
 from tests.support import visitors
 from tests.support.mailbox import mailbox
 from tests.support.small_server import SmallServer, small_server
-from tests.support.visitors import Browser, Codes, Refused
+from tests.support.visitors import Browser, PageError, SignInCodes
 
 MEMBERS, PER_SECOND = size(3_000, 5), 5
 PUBLIC = {"home page": "/zh/", "list of members": "/zh/members"}
@@ -45,9 +45,9 @@ async def measure(_servers: Servers) -> Measured:
                 path = await visitors.begin_import(server, http, MEMBERS)
                 await visitors.finish_import(server, http, path)
                 await visitors.issue_circular(server, http, MEMBERS)
-            figures, read = await _morning(server, wire, Codes(mails))
+            figures, read = await _morning(server, wire, SignInCodes(mails))
             figures += [await _cost(server, wire, name) for name in PUBLIC]
-            figures += await _crowd(server, wire)
+            figures += await _overload(server, wire)
             failed = server.log.read_text().count("] unavailable ")
             figures.append(Figure("morning: calls of the API that timed out", "", [failed]))
             figures.append(Figure("morning: most memory of the process", "MB", [_memory(server)]))
@@ -57,14 +57,14 @@ async def measure(_servers: Servers) -> Measured:
 
 
 async def _morning(
-    server: SmallServer, wire: httpx.AsyncBaseTransport, codes: Codes
+    server: SmallServer, wire: httpx.AsyncBaseTransport, codes: SignInCodes
 ) -> tuple[list[Figure], int]:
     """Let every representative sign in and read the circular. Return the measurements and the number who succeeded.
 
     A rejected visitor retries after five seconds, which counts as waiting time.
     """
     waits: list[float] = []
-    refusals: list[Refused] = []
+    refusals: list[PageError] = []
 
     async def visit(number: int) -> None:
         begun = time.perf_counter()
@@ -72,7 +72,7 @@ async def _morning(
             browser = Browser(server, wire, str(FIRST_ADDRESS + number))
             try:
                 await visitors.read_circular(browser, codes, visitors.representative(number))
-            except Refused as refusal:
+            except PageError as refusal:
                 refusals.append(refusal)
                 await asyncio.sleep(5)
             else:
@@ -100,14 +100,14 @@ async def _cost(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) 
     return Figure(f"morning: public {name}", "ms of CPU", [(_cpu(server) - before) / READS])
 
 
-async def _crowd(server: SmallServer, wire: httpx.AsyncBaseTransport) -> list[Figure]:
+async def _overload(server: SmallServer, wire: httpx.AsyncBaseTransport) -> list[Figure]:
     waits: dict[bool, list[float]] = {True: [], False: []}
 
     async def visit(number: int) -> None:
         begun, is_answered = time.perf_counter(), True
         try:
             await Browser(server, wire, str(FIRST_ADDRESS + number)).open(PUBLIC["list of members"])
-        except Refused:
+        except PageError:
             is_answered = False
         waits[is_answered].append(time.perf_counter() - begun)
 
@@ -136,14 +136,14 @@ async def _arriving(visit: Callable[[int], Awaitable[None]], many: int, per_seco
 
 def _cpu(server: SmallServer) -> float:
     """The milliseconds of CPU time that the process has used."""
-    user, system = _about(server, "stat").rpartition(")")[2].split()[11:13]
+    user, system = _read_proc_file(server, "stat").rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) * 1000 / os.sysconf("SC_CLK_TCK")
 
 
 def _memory(server: SmallServer) -> float:
-    return int(_about(server, "status").partition("VmHWM:")[2].split()[0]) / 1024
+    return int(_read_proc_file(server, "status").partition("VmHWM:")[2].split()[0]) / 1024
 
 
-def _about(server: SmallServer, name: str) -> str:
+def _read_proc_file(server: SmallServer, name: str) -> str:
     assert server.process
     return Path(f"/proc/{server.process.pid}/{name}").read_text()

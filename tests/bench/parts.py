@@ -17,11 +17,11 @@ from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.messaging.bus import Bus
-from shared.messaging.handler import EventDispatcher, EventHandlers, Incoming, each
+from shared.messaging.handler import EventDispatcher, EventHandlers, IncomingEvent, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay
-from tests.bench.servers import opened
+from tests.bench.servers import open_database
 
 LISTENER = "notifications"
 EFFECTS = "CREATE TABLE effects (aggregate_id text NOT NULL)"
@@ -44,7 +44,7 @@ class ObservedHandler(EventDispatcher):
         self._report(handled)
         return handled
 
-    async def dispatch(self, tx: Transaction, events: Sequence[Incoming]) -> None:
+    async def dispatch(self, tx: Transaction, events: Sequence[IncomingEvent]) -> None:
         await super().dispatch(tx, events)
         self._uncommitted = len(events)
 
@@ -94,7 +94,7 @@ class Effects:
 
 
 @asynccontextmanager
-async def until_left(*parts: Coroutine[Any, Any, None]) -> AsyncIterator[None]:
+async def in_background(*parts: Coroutine[Any, Any, None]) -> AsyncIterator[None]:
     """Run ``parts`` until the block ends."""
     tasks = [asyncio.create_task(part) for part in parts]
     try:
@@ -120,7 +120,7 @@ def relay(database: Database, bus: Bus) -> Coroutine[Any, Any, None]:
 
 
 async def _run(part: str, url: str, broker: str) -> None:
-    database, bus = opened(url), RabbitBus(broker)
+    database, bus = open_database(url), RabbitBus(broker)
     if part == "relay":
         listening = database.wakeups.listen({Topic.OUTGOING_EVENTS})
         await asyncio.gather(listening, relay(database, bus))

@@ -16,14 +16,14 @@ from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
 from shared.messaging.relay import Relay
 from tests.bench import textbook
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
-from tests.bench.servers import Servers, opened
+from tests.bench.servers import Servers, open_database
 from tests.support.events import a_numbered_event
 from tests.support.standins import SOME_DAY
 
 LISTENER = "notifications"
 OURS, TEXTBOOK = size(8_000, 100), size(300, 8)
 EVENTS_OF_AN_AGGREGATE = 4
-ANNOUNCED_AT_ONCE = 500
+PUBLISH_BATCH_SIZE = 500
 
 
 async def measure(servers: Servers) -> Measured:
@@ -36,7 +36,7 @@ async def measure(servers: Servers) -> Measured:
         counts.append(Count(f"{whose}: events in the queue", expected, len(set(ids))))
 
     async with AsyncExitStack() as stack:
-        database = opened(await servers.new_database())
+        database = open_database(await servers.new_database())
         stack.push_async_callback(database.close)
         bus = RabbitBus(servers.broker)
         stack.push_async_callback(bus.close)
@@ -77,9 +77,9 @@ async def measure(servers: Servers) -> Measured:
 
 async def _publish(database: Database, count: int) -> None:
     events = list(_events(count))
-    for start in range(0, count, ANNOUNCED_AT_ONCE):
+    for start in range(0, count, PUBLISH_BATCH_SIZE):
         async with database.begin() as tx:
-            await tx.publish(*events[start : start + ANNOUNCED_AT_ONCE])
+            await tx.publish(*events[start : start + PUBLISH_BATCH_SIZE])
 
 
 async def _fill_outbox(sessions: textbook.Sessions, count: int) -> None:

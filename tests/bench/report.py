@@ -87,16 +87,16 @@ def _aligned(lines: Sequence[Sequence[str]], right: Collection[int]) -> str:
 
 
 def _line(ratio: Ratio) -> tuple[str, ...]:
-    owed = ""
+    target = ""
     if ratio.at_least is not None:
-        owed = f">= {ratio.at_least:g}x"
+        target = f">= {ratio.at_least:g}x"
     if ratio.at_most is not None:
-        owed = f"<= {ratio.at_most:g}x"
+        target = f"<= {ratio.at_most:g}x"
     return (
         ratio.what,
         f"{figure(median(ratio.ours))} {ratio.unit}",
         f"{figure(median(ratio.peers))} {ratio.unit} ({ratio.peer})",
         f"{figure(ratio.value)}x",
-        owed,
-        owed and ("met" if ratio.is_held else "MISSED"),
+        target,
+        target and ("met" if ratio.is_held else "MISSED"),
     )

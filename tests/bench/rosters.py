@@ -6,11 +6,11 @@ from sqlalchemy import text
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.service import Service
 from tests.bench.servers import Servers
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, SUITE
 
 MEMBER = f"mem_{1:032x}"
@@ -43,10 +43,10 @@ async def notifications_service(servers: Servers) -> Service:
 async def fill_roster(database: Database, members: int) -> str:
     """Fill the roster with ``members`` members. Returns the id of the one that ``REPRESENTATIVE`` may act for."""
     async with database.begin() as tx:
-        register = MadeUpRegister(tx.now)
+        register = FakeRegister(tx.now)
         member = register.accede(MEMBER, "access_service")
         register.appoint(member, Subject(ISSUER, REPRESENTATIVE), Scope.CIRCULARS)
-        await enter_changes(tx, register.changes)
+        await apply_register_changes(tx, register.changes)
         first = register.version + 1
         for statement in _OTHERS:
             await tx.run(text(statement), first=first, last=first + members - 2)

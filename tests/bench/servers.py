@@ -82,7 +82,7 @@ class Servers:
         return ids
 
 
-def opened(url: str) -> Database:
+def open_database(url: str) -> Database:
     """Open the database at ``url`` as a service does."""
     return Database(url, zone=ZONE)
 

@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from tests.support.eventually import eventually
-from tests.support.gateway import accepts
+from tests.support.gateway import accepts_connections
 from tests.support.ports import free_port
 from tests.support.tools import Tool
 
@@ -53,7 +53,7 @@ async def running_sink(nginx: Tool) -> AsyncIterator[Sink]:
             stderr=subprocess.DEVNULL,
         )
         try:
-            await eventually(lambda: accepts(port))
+            await eventually(lambda: accepts_connections(port))
             yield Sink(port, folder)
         finally:
             process.terminate()

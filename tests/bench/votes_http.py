@@ -12,7 +12,7 @@ from services.amendments.service import amendments
 from shared.db.database import Database
 from tests.bench.apps import issuer, load, running_app
 from tests.bench.goal import REPETITIONS, Count, Measured, Ratio, interleaved, size
-from tests.bench.servers import Servers, opened
+from tests.bench.servers import Servers, open_database
 from tests.bench.votes import open_poll
 from tests.support.suite import SUITE
 
@@ -52,7 +52,7 @@ end
 async def measure(servers: Servers) -> Measured:
     """Votes per second of one app process, which verifies the tokens and returns a receipt after the commit."""
     url = await servers.migrated("amendments", amendments(suite=SUITE).migrations)
-    database = opened(url)
+    database = open_database(url)
     ballot_id = await open_poll(database, UNITS * REPETITIONS)
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         folder = Path(name)

@@ -36,7 +36,7 @@ def document() -> dict[str, Any]:
     return made
 
 
-def at(pointer: str) -> Any:
+def resolve_reference(pointer: str) -> Any:
     """The target of a local reference such as ``#/channels/x``."""
     place: Any = document()
     for part in pointer.removeprefix("#/").split("/"):
@@ -102,7 +102,7 @@ def test_every_reference_has_a_target() -> None:
     found = references(document())
     assert len(found) > len(CATALOG)
     for reference in found:
-        assert at(reference), reference
+        assert resolve_reference(reference), reference
 
 
 @each_type

@@ -106,7 +106,9 @@ async def test_a_mandatory_message_without_a_bound_service_is_unroutable(harness
     ]
 
 
-async def test_other_messages_are_accepted_without_a_bound_service(harness: Harness) -> None:
+async def test_a_non_mandatory_message_is_accepted_without_a_bound_service(
+    harness: Harness,
+) -> None:
     await harness.listen("first", "a.thing.#")
     outcomes = await harness.bus.publish(messages("c.thing.happened.v1", 1, mandatory=False))
     assert outcomes == [PublishResult.ACCEPTED]

@@ -5,7 +5,7 @@ from tests.e2e.pages.operations import CLICKED, OTHERWISE
 from tests.support.documented import openapi_documents
 
 
-def test_every_operation_is_clicked_or_has_a_reason() -> None:
+def test_every_write_operation_is_covered_by_browser_tests_or_exempt() -> None:
     calls = Calls(list(openapi_documents().values()))
     operations = [one for _, one in calls.operations if "/operations/" not in one.template]
     assert {one.call for one in operations} >= CLICKED

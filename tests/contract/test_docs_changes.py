@@ -19,13 +19,13 @@ def fields_of(webhook: dict[str, Any]) -> dict[str, Any]:
     return webhook["post"]["requestBody"]["content"]["application/json"]["schema"]["properties"]
 
 
-def test_another_wording_is_no_change() -> None:
+def test_a_reworded_summary_is_not_listed_as_a_change() -> None:
     today = copy.deepcopy(RELEASE)
     today["paths"]["/v1/petitions"]["get"]["summary"] = "All petitions"
     assert changes([RELEASE], [today]) == {}
 
 
-def test_each_kind_of_addition_is_listed_without_the_parts_of_new_things() -> None:
+def test_all_kinds_of_additions_are_listed_but_not_their_nested_elements() -> None:
     today = copy.deepcopy(RELEASE)
     schemas, listing = today["components"]["schemas"], today["paths"]["/v1/petitions"]["get"]
     today["paths"]["/v1/wishes"] = {"get": {**copy.deepcopy(listing), "summary": "Wishes"}}

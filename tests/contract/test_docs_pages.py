@@ -34,7 +34,7 @@ async def test_a_single_service_serves_only_its_own_documentation() -> None:
 
 
 @pytest.mark.parametrize("refusal", REFUSALS)
-async def test_every_refusal_has_a_page(host: httpx.AsyncClient, refusal: type[Refusal]) -> None:
+async def test_every_error_has_a_page(host: httpx.AsyncClient, refusal: type[Refusal]) -> None:
     page = await page_at(host, f"/docs/problems/{refusal.code}")
     words = " ".join(page.words.split())
     assert refusal.title.zh in words
@@ -58,7 +58,7 @@ async def test_a_problem_page_lists_the_services_that_return_it(host: httpx.Asyn
     assert "<dd>Membership</dd>" in own
 
 
-async def test_refusals_with_the_same_code_share_one_page() -> None:
+async def test_errors_with_the_same_code_share_one_page() -> None:
     other = type("PeriodTooShort", (Conflict,), {"__doc__": "In cases it means another thing."})
     async with host_of([MEMBERSHIP, service_app("cases", other)]) as host:
         words = (await page_at(host, "/docs/problems/period_too_short")).words

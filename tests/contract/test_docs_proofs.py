@@ -15,7 +15,7 @@ FOLDER = "tests/e2e/analyst"
 
 
 @pytest.mark.parametrize("proof", ["ballot", "register", "log"])
-async def test_a_program_follows_the_eight_steps_word_by_word(
+async def test_verifier_script_comments_match_the_eight_documented_steps(
     host: httpx.AsyncClient, proof: str
 ) -> None:
     page = (await host.get("/docs/proofs")).text
@@ -27,7 +27,7 @@ async def test_a_program_follows_the_eight_steps_word_by_word(
     assert comments == " ".join(f"{number}. {step}" for number, step in enumerate(steps, 1))
 
 
-def test_the_programs_import_nothing_of_the_suite() -> None:
+def test_verifier_scripts_import_no_application_code() -> None:
     modules = {module for file in sources(FOLDER) for module, _ in imports_of(file)}
     ours = {module for module in modules if module.partition(".")[0] in (*SOURCE_PACKAGES, "tests")}
     assert ours == {"tests.e2e.analyst.notation"}

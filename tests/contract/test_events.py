@@ -154,7 +154,7 @@ def test_ids_in_examples_have_a_prefix_and_a_uuid7(type_: str) -> None:
 
 
 @pytest.mark.parametrize("type_", [t for t, e in CATALOG.items() if e.event.classification in THIN])
-def test_a_confidential_or_restricted_event_is_thin(type_: str) -> None:
+def test_confidential_and_restricted_events_contain_no_free_text(type_: str) -> None:
     schema = frozen_shape(type_)
     thick = [
         name for name, leaf in leaves(schema, schema.get("$defs", {})) if not is_thin(name, leaf)
@@ -177,7 +177,9 @@ def test_a_confidential_or_restricted_event_is_thin(type_: str) -> None:
         ("details", {"type": "object", "additionalProperties": True}, False),
     ],
 )
-def test_text_names_and_free_objects_are_not_thin(name: str, leaf: Any, thin: bool) -> None:
+def test_is_thin_rejects_free_text_names_and_untyped_objects(
+    name: str, leaf: Any, thin: bool
+) -> None:
     assert is_thin(name, leaf) is thin
 
 

@@ -7,11 +7,18 @@ import httpx
 import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
-from shared.http.docs.joined import joined
-from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, name_in, objects_in, used_by
+from shared.http.docs.joined import merge_documents
+from shared.http.docs.json_schema import (
+    NULL,
+    SCHEMAS,
+    Schema,
+    objects_in,
+    ref_name,
+    referenced_schemas,
+)
 from shared.http.problems import MEDIA_TYPE
 from shared.kernel.errors import errors_in
-from tests.support.declared_responses import undeclared
+from tests.support.declared_responses import declaration_mismatch
 from tests.support.documented import openapi_documents
 
 Documents = dict[str, Schema]
@@ -56,7 +63,7 @@ def documents() -> Documents:
 
 @pytest.fixture(scope="module")
 def document(documents: Documents) -> Schema:
-    return joined(documents, "Gongyue")
+    return merge_documents(documents, "Gongyue")
 
 
 def operations_of(*documents: Schema) -> list[Schema]:
@@ -67,28 +74,30 @@ def codes_of(response: Schema) -> list[str]:
     return re.findall(r"^- `(\w+)`", response["description"], re.MULTILINE)
 
 
-def test_it_has_each_operation_once(documents: Documents, document: Schema) -> None:
+def test_the_merged_document_has_each_operation_once(
+    documents: Documents, document: Schema
+) -> None:
     ids = Counter(one["operationId"] for one in operations_of(document))
     assert ids == Counter({one["operationId"] for one in operations_of(*documents.values())})
     assert document["webhooks"].keys() == documents["notifications"]["webhooks"].keys()
 
 
-def test_no_further_name_means_two_things(documents: Documents, document: Schema) -> None:
+def test_there_are_no_new_schema_name_collisions(documents: Documents, document: Schema) -> None:
     own = {name for one in documents.values() for name in one["components"]["schemas"]}
     new = document["components"]["schemas"].keys() - own
     assert {re.sub("^[A-Z][a-z]+", "", name) for name in new} == RENAMED
 
 
-def test_a_name_is_unique_also_if_only_its_parts_differ() -> None:
+def test_same_named_schemas_are_prefixed_if_their_nested_schemas_differ() -> None:
     def service(path: str, type_: str) -> Schema:
         content = {"application/json": {"schema": {"$ref": f"{SCHEMAS}Page"}}}
         read = {"responses": {"200": {"description": "", "content": content}}}
         schemas = {"Page": {"items": {"$ref": f"{SCHEMAS}Item"}}, "Item": {"type": type_}}
         return {"info": {}, "paths": {path: {"get": read}}, "components": {"schemas": schemas}}
 
-    both = joined({"one": service("/a", "string"), "two": service("/b", "integer")}, "")
+    both = merge_documents({"one": service("/a", "string"), "two": service("/b", "integer")}, "")
     schemas = both["components"]["schemas"]
-    assert used_by(both["paths"]["/b"], schemas) == {"TwoPage", "TwoItem"}
+    assert referenced_schemas(both["paths"]["/b"], schemas) == {"TwoPage", "TwoItem"}
     assert schemas["TwoItem"] == {"type": "integer"}
 
 
@@ -99,11 +108,11 @@ def test_limits_fit_32_bits(document: Schema) -> None:
     assert (min(limits), max(limits)) == (-(2**31), 2**31 - 1)
 
 
-def test_no_choice_has_two_forms_of_one_type(document: Schema) -> None:
+def test_no_union_has_two_variants_of_the_same_type(document: Schema) -> None:
     """Java cannot distinguish two list types, and Go would get two fields with the same name."""
     for one in objects_in(document):
         forms = [form for form in one.get("anyOf", one.get("oneOf", ())) if form != NULL]
-        kinds = [name_in(form) or form.get("type") for form in forms]
+        kinds = [ref_name(form) or form.get("type") for form in forms]
         assert len(set(kinds)) == len(kinds), one
 
 
@@ -118,19 +127,19 @@ def test_no_class_gets_a_reserved_name(document: Schema) -> None:
 def test_responses_and_webhooks_allow_new_fields_and_values(document: Schema) -> None:
     schemas = document["components"]["schemas"]
     responses = [one["responses"] for one in operations_of(document)]
-    named = [schemas[name] for name in used_by(responses, schemas)]
+    named = [schemas[name] for name in referenced_schemas(responses, schemas)]
     got = objects_in([{"responses": one} for one in responses] + named + [document["webhooks"]])
     assert not [one for one in got if "enum" in one or one.get("additionalProperties") is False]
     assert "draft" in schemas["CircularOut"]["properties"]["status"]["x-extensible-enum"]
 
 
-def test_requests_refuse_unknown_fields_and_values(document: Schema) -> None:
+def test_request_schemas_reject_unknown_fields_and_values(document: Schema) -> None:
     vote = document["components"]["schemas"]["CastVote"]
     assert vote["additionalProperties"] is False
     assert set(vote["properties"]["choice"]["enum"]) == {"for", "against", "abstain"}
 
 
-def test_a_response_in_json_has_no_other_type(document: Schema) -> None:
+def test_a_json_response_declares_no_other_media_type(document: Schema) -> None:
     """Otherwise each list would be "JSON or text" in TypeScript."""
     contents = [
         r.get("content", {}) for o in operations_of(document) for r in o["responses"].values()
@@ -150,7 +159,7 @@ def test_examples_fit_their_schemas(documents: Documents, document: Schema) -> N
     assert errors == []
 
 
-def test_a_read_lists_only_conflicts_that_it_can_have(document: Schema) -> None:
+def test_get_operations_declare_only_the_409_errors_they_can_return(document: Schema) -> None:
     reads = [path["get"] for path in document["paths"].values() if "get" in path]
     listed = {
         o["operationId"]: codes_of(o["responses"]["409"]) for o in reads if "409" in o["responses"]
@@ -166,7 +175,7 @@ def test_a_read_lists_only_conflicts_that_it_can_have(document: Schema) -> None:
         ("no_office", {"appoint_officer", "change_officer", "agree_in_membership"}),
     ],
 )
-def test_a_rule_is_listed_only_where_it_is_asked(
+def test_an_error_is_declared_only_by_operations_that_can_raise_it(
     document: Schema, code: str, operations: set[str]
 ) -> None:
     listing = {
@@ -186,7 +195,7 @@ def test_a_rule_is_listed_only_where_it_is_asked(
         ("POST /v1/applications", 201, {"ETag": '"1-a"'}, None, "but sent ['ETag']"),
     ],
 )
-def test_any_client_notices_an_undeclared_response(
+def test_undeclared_responses_are_detected_for_any_http_client(
     received_responses, request_line, status, headers, code, difference
 ):
     headers = {
@@ -198,7 +207,7 @@ def test_any_client_notices_an_undeclared_response(
     transport = httpx.MockTransport(lambda _request: response)
     with httpx.Client(transport=transport, base_url="http://suite.test") as client:
         client.request(*request_line.split())
-    found = undeclared(received_responses.pop())
+    found = declaration_mismatch(received_responses.pop())
     assert found.endswith(difference) if difference else found is None
 
 

@@ -21,7 +21,7 @@ from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
-from tests.support.visitors import Codes
+from tests.support.visitors import SignInCodes
 
 SECRETARY, OPERATOR = "lin@tea.example", "it@tea.example"
 WANG, LI, ZHAO = "wang@qingshan.example", "li@lvshui.example", "zhao@baiyun.example"
@@ -86,7 +86,9 @@ class Industry:
 
 
 @pytest.fixture
-async def tea(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Industry]:
+async def industry(
+    postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[Industry]:
     """An empty suite with e-mail sign-in, whose clock is set to 10:00."""
     monkeypatch.setenv("GONGYUE_OFFICERS", f"{SECRETARY} secretary, {OPERATOR} operator")
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@tea.example")
@@ -106,11 +108,11 @@ async def tea(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> AsyncI
         yield Industry(suite, browser, mails, operator, set())
 
 
-async def enter_text(tea: Industry, lin: Page, text: str) -> None:
-    await tea.click(lin, "Convention", "Import the published text")
+async def enter_text(industry: Industry, lin: Page, text: str) -> None:
+    await industry.click(lin, "Convention", "Import the published text")
     await lin.fill("[name='title.zh']", "茶业自律公约")
     await lin.fill("[name=text]", text)
-    await tea.click(lin, "Check the text")
+    await industry.click(lin, "Check the text")
     for number, sector in enumerate(SECTORS):
         if not await lin.locator(f"[name='sectors.{number}.key']").count():
             async with lin.expect_navigation():
@@ -119,64 +121,66 @@ async def enter_text(tea: Industry, lin: Page, text: str) -> None:
         for name, value in zip(("key", "name_zh", "name_en"), sector, strict=True):
             await lin.fill(f"[name='sectors.{number}.{name}']", value)
     await lin.get_by_label(tick := "The founding units still have to sign").check()
-    tea.clicked.add(tick)
-    await tea.click(lin, "Import now")
+    industry.clicked.add(tick)
+    await industry.click(lin, "Import now")
 
 
-async def follow_the_letter(tea: Industry, address: str) -> Page:
+async def follow_email_link(industry: Industry, address: str) -> Page:
     """Open the link in the invitation e-mail, sign in, and return the tab with the founding page."""
-    (link,) = set(re.findall(r"http://\S+/founding", await tea.letter(address, "请签署公约")))
-    tab = await tea.tab()
+    (link,) = set(re.findall(r"http://\S+/founding", await industry.letter(address, "请签署公约")))
+    tab = await industry.tab()
     await tab.goto(link)
     await tab.goto(tab.url.replace("/zh/", "/en/"))
-    await tea.click(tab, "Sign in to sign")
+    await industry.click(tab, "Sign in to sign")
     await tab.fill("[name=address]", address)
-    await tea.click(tab, "Send me a code")
+    await industry.click(tab, "Send me a code")
     async with tab.expect_navigation(url="**/en/founding"):
-        await tab.fill("[name=code]", await Codes(tea.mails).of(address))
+        await tab.fill("[name=code]", await SignInCodes(industry.mails).of(address))
         await tab.press("[name=code]", "Enter")
     return tab
 
 
 @pytest.mark.timeout(300)
-async def test_a_founding_survives_a_misprint_and_a_refusal(tea: Industry) -> None:
-    lin, sign = await tea.tab(SECRETARY, Role.SECRETARY), "Sign the convention"
-    await enter_text(tea, lin, TEXT)
+async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
+    industry: Industry,
+) -> None:
+    lin, sign = await industry.tab(SECRETARY, Role.SECRETARY), "Sign the convention"
+    await enter_text(industry, lin, TEXT)
     await lin.goto("/en/")
-    assert "have not been named" in await tea.click(lin, "Name the initiating units")
+    assert "have not been named" in await industry.click(lin, "Name the initiating units")
     wrong = list_in(ENGLISH).replace("li@", "li at ")
-    assert "Line 3, Contact e-mail: This is not written" in await tea.paste(lin, wrong)
+    assert "Line 3, Contact e-mail: This is not written" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
-    assert "0 of 3 units" in await tea.paste(lin, list_in(ENGLISH))
+    assert "0 of 3 units" in await industry.paste(lin, list_in(ENGLISH))
 
-    wang, li = await follow_the_letter(tea, WANG), await tea.tab(LI)
-    await tea.click(wang, sign, sign)
-    assert "1 of 3 units" in await tea.paste(lin, list_in(CHINESE)), "it is the same list"
-    await tea.letter(ZHAO, "请签署公约", count=2)
+    wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
+    await industry.click(wang, sign, sign)
+    assert "1 of 3 units" in await industry.paste(lin, list_in(CHINESE)), "it is the same list"
+    await industry.letter(ZHAO, "请签署公约", count=2)
 
-    assert "产第" in await tea.click(li, sign, sign)
-    await enter_text(tea, lin, TEXT.replace("产第", "产地"))
-    stale = await tea.click(li, sign)
+    assert "产第" in await industry.click(li, sign, sign)
+    await enter_text(industry, lin, TEXT.replace("产第", "产地"))
+    stale = await industry.click(li, sign)
     assert "have changed since you read them" in stale
     assert "产地" in stale
-    assert "1 of 3 units" in await tea.click(li, sign)
-    assert "earlier signatures do not count" in await tea.letter(WANG, "请重新阅读")
+    assert "1 of 3 units" in await industry.click(li, sign)
+    assert "earlier signatures do not count" in await industry.letter(WANG, "请重新阅读")
 
-    assert "1 of 2 units" in await tea.paste(lin, list_in(ENGLISH).rpartition("\n")[0])
-    assert "has dropped your unit" in await tea.letter(ZHAO, "不在发起单位名单上")
-    assert "Dropped: 白云茶庄有限公司" in await tea.letter(LI, "名单有改动")
+    assert "1 of 2 units" in await industry.paste(lin, list_in(ENGLISH).rpartition("\n")[0])
+    assert "has dropped your unit" in await industry.letter(ZHAO, "不在发起单位名单上")
+    assert "Dropped: 白云茶庄有限公司" in await industry.letter(LI, "名单有改动")
     await wang.reload()
-    assert "All units have signed" in await tea.click(wang, sign, sign)
+    assert "All units have signed" in await industry.click(wang, sign, sign)
 
     await lin.goto("/en/")
     assert (await lin.inner_text("main")).count("then it is published by itself") == 1
-    assert "then it is published by itself" in await tea.click(lin, "Agenda")
-    await tea.click(lin, "Publication of the convention", "Publish the convention")
+    assert "then it is published by itself" in await industry.click(lin, "Agenda")
+    await industry.click(lin, "Publication of the convention", "Publish the convention")
     # The secretary never confirms the publication.
-    await tea.operator.post("/v1/test-clock", {"days": 31})
-    assert (await tea.operator.get("/v1/convention"))["is_in_force"]
-    assert (await tea.operator.get("/v1/register"))["members_count"] == 2
-    assert set(quoted_in(ENGLISH)) <= tea.clicked
+    await industry.operator.post("/v1/test-clock", {"days": 31})
+    assert (await industry.operator.get("/v1/convention"))["is_in_force"]
+    assert (await industry.operator.get("/v1/register"))["members_count"] == 2
+    assert set(quoted_in(ENGLISH)) <= industry.clicked
 
 
 def test_the_chinese_manual_quotes_the_same_buttons() -> None:

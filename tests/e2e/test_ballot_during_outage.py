@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.published import published
+from deploy.demo.published import convention_import_body
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from shared.db.wakeups import NOTIFY, Topic
@@ -19,7 +19,7 @@ from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import SeparateSuite, separate
-from tests.unit.amendments.ballots import recounted
+from tests.unit.amendments.ballots import verify_record
 
 MEMBERS, AGREEING = 12, 9
 NOTICE_DAYS, VOTING_DAYS = 16, 31
@@ -31,7 +31,7 @@ PROPOSAL = {
 }
 
 
-async def members_of(suite: SeparateSuite) -> list[str]:
+async def import_members(suite: SeparateSuite) -> list[str]:
     """Import members and return their ids."""
     demo = Demo(
         suite.http,
@@ -69,11 +69,11 @@ async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
     closes.
     """
     async with separate(postgres, breakable_rabbit) as suite:
-        units = await members_of(suite)
+        units = await import_members(suite)
         secretary = Caller(
             suite.http, suite.issuer.token(sub="dev:secretary", roles=[Role.SECRETARY])
         )
-        text = published(await secretary.get("/v1/convention"))
+        text = convention_import_body(await secretary.get("/v1/convention"))
         await secretary.post("/v1/convention/imports", text, expect=201)
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
         path = f"/v1/proposals/{proposal['id']}"
@@ -97,5 +97,5 @@ async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(
         await eventually(is_decided, within=60)
         record = (await suite.http.get(f"{path}/record")).json()
         seal = (await secretary.get(path))["seal"]
-        assert recounted(record, receipts=receipts, seal=seal).errors == []
+        assert verify_record(record, receipts=receipts, seal=seal).errors == []
         assert len(record["votes"]) == AGREEING

@@ -28,12 +28,12 @@ from tests.support.browser import chromium
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.world import completed
+from tests.support.world import application_fields
 
 LI = "li.min@unit.example"
 
 
-async def signed_in_by_mail(url: str, mails: Mailbox) -> str:
+async def sign_in_by_email(url: str, mails: Mailbox) -> str:
     """Sign in as ``LI`` with the e-mailed code and return the access token."""
     async with httpx.AsyncClient(base_url=url, follow_redirects=True, trust_env=False) as visitor:
         form = (await visitor.get("/sign-in?to=/livez")).url
@@ -43,11 +43,11 @@ async def signed_in_by_mail(url: str, mails: Mailbox) -> str:
         return visitor.cookies[TOKEN]
 
 
-async def joins(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) -> None:
+async def admit_member(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) -> None:
     """Admit a new member whose legal representative is the holder of ``token``."""
     person = Caller(http, token)
     registrar = Caller(http, issuer.token(sub="registrar", roles=[Role.REGISTRAR]))
-    body = {"identifier": "91110108QTY458N227", **completed(LI)}
+    body = {"identifier": "91110108QTY458N227", **application_fields(LI)}
     made = await person.post("/v1/applications", body, expect=201)
     path = f"/v1/applications/{made['id']}"
     await registrar.post(f"{path}/approval", headers={"If-Match": "*"})
@@ -55,7 +55,7 @@ async def joins(http: httpx.AsyncClient, issuer: DevelopmentIssuer, token: str) 
 
 
 @asynccontextmanager
-async def moved(postgres: TestPostgres, provider: str) -> AsyncIterator[str]:
+async def running_with_provider(postgres: TestPostgres, provider: str) -> AsyncIterator[str]:
     """Run membership and the portal with sign-in at ``provider``, and yield the portal's URL."""
     pages = Starlette()
     suite = SuiteSettings(
@@ -100,13 +100,13 @@ async def test_people_keep_their_mandates_when_a_provider_replaces_sign_in_by_ma
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
         suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=tmp_path / "keys")
         async with serving(suite), suite.client() as http:
-            token = await signed_in_by_mail(suite.url, mails)
-            await joins(http, suite.issuer, token)
+            token = await sign_in_by_email(suite.url, mails)
+            await admit_member(http, suite.issuer, token)
             (mandate,) = (await Caller(http, token).get("/v1/mandates"))["items"]
     monkeypatch.delenv("GONGYUE_OFFICERS")
 
     provider = f"http://127.0.0.1:{free_port()}"
-    async with moved(postgres, provider) as url, chromium() as browser:
+    async with running_with_provider(postgres, provider) as url, chromium() as browser:
         port = int(provider.rpartition(":")[2])
         key_file = tmp_path / "keys" / "issuer.json"
         async with oidc_provider(port, f"{url}/signed-in", key_file):

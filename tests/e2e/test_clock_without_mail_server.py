@@ -2,9 +2,9 @@
 
 import pytest
 
-from services.notifications.mail.usecases.emails import HOME, write_at_once
+from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from shared.db.transaction import Transaction
-from tests.support.deleting import Office
+from tests.support.deleting import DeletionOffice
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres
@@ -13,7 +13,7 @@ from tests.support.topologies import embedded
 pytestmark = pytest.mark.slow
 
 
-async def test_days_pass_without_a_stop_for_each_retry(
+async def test_advancing_the_clock_does_not_run_every_email_retry(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with mailbox() as mails:
@@ -21,16 +21,16 @@ async def test_days_pass_without_a_stop_for_each_retry(
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
         async with embedded(postgres) as suite:
-            office = Office(suite, postgres, mails)
-            await office.run("notifications", write)
+            office = DeletionOffice(suite, postgres, mails)
+            await office.run("notifications", queue_email)
             await eventually(lambda: office.run("notifications", has_failed))
             before = mails.attempts
             await suite.advance(5)
             assert mails.attempts - before < 10
 
 
-async def write(tx: Transaction) -> None:
-    await write_at_once(tx, "letter", "a@unit.example", [("标题", "正文")], HOME)
+async def queue_email(tx: Transaction) -> None:
+    await queue_urgent_email(tx, "letter", "a@unit.example", [("标题", "正文")], HOME_LINK)
 
 
 async def has_failed(tx: Transaction) -> bool:

@@ -16,7 +16,7 @@ from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
-from tests.support.losses import Rows, counted, losses
+from tests.support.losses import Rows, delivery_summary, find_losses
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
 
@@ -77,17 +77,17 @@ async def test_the_demonstration_succeeds_and_loses_no_data(
     rows = rows_on(postgres)
 
     async def is_whole() -> bool:
-        return not await asyncio.to_thread(losses, rows)
+        return not await asyncio.to_thread(find_losses, rows)
 
     await eventually(is_whole)
-    assert " of membership by amendments" in await asyncio.to_thread(counted, rows)
+    assert " of membership by amendments" in await asyncio.to_thread(delivery_summary, rows)
     for database, act, loss in (
         ("amendments", "UPDATE incoming_events SET status = 'dead'", "amendments has not handled"),
         ("membership", "UPDATE incoming_events SET status = 'dead'", "membership has not handled"),
         ("notifications", "UPDATE webhook_messages SET is_expanded = false", "messages have not"),
     ):
         await asyncio.to_thread(rows, database, act)
-        assert any(loss in lost for lost in await asyncio.to_thread(losses, rows))
+        assert any(loss in lost for lost in await asyncio.to_thread(find_losses, rows))
 
 
 @pytest.mark.soak

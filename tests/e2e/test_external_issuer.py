@@ -20,11 +20,11 @@ from deploy.issuer import DevelopmentIssuer
 from services.portal.app import Portal
 from services.portal.sign_in import SignIn
 from tests.integration.http.sockets import listening
-from tests.support.browser import chromium, reload_with_old_token
+from tests.support.browser import chromium, reload_with_expiring_token
 from tests.support.node import FOLDER, node_with
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.proposal_requests import opened
+from tests.support.proposal_requests import proposal_with_open_ballot
 from tests.support.suite import SUITE
 from tests.support.world import World, fresh_services, running_world
 
@@ -67,12 +67,12 @@ async def signed_in_at(browser: Browser, url: str, name: str = "li.min") -> Page
     return tab
 
 
-async def signs_in_to_the_pages(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
+async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
     """Sign in to Gongyue's portal and check that it renews an old token."""
     tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
     acts = tab.get_by_text("You act for this unit now.")
     await acts.wait_for(timeout=20_000)
-    await reload_with_old_token(tab, issuer, "li.min")
+    await reload_with_expiring_token(tab, issuer, "li.min")
     await acts.wait_for(timeout=20_000)
 
 
@@ -117,7 +117,7 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
         ):
             await world.people()
             unit = await world.member("li.min")
-            ballot = await opened(world)
+            ballot = await proposal_with_open_ballot(world)
             settings.update(issuer=issuer_url, api=f"http://127.0.0.1:{api.port}")
             tab = await signed_in_at(browser, origin)
             result = tab.get_by_text("voted for")
@@ -136,4 +136,4 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
                 )
                 portal = Portal(http, documents_of(world), suite.organ_zone, own_url, sign_in)
                 pages.router.routes.extend(portal.routes())
-                await signs_in_to_the_pages(browser, own_url, own)
+                await check_portal_sign_in(browser, own_url, own)

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from deploy.demo.caller import Caller
-from deploy.oversight import open_report, read_key, seal_answer
+from deploy.oversight import decrypt_report, encrypt_answer, read_key
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
@@ -21,7 +21,7 @@ from tests.support.association import Scenario, association, scenario_of
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.receiving import Receiver, confirming, receiving
+from tests.support.receiving import Receiver, echo_challenge, running_receiver
 from tests.support.topologies import ISSUER, Suite, separate
 
 pytestmark = pytest.mark.rabbit
@@ -77,7 +77,7 @@ async def settings_in(printed: str) -> dict[str, str]:
     return {name: found[name] for name in (line.partition("=")[0] for line in lines)}
 
 
-async def endpoint(unit: Caller, receiver: Receiver) -> dict[str, Any]:
+async def create_endpoint(unit: Caller, receiver: Receiver) -> dict[str, Any]:
     """Create a webhook endpoint for ``unit``, wait until it is verified, and return it with its secret."""
     body = {"target_url": receiver.url("unit")}
     made: dict[str, Any] = await unit.post("/v1/webhook-endpoints", body, expect=201)
@@ -116,9 +116,9 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
     postgres: TestPostgres, rabbit: RabbitNode, data: Path, tmp_path: Path
 ) -> None:
     file = tmp_path / "gongyue.zip"
-    async with receiving(confirming) as receiver:
+    async with running_receiver(echo_challenge) as receiver:
         async with trial(data) as members:
-            secret = (await endpoint(members.unit(0), receiver))["secret"]
+            secret = (await create_endpoint(members.unit(0), receiver))["secret"]
             filed = await members.public().post(REPORTS, {"text": TEXT}, expect=201)
             settings = await settings_in(await gongyue("backup", "--data", str(data), str(file)))
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
@@ -137,8 +137,8 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
                 read_key(data / "keys" / AUTHORITY_KEY),
             )
             (report,) = (await authority.get(REPORTS))["items"]
-            assert open_report(report, key) == (TEXT, [])
-            answer = {"sealed": seal_answer("已受理。", report, key)}
+            assert decrypt_report(report, key) == (TEXT, [])
+            answer = {"sealed": encrypt_answer("已受理。", report, key)}
             await authority.ask("POST", f"{REPORTS}/{report['id']}/answer", answer, expect=204)
             follow_up = {"code": filed["code"]}
             (read,) = (await Caller(suite.http).post(f"{REPORTS}/follow-up", follow_up))["items"]

@@ -15,7 +15,7 @@ from typing import Any
 import httpx
 import pytest
 
-from deploy.backups.archive import officers_of
+from deploy.backups.archive import describe_officers
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_member_list
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
@@ -26,10 +26,16 @@ from tests.integration.signin.test_sign_in_by_mail import NO_API, mail
 from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import CHALLENGE, PORTAL, authorize, for_code, for_renewal
-from tests.support.phone import Phone
+from tests.support.other_page import (
+    CHALLENGE,
+    PORTAL,
+    authorization_url,
+    code_exchange_form,
+    refresh_form,
+)
+from tests.support.phone import AuthenticatorApp
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 LI, WANG, HE, HE_NEW, XU = (f"{n}@office.example" for n in ("li", "wang", "he", "he.ping", "xu"))
@@ -46,7 +52,7 @@ class Office:
     patch: pytest.MonkeyPatch
     mails: Mailbox
     keys: Path
-    apps: dict[str, Phone] = field(default_factory=dict)
+    apps: dict[str, AuthenticatorApp] = field(default_factory=dict)
     portals: dict[str, Any] = field(default_factory=dict)
     embedded: EmbeddedSuite = field(init=False)
     suite: Suite = field(init=False)
@@ -87,15 +93,15 @@ class Office:
             answer = await http.post(asked, data={"code": code})
             if 'name="number"' in answer.text:
                 for secret in re.findall("<code>([A-Z2-7]{32})</code>", answer.text):
-                    self.apps[address] = Phone(secret)
+                    self.apps[address] = AuthenticatorApp(secret)
                 await http.post(asked, data={"number": await self.apps[address].number()})
                 answer = await http.get(asked)
             if not answer.is_redirect:
                 return answer.text
             if transport is None:
-                form = for_code(await http.get(authorize()))
+                form = code_exchange_form(await http.get(authorization_url()))
                 self.portals[address] = (await http.post("/issuer/token", data=form)).json()
-            tokens = (await http.post("/issuer/token", data=for_code(answer))).json()
+            tokens = (await http.post("/issuer/token", data=code_exchange_form(answer))).json()
             return Visitor(tokens["access_token"])
 
     async def renewed_roles(self, address: str) -> object:
@@ -103,7 +109,7 @@ class Office:
         rejected.
         """
         answer = await self.suite.http.post(
-            "/issuer/token", data=for_renewal(self.portals[address])
+            "/issuer/token", data=refresh_form(self.portals[address])
         )
         self.portals[address] = answer.json()
         return Visitor(answer.json()["access_token"]).roles if answer.is_success else None
@@ -157,17 +163,17 @@ async def office(
         yield Office(postgres, monkeypatch, mails, tmp_path)
 
 
-async def appoint_by_two(office: Office) -> None:
+async def appoint_with_approval(office: Office) -> None:
     """Appoint an officer on the page, and check that the appointment takes effect only once a second officer
     approves.
     """
-    li = Reader(office.suite, LI, Role.SECRETARY)
+    li = PortalClient(office.suite, LI, Role.SECRETARY)
     own = page_of(await office.entry_of(LI))
     await li.done(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
     he = {"name": "He Ping", "account": "He@office.example", "roles": ["secretary", "case_officer"]}
     waiting = (await li.send("/officers", "POST officers", **he)).headers["location"][3:]
     assert (await office.signed_in(HE)).roles == set()
-    wang = Reader(office.suite, WANG, Role.REGISTRAR)
+    wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
     shown = await wang.text(waiting, "zh")
     assert all(words in shown for words in ("任命He Ping", HE, "秘书、案件官员", "Li Min"))
     await li.api.post(f"/v1{waiting}/agreement", expect=403)
@@ -179,7 +185,7 @@ async def appoint_by_two(office: Office) -> None:
     assert HE in office.apps
 
 
-async def give_a_new_address(office: Office) -> Caller:
+async def change_email_address(office: Office) -> Caller:
     """Change an officer's e-mail address and return a client with the officer's new token.
 
     Officers cannot approve a change to their own account. The token's subject stays the same, and the old address
@@ -223,11 +229,13 @@ async def dismiss(office: Office, address: str, second: Caller) -> None:
     await second.agree(await office.as_(LI, Role.SECRETARY).post(f"{entry}/dismissal", expect=202))
 
 
-async def test_two_officers_decide_until_the_entry_in_the_setting_changes(office: Office) -> None:
+async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
+    office: Office,
+) -> None:
     async with office.running(f"{FIRST}, zhou@office.example registrar"):
         await office.import_members()
-        await appoint_by_two(office)
-        copied = await give_a_new_address(office)
+        await appoint_with_approval(office)
+        copied = await change_email_address(office)
         await office.answers(copied, 200, *IN_EACH_SERVICE)
         await sign_in_without_membership(office)
         await office.signed_in(WANG)
@@ -247,13 +255,13 @@ async def test_two_officers_decide_until_the_entry_in_the_setting_changes(office
         await office.answers(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
         # The amendments database was recreated, and the service has requested a replay of the events that it missed.
         await office.answers(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
-        assert await officers_of(office.embedded.services[0]) == [
+        assert await describe_officers(office.embedded.services[0]) == [
             f"Li Min <{LI}>: registrar, secretary",
             f"{XU} <{XU}>: mediator",
         ]
 
 
-async def test_a_single_officer_goes_on_at_once_without_members_and_slowly_with_them(
+async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
     office: Office,
 ) -> None:
     async with office.running(f"{LI} secretary registrar"):
@@ -277,7 +285,7 @@ async def test_a_single_officer_goes_on_at_once_without_members_and_slowly_with_
         assert (await office.signed_in(HE_NEW)).sub == LI
 
 
-async def test_one_of_two_officers_cannot_send_the_other_to_another_mailbox(office: Office) -> None:
+async def test_one_of_two_officers_cannot_change_the_others_email_alone(office: Office) -> None:
     async with office.running(FIRST):
         li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
         entry = path_of(await office.entry_of(WANG))
@@ -288,12 +296,12 @@ async def test_one_of_two_officers_cannot_send_the_other_to_another_mailbox(offi
         assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
         counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
         await wang.agree(await li.post("/v1/officers", counsel, 202))
-        assert "named for one case" in await Reader(office.suite, LI, Role.SECRETARY).text(
+        assert "named for one case" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
             "/officers"
         )
 
 
-async def test_a_customer_hears_by_email_of_an_officers_question(office: Office) -> None:
+async def test_customer_is_emailed_about_an_officers_question(office: Office) -> None:
     async with office.running(f"{FIRST}, {HE} case_officer"):
         await office.import_members()
         unit = (await office.as_(LI, Role.REGISTRAR).get("/v1/members"))["items"][0]["id"]

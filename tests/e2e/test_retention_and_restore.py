@@ -16,27 +16,27 @@ from deploy.backups.deletion_list import LIST
 from deploy.demo.caller import Caller, path_of
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import heard
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import wait_for_notices
 from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
-from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT as KEPT_OF_AN_ACCOUNT
+from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT_COLUMNS as KEPT_OF_AN_ACCOUNT
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
 from tests.e2e.test_from_trial_to_deployment import gongyue
-from tests.support.association import Scenario, association, scenario_of, with_convention
+from tests.support.association import Scenario, association, ensure_convention, scenario_of
 from tests.support.documented import document_of
 from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
-from tests.support.traces import traces
-from tests.support.world import a_circular, a_mandate, completed
+from tests.support.traces import find_traces
+from tests.support.world import a_circular, a_mandate, application_fields
 
 ACCOUNT, NAME, INVITED = "account-of-lin", "Lin Qiuyue", "Lin Dongmei"
 ADDRESS, PHONE = "lin.qiuyue@unit.example", "13900017735"
 APPLIED_WITH, PAPER = "lin.private@home.example", "identity card 110105"
-ASKS, ASKS_NAME = "account-of-zhou", "周雨桐"
-PERSONAL = {ASKS_NAME, NAME, INVITED, ADDRESS, PHONE, APPLIED_WITH, PAPER}
+REQUESTER, REQUESTER_NAME = "account-of-zhou", "周雨桐"
+PERSONAL = {REQUESTER_NAME, NAME, INVITED, ADDRESS, PHONE, APPLIED_WITH, PAPER}
 ANY = {"If-Match": "*"}
 
 
@@ -53,22 +53,24 @@ async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Sui
         yield Suite(http, made.issuer, advance), made
 
 
-async def found_in(postgres: TestPostgres) -> set[str]:
+async def stored_personal_values(postgres: TestPostgres) -> set[str]:
     """Return the values in ``PERSONAL`` that occur anywhere in the databases."""
-    return {value for value in PERSONAL if await traces(urls_of(postgres), value)}
+    return {value for value in PERSONAL if await find_traces(urls_of(postgres), value)}
 
 
 def urls_of(postgres: TestPostgres) -> dict[str, str]:
     return {name: postgres.server.url(name, name) for name in SERVICES}
 
 
-async def enter_lin(scenario: Scenario, postgres: TestPostgres, mails: Mailbox) -> tuple[str, str]:
+async def create_personal_data(
+    scenario: Scenario, postgres: TestPostgres, mails: Mailbox
+) -> tuple[str, str]:
     """Make Lin the applicant for one unit, and the contact and a representative of another.
 
     Return the paths of the application and the mandate.
     """
     unit, member, lin = scenario.unit(0), f"/v1/members/{scenario.units[0]}", scenario.as_(ACCOUNT)
-    body = {**completed("another"), "identifier": IDENTIFIERS[0]}
+    body = {**application_fields("another"), "identifier": IDENTIFIERS[0]}
     body["particulars"]["contact_email"] = APPLIED_WITH
     application = path_of(await lin.post("/v1/applications", body, expect=201))
     paper = {
@@ -80,7 +82,7 @@ async def enter_lin(scenario: Scenario, postgres: TestPostgres, mails: Mailbox) 
     invitation = {"kind": "entrusted", "name": INVITED, "scopes": ["vote"]}
     await unit.post(f"{member}/invitations", invitation, 201)
     await set_contact(scenario, ADDRESS, PHONE)
-    await write_to_all(scenario, postgres, mails, ADDRESS)
+    await issue_circular(scenario, postgres, mails, ADDRESS)
     return application, path_of(mandate)
 
 
@@ -92,7 +94,7 @@ async def set_contact(scenario: Scenario, address: str, phone: str) -> None:
     await scenario.days(1)
 
 
-async def write_to_all(
+async def issue_circular(
     scenario: Scenario, postgres: TestPostgres, mails: Mailbox, address: str
 ) -> None:
     secretary, before = scenario.holder(Role.SECRETARY), len(mails.to(address))
@@ -107,55 +109,67 @@ async def write_to_all(
     await eventually(has_arrived)
 
 
-async def set_term(
+async def set_retention_period(
     suite: Suite, scenario: Scenario, key: str, months: int = 2, days: int = 0
 ) -> None:
-    sent = await change_rule(Reader(suite, "s", Role.SECRETARY), key, months=months, days=days)
+    sent = await change_rule(
+        PortalClient(suite, "s", Role.SECRETARY), key, months=months, days=days
+    )
     act = sent.headers["location"].rpartition("/")[2]
-    question = await Reader(suite, "r", Role.REGISTRAR).text(f"/amendments-pending-acts/{act}")
+    question = await PortalClient(suite, "r", Role.REGISTRAR).text(
+        f"/amendments-pending-acts/{act}"
+    )
     assert "for good" in question
     assert "and still kept: " in question
     await scenario.holder(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
     await scenario.days(1)
 
 
-async def leave_and_ask(scenario: Scenario, mandate: str) -> set[tuple[str, str | None]]:
+async def leave_and_request_deletion(
+    scenario: Scenario, mandate: str
+) -> set[tuple[str, str | None]]:
     """End Zhou's mandate and process Zhou's deletion request.
 
     Return each data location in the response with its reason for retention, or None if it was deleted.
     """
     await scenario.unit(0).post(f"{mandate}/removal")
-    request = path_of(await scenario.as_(ASKS).post("/v1/deletion-requests", {}, 201))
-    waits = await scenario.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
-    await scenario.as_("second", Role.REGISTRAR).agree(waits)
-    answer = await scenario.as_(ASKS).get(request)
+    request = path_of(await scenario.as_(REQUESTER).post("/v1/deletion-requests", {}, 201))
+    pending = await scenario.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
+    await scenario.as_("second", Role.REGISTRAR).agree(pending)
+    answer = await scenario.as_(REQUESTER).get(request)
     return {(one["place"], one["kept_because"]) for one in answer["places"]}
 
 
-async def let_terms_end(suite: Suite, scenario: Scenario, postgres: TestPostgres) -> None:
+async def expire_retention_periods(
+    suite: Suite, scenario: Scenario, postgres: TestPostgres
+) -> None:
     await scenario.days(100)
-    assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "no term is set"
-    form = await Reader(suite, "s", Role.SECRETARY).text("/rulebook?rule=keeping.applications")
-    assert "and still kept: 1" in form
-    await set_term(suite, scenario, "keeping.applications")
-    await set_term(suite, scenario, "keeping.contacts", months=0, days=1)
-    await scenario.days(7)
-    assert await found_in(postgres) == PERSONAL - {ASKS_NAME}, "a new term waits ten days"
-    await set_term(suite, scenario, "keeping.contacts", months=12)
-    await scenario.days(3)
-    told = await heard(scenario.unit(1), "amendments.rules.changed", 3)
-    assert any("“not set” becomes “2 months" in one for one in told)
-    assert await found_in(postgres) == {NAME, INVITED, ADDRESS, PHONE}
-    assert "under this rule today: 0" in await Reader(suite, "s", Role.SECRETARY).text(
+    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, "no term is set"
+    form = await PortalClient(suite, "s", Role.SECRETARY).text(
         "/rulebook?rule=keeping.applications"
     )
-    await set_term(suite, scenario, "keeping.representatives")
-    await set_term(suite, scenario, "keeping.contacts")
+    assert "and still kept: 1" in form
+    await set_retention_period(suite, scenario, "keeping.applications")
+    await set_retention_period(suite, scenario, "keeping.contacts", months=0, days=1)
+    await scenario.days(7)
+    assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, (
+        "a new term waits ten days"
+    )
+    await set_retention_period(suite, scenario, "keeping.contacts", months=12)
+    await scenario.days(3)
+    notices = await wait_for_notices(scenario.unit(1), "amendments.rules.changed", 3)
+    assert any("“not set” becomes “2 months" in one for one in notices)
+    assert await stored_personal_values(postgres) == {NAME, INVITED, ADDRESS, PHONE}
+    assert "under this rule today: 0" in await PortalClient(suite, "s", Role.SECRETARY).text(
+        "/rulebook?rule=keeping.applications"
+    )
+    await set_retention_period(suite, scenario, "keeping.representatives")
+    await set_retention_period(suite, scenario, "keeping.contacts")
     await scenario.days(10)
-    assert await found_in(postgres) == set()
+    assert await stored_personal_values(postgres) == set()
 
 
-async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
+async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     urls = {f"{name.upper()}_DATABASE_URL": url for name, url in urls_of(postgres).items()}
@@ -165,31 +179,33 @@ async def test_what_was_deleted_does_not_come_back_with_an_older_backup(
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
         monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.cn")
         async with running(postgres, tmp_path / "keys") as (suite, made):
-            await with_convention(suite)
+            await ensure_convention(suite)
             async with association(suite, 2) as scenario:
                 mandates = f"/v1/members/{scenario.units[0]}/representatives"
-                zhou = await scenario.unit(0).post(mandates, a_mandate(ASKS, name=ASKS_NAME), 201)
-                application, mandate = await enter_lin(scenario, postgres, mails)
+                zhou = await scenario.unit(0).post(
+                    mandates, a_mandate(REQUESTER, name=REQUESTER_NAME), 201
+                )
+                application, mandate = await create_personal_data(scenario, postgres, mails)
                 await archive.backup(tmp_path / "older.zip", made.services)
-                assert await found_in(postgres) == PERSONAL
-                answer = await leave_and_ask(scenario, path_of(zhou))
+                assert await stored_personal_values(postgres) == PERSONAL
+                answer = await leave_and_request_deletion(scenario, path_of(zhou))
                 assert {("mandate", None), ("account", "record"), ("backup", "recovery")} <= answer
                 await scenario.as_(ACCOUNT).post(f"{application}/retraction")
                 await scenario.unit(0).post(f"{mandate}/removal")
                 await set_contact(scenario, "office@unit.example", "01012345678")
-                await let_terms_end(suite, scenario, postgres)
-                await write_to_all(scenario, postgres, mails, "office@unit.example")
+                await expire_retention_periods(suite, scenario, postgres)
+                await issue_circular(scenario, postgres, mails, "office@unit.example")
                 await gongyue("backup", str(tmp_path / "newer.zip"), settings=urls)
         listed = (tmp_path / LIST).read_text()
-        assert not [value for value in (*PERSONAL, ACCOUNT, ASKS) if value in listed]
+        assert not [value for value in (*PERSONAL, ACCOUNT, REQUESTER) if value in listed]
 
         await asyncio.to_thread(postgres.server.drop_databases, SERVICES)
         await gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
         async with running(postgres, tmp_path / "keys") as (suite, _):
             scenario = scenario_of(suite, scenario.units)
             await scenario.days(1)
-            assert await found_in(postgres) == set()
-            assert await traces(urls_of(postgres), ACCOUNT, ASKS) <= KEPT_OF_AN_ACCOUNT
+            assert await stored_personal_values(postgres) == set()
+            assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= KEPT_OF_AN_ACCOUNT
             assert (await scenario.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
             await set_contact(scenario, "again@unit.example", "01012345678")
-            await write_to_all(scenario, postgres, mails, "again@unit.example")
+            await issue_circular(scenario, postgres, mails, "again@unit.example")

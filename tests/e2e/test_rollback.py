@@ -18,10 +18,10 @@ from shared.service import Service
 from tests.integration.membership.office import Unit, an_application
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres, connected
-from tests.support.releases import RELEASED, release_of
+from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.releases import RELEASED, extract_release
 from tests.support.suite import RunningApp, issuer, running, token
-from tests.support.topologies import ServiceProcess, declared_on, served_keys
+from tests.support.topologies import ServiceProcess, configured_services, serving_jwks
 from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.rabbit
@@ -30,8 +30,8 @@ UNSETTLED = """
 SELECT (SELECT count(*) FROM outgoing_events WHERE published_at IS NULL)
      + (SELECT count(*) FROM incoming_events WHERE status <> 'done')
 """
-ANNOUNCED = f"SELECT event_id FROM outgoing_events WHERE type = '{ApplicationWaits.type}'"
-TOLD = f"SELECT occasion FROM notices WHERE kind = '{ApplicationWaits.type}'"
+PUBLISHED = f"SELECT event_id FROM outgoing_events WHERE type = '{ApplicationWaits.type}'"
+NOTIFIED = f"SELECT occasion FROM notices WHERE kind = '{ApplicationWaits.type}'"
 IN_DOUBT = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}' AND is_understood IS NOT TRUE"
 
 
@@ -48,7 +48,7 @@ class Association:
     async def rows(self, service: Service, query: str) -> list[str]:
         """Run a query in the service's database and return the first column."""
         url = service.settings.database_url.get_secret_value()
-        async with connected(url) as db:
+        async with raw_connection(url) as db:
             return [row[0] for row in await db.fetch(query)]
 
     @asynccontextmanager
@@ -69,16 +69,16 @@ class Association:
 
     async def missed(self) -> int:
         """Return the number of published events without a notice. Fail if an event has two notices."""
-        announced = await self.rows(self.membership, ANNOUNCED)
-        told = await self.rows(self.notifications, TOLD)
-        assert len(told) == len(set(told))
-        return len(set(announced).difference(told))
+        announced = await self.rows(self.membership, PUBLISHED)
+        notified = await self.rows(self.notifications, NOTIFIED)
+        assert len(notified) == len(set(notified))
+        return len(set(announced).difference(notified))
 
     async def _is_settled(self) -> bool:
-        heard = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}'"
-        announced = await self.rows(self.membership, ANNOUNCED)
+        received = f"SELECT event_id FROM incoming_events WHERE type = '{ApplicationWaits.type}'"
+        announced = await self.rows(self.membership, PUBLISHED)
         return (
-            set(announced) == set(await self.rows(self.notifications, heard))
+            set(announced) == set(await self.rows(self.notifications, received))
             and await self.rows(self.membership, UNSETTLED) == [0]
             and await self.rows(self.notifications, UNSETTLED) == [0]
         )
@@ -93,13 +93,13 @@ def prepare(postgres: TestPostgres, services: Sequence[Service]) -> None:
 
 
 @pytest.mark.parametrize("revision", RELEASED)
-async def test_registrars_hear_once_of_each_application(
+async def test_each_application_is_notified_exactly_once_across_a_rollback(
     revision: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
 ) -> None:
     """The services are rolled back one at a time, without running the released commit's migrations."""
-    code = await asyncio.to_thread(release_of, revision, tmp_path / "earlier")
-    async with served_keys(issuer) as keys, AsyncExitStack() as earlier:
-        membership, _, _, notifications = declared_on(postgres, rabbit, keys)
+    code = await asyncio.to_thread(extract_release, revision, tmp_path / "earlier")
+    async with serving_jwks(issuer) as keys, AsyncExitStack() as earlier:
+        membership, _, _, notifications = configured_services(postgres, rabbit, keys)
         both = (membership, notifications)
         await asyncio.to_thread(prepare, postgres, both)
         await fresh_topology(rabbit.url, [service.name for service in both])

@@ -19,12 +19,12 @@ from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.e2e.test_officer_changes import LATEST, Office
 from tests.integration.signin.test_sign_in_by_mail import mail
-from tests.support.association import Scenario, association, with_convention
+from tests.support.association import Scenario, association, ensure_convention
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.other_page import CHALLENGE
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)]
 
@@ -45,7 +45,7 @@ async def office(
             patch.setenv("NOTIFICATIONS_MAIL_FROM", SENDER)
             office = Office(postgres, patch, mails, tmp_path_factory.mktemp("keys"))
             async with office.running(OFFICERS, is_demo=True):
-                await with_convention(office.suite)
+                await ensure_convention(office.suite)
                 yield office
 
 
@@ -61,7 +61,7 @@ async def page_about(office: Office, address: str) -> str:
     return page_of(entry)
 
 
-async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields: str) -> None:
+async def take_over(reader: PortalClient, page: str, matter: dict[str, Any], **fields: str) -> None:
     """Take over a matter from the colleague's page, after checking that the form suggests a reason."""
     (link,) = re.findall(f'href="/en([^"]+)"{BUTTON}', await reader.html(page))
     assert "The colleague is away." in await reader.html(html.unescape(link))
@@ -69,11 +69,11 @@ async def takes_over(reader: Reader, page: str, matter: dict[str, Any], **fields
     await reader.done(page_of(matter), act, no_conflict="true", takeover_reason="休假", **fields)
 
 
-async def all_are_told(
+async def assert_takeover_notified(
     office: Office, scenario: Scenario, matter: dict[str, Any], unit: int, former: str
 ) -> None:
     """Assert that the unit sees who took over from whom and why, and that the former officer gets an e-mail."""
-    party = Reader.of_unit(office.suite, scenario.units[unit])
+    party = PortalClient.of_unit(office.suite, scenario.units[unit])
     entry = (await scenario.docket(party.api, matter))[-1]
     text = entry["details"]
     assert (text["taken_over_from"]["sub"], text["taken_over_by"]["sub"]) == (former, "stand-in")
@@ -88,7 +88,7 @@ async def all_are_told(
     await office.hears(former, "has taken over one of your matters", matter["id"])
 
 
-async def test_a_colleague_takes_over_a_case_with_its_last_days(
+async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     office: Office, scenario: Scenario
 ) -> None:
     ill, case = office.as_(HE, Role.CASE_OFFICER), await scenario.case(0)
@@ -96,33 +96,33 @@ async def test_a_colleague_takes_over_a_case_with_its_last_days(
     await ill.act(case, "assignment", investigator)
     before = await scenario.do(ill, case, "service", text="请陈述意见。")
     page = await page_about(office, HE)
-    recused = Reader(office.suite, "recused", Role.CASE_OFFICER)
+    recused = PortalClient(office.suite, "recused", Role.CASE_OFFICER)
     await recused.api.post(
         "/v1/recusals", {"unit": scenario.units[0], "reason": "亲属"}, expect=201
     )
-    for blind in (recused, Reader(office.suite, LI, Role.SECRETARY)):
+    for blind in (recused, PortalClient(office.suite, LI, Role.SECRETARY)):
         assert case["id"] not in await blind.html(page)
     await scenario.do(recused.api, case, "assignment", expect=404, **investigator)
 
-    colleague = Reader(office.suite, "stand-in", Role.CASE_OFFICER)
-    slip = {"unit": scenario.units[0], "reason": "同学"}
-    declared = await colleague.api.post("/v1/recusals", slip, expect=201)
+    colleague = PortalClient(office.suite, "stand-in", Role.CASE_OFFICER)
+    mistaken = {"unit": scenario.units[0], "reason": "同学"}
+    declared = await colleague.api.post("/v1/recusals", mistaken, expect=201)
     secret = {"reason": "wrong-unit"}
     await colleague.api.ask("POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
     assert (await colleague.text(page)).count(": by ") == len(before["deadlines"]) == 2
-    await takes_over(colleague, page, case, capacity="investigator")
+    await take_over(colleague, page, case, capacity="investigator")
     assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
     assert case["id"] not in await colleague.html(page)
     assert "wrong-unit" in str(await scenario.docket(ill, case))
     assert "wrong-unit" not in str(await scenario.docket(scenario.unit(0), case))
-    await all_are_told(office, scenario, case, 0, HE)
+    await assert_takeover_notified(office, scenario, case, 0, HE)
 
     await ill.act(case, "assignment", investigator)
     await scenario.do(scenario.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
     await scenario.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
     await scenario.take(2, case, "decider")
-    decider = Reader(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
+    decider = PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     shown = await decider.html(page)
     assert (case["id"] in shown, BUTTON in shown) == (True, False)
 
@@ -136,8 +136,8 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     before = await ill.act(dispute, "assignment", NO_CONFLICT)
     page = await page_about(office, MA)
     search = f"workloads/{page.rpartition('/')[2]}/stand-in-search"
-    secretary = Reader(office.suite, LI, Role.SECRETARY)
-    colleague = Reader(office.suite, "stand-in", Role.MEDIATOR)
+    secretary = PortalClient(office.suite, LI, Role.SECRETARY)
+    colleague = PortalClient(office.suite, "stand-in", Role.MEDIATOR)
     for reader in (secretary, colleague):
         shown = await reader.html(page)
         assert ("A mediation, until" in shown, dispute["id"] in shown) == (True, False)
@@ -151,10 +151,10 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
         await secretary.done(page, f"POST {search}")
     assert dispute["id"] not in await secretary.html(page)
     assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
-    await takes_over(colleague, page, dispute)
+    await take_over(colleague, page, dispute)
     assert (await colleague.api.get(path_of(dispute)))["deadlines"] == before["deadlines"]
     await scenario.do(ill, dispute, "session", expect=403, text="会谈。")
-    await all_are_told(office, scenario, dispute, 2, MA)
+    await assert_takeover_notified(office, scenario, dispute, 2, MA)
 
     await scenario.do(scenario.unit(1), dispute, "challenge")
     await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
@@ -163,7 +163,7 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     await scenario.do(scenario.unit(2), dispute, "challenge")
 
 
-class AdmissionControl:
+class SignInPage:
     """The sign-in page, accessed through the provider client ``http``."""
 
     def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
@@ -188,7 +188,7 @@ class _ToSuite(httpx.AsyncHTTPTransport):
         return await super().handle_async_request(request)
 
 
-async def test_everybody_learns_that_the_mailbox_refuses_and_officers_what_to_do(
+async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
     office: Office,
 ) -> None:
     """Tests a provider in the suite's process and one that shares no memory with it, as in a separate container."""
@@ -198,13 +198,13 @@ async def test_everybody_learns_that_the_mailbox_refuses_and_officers_what_to_do
     provider = create_provider(
         office.keys / "issuer.json", settings, mail(office.mails.url), gateway
     )
-    officer = Reader(office.suite, LI, Role.SECRETARY)
+    officer = PortalClient(office.suite, LI, Role.SECRETARY)
     async with (
         gateway,
         httpx.AsyncClient(transport=httpx.ASGITransport(provider)) as to_container,
         httpx.AsyncClient(trust_env=False) as to_suite,
     ):
-        apart, within = AdmissionControl(office, to_container), AdmissionControl(office, to_suite)
+        apart, within = SignInPage(office, to_container), SignInPage(office, to_suite)
         refusals["daily@unit.example"] = "550 <daily@unit.example> User not found"
         assert "Check the address" in await apart.answer_to("daily@unit.example")
         assert (await apart.warns(), "mailbox" in await officer.text("/")) == (False, False)

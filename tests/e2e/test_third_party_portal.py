@@ -24,12 +24,12 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.test_sign_in_by_mail import guests
 from tests.e2e.test_ballot_during_outage import NOTICE_DAYS, PROPOSAL
 from tests.integration.http.sockets import listening
-from tests.support.association import association, with_convention
+from tests.support.association import association, ensure_convention
 from tests.support.browser import chromium
-from tests.support.credentials import credential_of
+from tests.support.credentials import create_client_credentials
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
-from tests.support.other_page import authorize, for_code, for_renewal
+from tests.support.other_page import authorization_url, code_exchange_form, refresh_form
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded
 
@@ -77,49 +77,53 @@ async def allowed_portal(patch: pytest.MonkeyPatch) -> AsyncIterator[Portal]:
         yield portal
 
 
-async def shows(tab: Page, text: str) -> None:
+async def expect_output(tab: Page, text: str) -> None:
     await expect(tab.locator("output")).to_have_text(text, timeout=WAIT_MS)
 
 
-async def kept(tab: Page) -> Any:
+async def stored_tokens(tab: Page) -> Any:
     """Return the tokens that the OIDC library has stored in the browser."""
     (user,) = await tab.evaluate("Object.values(sessionStorage)")
     return json.loads(user)
 
 
-async def begin(tab: Page, portal: Portal) -> None:
+async def start_sign_in(tab: Page, portal: Portal) -> None:
     """Open the portal and click a button that requires a token."""
     await tab.clock.install()
     await tab.goto(portal.origin)
-    await shows(tab, "signed out")
+    await expect_output(tab, "signed out")
     await tab.click("#units")
 
 
-async def renews_by_itself(tab: Page) -> None:
-    await shows(tab, "signed in")
-    first = await kept(tab)
+async def check_automatic_renewal(tab: Page) -> None:
+    await expect_output(tab, "signed in")
+    first = await stored_tokens(tab)
     await tab.clock.fast_forward("14:01")
-    await shows(tab, "renewed")
-    assert (await kept(tab))["access_token"] != first["access_token"]
+    await expect_output(tab, "renewed")
+    assert (await stored_tokens(tab))["access_token"] != first["access_token"]
 
 
-async def signs_out(tab: Page, portal: Portal) -> None:
+async def check_sign_out(tab: Page, portal: Portal) -> None:
     """Sign out, and check that the user returns to the portal and that a copy of the refresh token is rejected."""
-    copy = for_renewal(await kept(tab))
+    copy = refresh_form(await stored_tokens(tab))
     await tab.click("#leave")
-    await shows(tab, "signed out")
+    await expect_output(tab, "signed out")
     assert tab.url == f"{portal.origin}/"
     assert (await portal.suite.http.post("/issuer/token", data=copy)).status_code == 400
 
 
-async def strict_library_signs_in(portal: Portal, unit: str) -> None:
+async def check_strict_library_sign_in(portal: Portal, unit: str) -> None:
     """Sign in with ``openid-client`` as a person and as a machine client, and check that the client can read its unit's
     inbox.
     """
     node = await asyncio.to_thread(node_with, *PACKAGES)
     script = FOLDER / "strict.mjs"
     script.write_text((HERE / "strict.mjs").read_text())
-    given = (f"{portal.api}/issuer", portal.origin, *await credential_of(portal.api, unit))
+    given = (
+        f"{portal.api}/issuer",
+        portal.origin,
+        *await create_client_credentials(portal.api, unit),
+    )
     run = await asyncio.create_subprocess_exec(node, script, *given, stdout=asyncio.subprocess.PIPE)
     got = json.loads((await run.communicate())[0])
     assert got["person"] == "dev:secretary"
@@ -130,15 +134,17 @@ async def strict_library_signs_in(portal: Portal, unit: str) -> None:
     await eventually(reads)
 
 
-async def renewal_keeps_no_mandate(portal: Portal, chief: Caller, unit: str) -> None:
+async def check_renewal_drops_removed_mandate(portal: Portal, chief: Caller, unit: str) -> None:
     http, path = portal.suite.http, f"/v1/members/{unit}/representatives"
     colleague = {"kind": "entrusted", "name": "王芳", "scopes": ["vote"]}
     mandate = await chief.post(path, {**colleague, "subject": {"sub": "dev:wang"}}, expect=201)
-    back = await http.get(authorize(redirect_uri=f"{portal.origin}/signed-in", login_hint="wang"))
-    tokens = (await http.post("/issuer/token", data=for_code(back))).json()
+    back = await http.get(
+        authorization_url(redirect_uri=f"{portal.origin}/signed-in", login_hint="wang")
+    )
+    tokens = (await http.post("/issuer/token", data=code_exchange_form(back))).json()
     assert (await Caller(http, tokens["access_token"]).get("/v1/mandates"))["items"]
     await chief.post(f"{path}/{mandate['id']}/removal")
-    renewed = (await http.post("/issuer/token", data=for_renewal(tokens))).json()
+    renewed = (await http.post("/issuer/token", data=refresh_form(tokens))).json()
     assert (await Caller(http, renewed["access_token"]).get("/v1/mandates"))["items"] == []
 
 
@@ -146,19 +152,19 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
-        await with_convention(portal.suite)
+        await ensure_convention(portal.suite)
         async with association(portal.suite, 3) as scenario, chromium() as browser:
             ballot = await scenario.holder(Role.SECRETARY).post(
                 "/v1/proposals", PROPOSAL, expect=201
             )
             await scenario.days(NOTICE_DAYS)
             tab = await browser.new_page()
-            await begin(tab, portal)
+            await start_sign_in(tab, portal)
             await tab.get_by_role("link", name="member A").click()
-            await renews_by_itself(tab)
+            await check_automatic_renewal(tab)
             await tab.click("#vote")
-            await shows(tab, "voted for")
-            unit = (await kept(tab))["profile"]["sub"].removeprefix("dev:")
+            await expect_output(tab, "voted for")
+            unit = (await stored_tokens(tab))["profile"]["sub"].removeprefix("dev:")
             voter = scenario.unit(scenario.units.index(unit))
             assert (await voter.get(path_of(ballot)))["own_vote"] == "for"
 
@@ -166,12 +172,12 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
             await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
             await own.get_by_role("link", name="Systems").click()
             await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
-            await strict_library_signs_in(portal, unit)
-            await renewal_keeps_no_mandate(portal, voter, unit)
-            await signs_out(tab, portal)
+            await check_strict_library_sign_in(portal, unit)
+            await check_renewal_drops_removed_mandate(portal, voter, unit)
+            await check_sign_out(tab, portal)
 
 
-async def test_by_mail_a_person_signs_in_renews_and_is_asked_again_after_signing_out(
+async def test_email_sign_in_renews_and_is_required_again_after_sign_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async with allowed_portal(monkeypatch) as portal, guests(postgres, monkeypatch) as they:
@@ -180,14 +186,14 @@ async def test_by_mail_a_person_signs_in_renews_and_is_asked_again_after_signing
         browser, address = they.page.context.browser, "zhao@unit.example"
         assert browser
         tab = they.page = await browser.new_page()  # A new page with JavaScript enabled.
-        await begin(tab, portal)
+        await start_sign_in(tab, portal)
         await tab.fill('[name="address"]', address)
         await tab.click("button")
         await expect(tab.locator('[name="code"]')).to_be_visible()
         await they.type_code(str(they.mails.to(address)[-1]["Subject"])[:9])
-        await renews_by_itself(tab)
+        await check_automatic_renewal(tab)
         await tab.click("#units")
-        await shows(tab, "0 units")
-        await signs_out(tab, portal)
+        await expect_output(tab, "0 units")
+        await check_sign_out(tab, portal)
         await tab.click("#units")
         await expect(tab.locator('[name="address"]')).to_be_visible()

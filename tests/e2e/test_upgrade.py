@@ -29,9 +29,9 @@ from tests.architecture.source_code import ROOT
 from tests.integration.deploy.docker.test_secret_rotation import SETTINGS
 from tests.support.broker import RabbitNode
 from tests.support.containers import Machine
-from tests.support.postgres import TestPostgres, connected
-from tests.support.releases import RELEASED, next_release, release_of
-from tests.support.topologies import ISSUER, ServiceProcess, declared_on, served_keys
+from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.releases import RELEASED, extract_release, next_release
+from tests.support.topologies import ISSUER, ServiceProcess, configured_services, serving_jwks
 from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
@@ -45,7 +45,7 @@ PROCESSES = 2
 
 
 @dataclass
-class People:
+class LoadGenerator:
     """Load generator that sends requests to the processes in turn and retries a failed request once, on the next
     process.
     """
@@ -178,29 +178,29 @@ async def test_processes_of_the_first_release_and_of_this_one_work_side_by_side(
 ) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     administrator = postgres.server.url().replace("+asyncpg", "")
-    async with served_keys(issuer) as jwks_url:
-        services = declared_on(postgres, rabbit, jwks_url)
-        before = await asyncio.to_thread(release_of, RELEASED[0], tmp_path / "before")
+    async with serving_jwks(issuer) as jwks_url:
+        services = configured_services(postgres, rabbit, jwks_url)
+        before = await asyncio.to_thread(extract_release, RELEASED[0], tmp_path / "before")
         # Earlier tests leave these databases at the current migrations, which the first release does not know.
         await asyncio.to_thread(postgres.server.drop_databases, [s.name for s in services])
         await asyncio.to_thread(migrate, before, services, administrator)
         await fresh_topology(rabbit.url, [service.name for service in services])
         async with running(services, before, jwks_url, rabbit.url) as processes:
-            people = People(
+            load = LoadGenerator(
                 {name: [p.port for p in pair] for name, pair in processes.items()},
                 lambda sub: issuer.token(sub=sub),
             )
-            async with people.working():
+            async with load.working():
                 await asyncio.to_thread(migrate, ROOT, services, administrator)
                 for process in (p for pair in processes.values() for p in pair):
                     await process.replace(ROOT)
-    assert people.failed == []
-    async with connected(services[0].settings.database_url.get_secret_value()) as db:
+    assert load.failed == []
+    async with raw_connection(services[0].settings.database_url.get_secret_value()) as db:
         stored = {row["id"] for row in await db.fetch("SELECT id FROM applications")}
-    assert stored == people.applied
+    assert stored == load.applied
 
 
-async def test_people_work_on_during_the_upgrade_of_the_manual_and_the_way_back(
+async def test_requests_succeed_during_documented_upgrade_and_rollback(
     tmp_path: Path,
 ) -> None:
     this, later = tmp_path / "this", tmp_path / "later"
@@ -220,8 +220,8 @@ async def test_people_work_on_during_the_upgrade_of_the_manual_and_the_way_back(
         await run(f"docker compose exec -T issuer cat /data/keys/issuer.json >{tmp_path}/key")
         signer = Signer(tmp_path / "key", issuer=OWN_ISSUER)
         gateway = [machine.port(8000)] * PROCESSES
-        people = People(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
-        async with people.working():
+        load = LoadGenerator(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
+        async with load.working():
             for pull in (
                 f"mv services ../earlier && cp -r {later}/services .",
                 "rm -r services && mv ../earlier services",
@@ -231,6 +231,6 @@ async def test_people_work_on_during_the_upgrade_of_the_manual_and_the_way_back(
         stored = await run(
             f"docker compose exec -T postgres {psql} -c 'SELECT id FROM applications'"
         )
-    assert people.failed == []
-    assert len(people.repeated) <= people.sent / 100
-    assert set(stored.split()) == people.applied
+    assert load.failed == []
+    assert len(load.repeated) <= load.sent / 100
+    assert set(stored.split()) == load.applied

@@ -32,10 +32,10 @@ HEALTH = {"issuer": "/.well-known/jwks.json", "hub": "/livez", "gateway": "/live
 PAGE = "curl --silent --fail http://gateway:8000/en/members\n"
 NAMES = """
 import asyncio
-from tests.support.containers.network import Names
+from tests.support.containers.network import DnsServer
 
 async def main():
-    await asyncio.get_running_loop().create_datagram_endpoint(lambda: Names([]), ("127.0.0.53", 53))
+    await asyncio.get_running_loop().create_datagram_endpoint(lambda: DnsServer([]), ("127.0.0.53", 53))
     await asyncio.Event().wait()
 
 asyncio.run(main())

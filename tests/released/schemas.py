@@ -10,7 +10,7 @@ from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
 Schema = Mapping[str, Any]
 
-WORDING = {
+ANNOTATION_KEYWORDS = {
     "title",
     "description",
     "examples",
@@ -120,7 +120,7 @@ class Comparison:
 
 def forms(schema: Schema, document: Schema) -> list[Schema]:
     """Expand a schema into a list of alternatives without references or unions. Each enum value is one alternative."""
-    rest = {word: value for word, value in schema.items() if word not in WORDING}
+    rest = {word: value for word, value in schema.items() if word not in ANNOTATION_KEYWORDS}
     choices = [rest.pop(word) for word in ("anyOf", "oneOf") if word in rest]
     choices += [[part] for part in rest.pop("allOf", ())]
     if "$ref" in rest:
@@ -134,11 +134,13 @@ def forms(schema: Schema, document: Schema) -> list[Schema]:
     found: list[Schema] = [rest]
     for choice in choices:
         ways = [form for part in choice for form in forms(part, document)]
-        found = [both for form in found for way in ways if (both := _both(form, way)) is not None]
+        found = [
+            both for form in found for way in ways if (both := _intersection(form, way)) is not None
+        ]
     return [form for form in found if "const" not in form or _is_valid(form["const"], form)]
 
 
-def _both(one: Schema, other: Schema) -> Schema | None:
+def _intersection(one: Schema, other: Schema) -> Schema | None:
     """Return the intersection of two schemas, or None if no value can match both."""
     both = {**one, **other}
     for word in one.keys() & other.keys():

@@ -16,7 +16,7 @@ from pydantic import SecretStr
 from pydantic_core import to_jsonable_python
 
 from deploy.cli import app
-from shared.serve import options_in
+from shared.serve import parse_options
 from tests.architecture.generate_docs import settings_classes
 from tests.architecture.source_code import ROOT
 from tests.released.schemas import Comparison, Schema
@@ -35,7 +35,7 @@ VARIABLE = re.compile(r"(?=\$\{([A-Z_]+):?([-?])((?:[^{}]|\{[^{}]*\})*)\})")
 """Matches ``${NAME:-default}`` and ``${NAME:?error}``. The lookahead also finds variables nested in a default."""
 
 PASSED_ON = re.compile(r"^ +([A-Z_]+):$|args: .*\b([A-Z_]+)\]", re.MULTILINE)
-WORDING = ("title", "description", "format", "writeOnly")
+ANNOTATION_KEYWORDS = ("title", "description", "format", "writeOnly")
 
 
 def surface_breaks(old: Mapping[str, Fields], new: Mapping[str, Fields]) -> Iterator[str]:
@@ -104,7 +104,7 @@ def _service_options() -> Fields:
 
     The default of ``--parts`` is omitted, because it lists all parts and a release may add more.
     """
-    defaults = vars(options_in([]))
+    defaults = vars(parse_options([]))
     parts = sorted(defaults.pop("parts").split(","))
     named = {f"--{name}": {"default": default} for name, default in defaults.items()}
     return {**named, "--parts": {"enum": parts, "default": None}}
@@ -114,7 +114,9 @@ def _settings() -> Iterator[tuple[str, dict[str, Any]]]:
     for settings in settings_classes():
         described = settings.model_json_schema()["properties"]
         for name, field in settings.model_fields.items():
-            limits = {word: v for word, v in described[name].items() if word not in WORDING}
+            limits = {
+                word: v for word, v in described[name].items() if word not in ANNOTATION_KEYWORDS
+            }
             if not field.is_required():
                 limits["default"] = _plain(field.get_default(call_default_factory=True))
             yield f"{settings.model_config['env_prefix']}{name}".upper(), limits

@@ -15,7 +15,7 @@ from deploy.declared import services
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.http.problems import status_of
-from shared.kernel.addresses import ADDRESS
+from shared.kernel.addresses import EMAIL_REGEX
 from shared.service import Service
 from tests.contract.freeze import SCHEMAS
 from tests.released.documents import breaks
@@ -77,7 +77,7 @@ def is_known(sentence: str) -> bool:
     if _LOST_ERROR.fullmatch(sentence) or sentence in NEVER_SENT_HEADERS:
         return True
     accepts_more = sentence.endswith(ACCEPTS_MORE) or (
-        _RELEASED_ADDRESS in sentence and sentence.endswith(f" and is ^{ADDRESS}$")
+        _RELEASED_ADDRESS in sentence and sentence.endswith(f" and is ^{EMAIL_REGEX}$")
     )
     return sentence in KNOWN or accepts_more
 
@@ -85,7 +85,7 @@ def is_known(sentence: str) -> bool:
 each_release = pytest.mark.parametrize("commit", RELEASES)
 
 
-def check(found: Iterable[str]) -> None:
+def assert_compatible(found: Iterable[str]) -> None:
     """Fail if ``found`` contains a difference that is not allowed."""
     left = [sentence for sentence in found if not is_known(sentence)]
     assert not left, "\n".join(
@@ -102,7 +102,7 @@ def test_clients_of_the_released_api_work(service: Service) -> None:
     today = openapi_documents()[service.name]
     for commit in RELEASES:
         file = FOLDER / commit / f"openapi-{service.name}.json"
-        check(breaks(json.loads(file.read_text(encoding="utf-8")), today))
+        assert_compatible(breaks(json.loads(file.read_text(encoding="utf-8")), today))
 
 
 @pytest.mark.parametrize("service", services(), ids=lambda service: service.name)
@@ -123,7 +123,7 @@ def test_released_error_codes_exist_with_their_status(service: Service) -> None:
 
 @each_release
 def test_released_commands_settings_and_variables_work(commit: str) -> None:
-    check(surface_breaks(RELEASES[commit]["takes"], surface()))
+    assert_compatible(surface_breaks(RELEASES[commit]["takes"], surface()))
 
 
 @pytest.mark.parametrize(
@@ -136,7 +136,7 @@ def test_released_commands_settings_and_variables_work(commit: str) -> None:
         ("receipt receipt.json 00", "receipt.json"),
     ],
 )
-def test_the_tool_of_the_authority_has_the_released_commands(
+def test_oversight_cli_has_the_released_commands(
     command: str, file: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A missing-file error proves that the command exists, because an unknown command would fail earlier."""
@@ -158,7 +158,7 @@ def event_breaks(commit: str, folder: Path) -> Iterator[str]:
 @each_release
 def test_released_events_have_their_frozen_schemas(commit: str) -> None:
     """``tests/contract`` compares the schemas with the code."""
-    check(event_breaks(commit, SCHEMAS))
+    assert_compatible(event_breaks(commit, SCHEMAS))
 
 
 @each_release
@@ -175,7 +175,7 @@ def test_a_deleted_or_edited_schema_of_an_event_is_found(commit: str, tmp_path: 
 
 
 @each_release
-def test_consumers_of_the_broker_understand_the_envelope(commit: str) -> None:
+def test_event_envelope_and_exchange_are_backward_compatible(commit: str) -> None:
     released, today = RELEASES[commit]["envelope"], Envelope.model_json_schema(mode="serialization")
-    check(Comparison(released, today, gets=True).breaks(released, today, "envelope"))
+    assert_compatible(Comparison(released, today, gets=True).breaks(released, today, "envelope"))
     assert RELEASES[commit]["exchange"] == EVENTS_EXCHANGE

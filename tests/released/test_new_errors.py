@@ -60,7 +60,7 @@ def test_each_new_error_of_a_released_operation_has_a_reason():
     assert EXPLAINED.keys() == new_codes(openapi_documents()).keys(), "delete what is unused"
 
 
-def test_a_known_code_on_another_operation_is_found():
+def test_existing_error_code_added_to_another_operation_is_detected():
     document = deepcopy(openapi_documents()["membership"])
     document["paths"]["/v1/applications"]["post"]["responses"]["409"] = {
         "description": "- `name_taken`: Another unit has this name"

@@ -130,7 +130,7 @@ def changed(text: str, before: str, after: str) -> str:
         (', "410": {}', "", "webhook letters.written.v1: response 410 is gone"),
     ],
 )  # fmt: skip
-def test_a_break_of_the_api_is_found(before: str, after: str, sentence: str) -> None:
+def test_breaking_api_change_is_detected(before: str, after: str, sentence: str) -> None:
     found = [*breaks(yaml.safe_load(API), yaml.safe_load(changed(API, before, after)))]
     assert found == [sentence]
 
@@ -160,11 +160,11 @@ def test_a_break_of_the_api_is_found(before: str, after: str, sentence: str) -> 
         ("number: {type: integer}", "number: {type: integer}, url: {type: string}"),
     ],
 )  # fmt: skip
-def test_an_addition_to_the_api_is_no_break(before: str, after: str) -> None:
+def test_api_addition_is_not_a_breaking_change(before: str, after: str) -> None:
     assert [*breaks(yaml.safe_load(API), yaml.safe_load(changed(API, before, after)))] == []
 
 
-def test_a_new_body_that_refuses_what_was_ignored_is_a_break() -> None:
+def test_adding_a_body_that_rejects_unknown_fields_is_a_breaking_change() -> None:
     body = '      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Letter"}}}}\n'
     without_body = yaml.safe_load(changed(API, body, ""))
     assert [*breaks(without_body, yaml.safe_load(API))] == [
@@ -191,12 +191,14 @@ settings: {POST_LIMIT: {type: integer, maximum: 100, default: 10}}
         ("default: 10}", "default: 20}", "settings: POST_LIMIT: the default was 10 and is 20"),
     ],
 )  # fmt: skip
-def test_a_break_of_a_command_or_setting_is_found(before: str, after: str, sentence: str) -> None:
+def test_breaking_change_to_a_command_or_setting_is_detected(
+    before: str, after: str, sentence: str
+) -> None:
     today = changed(SURFACE, before, after)
     assert [*surface_breaks(yaml.safe_load(SURFACE), yaml.safe_load(today))] == [sentence]
 
 
-def test_new_commands_options_and_settings_are_no_break() -> None:
+def test_new_commands_options_and_settings_are_not_breaking_changes() -> None:
     more = changed(SURFACE, "--copies", "--from: {type: string, default: null}, --copies")
     more = changed(more, "POST_LIMIT", "POST_PRICE: {type: integer, default: 1}, POST_LIMIT")
     today = {**yaml.safe_load(more), "gongyue read": {"argument 1": {"type": "string"}}}

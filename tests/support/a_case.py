@@ -7,10 +7,10 @@ from tests.support.case_office import CaseOffice
 
 C = 2
 STATEMENT = {"text": "说明。"}
-HEARD = {**STATEMENT, "complete": True}
+COMPLETE_RESPONSE = {**STATEMENT, "complete": True}
 FINDINGS = {**STATEMENT, "findings": [finding(1)], "intended": "circular"}
 DECISION = {**STATEMENT, "measure": "circular"}
-LATEST = {"If-Match": "*"}
+ANY_VERSION = {"If-Match": "*"}
 
 
 class Case:
@@ -25,7 +25,7 @@ class Case:
         self.unit = office.unit(C)
 
     @classmethod
-    async def opened(cls, office: CaseOffice, respondent: int = C, **but: Any) -> "Case":
+    async def opened(cls, office: CaseOffice, respondent: int = C, **overrides: Any) -> "Case":
         """Open a new violation case against the member at index ``respondent``. ``overrides`` replaces request
         fields.
         """
@@ -33,7 +33,7 @@ class Case:
             **STATEMENT,
             "respondent": office.units[respondent],
             "allegations": [CONDUCT],
-            **but,
+            **overrides,
         }
         opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
         return cls(office, f"/v1/violation-cases/{opened['id']}")
@@ -45,7 +45,7 @@ class Case:
     async def do(self, caller: Any, action: str, body: Any = None, expect: int = 200) -> Any:
         """POST ``action`` to the case as ``caller``, assert the status ``expect`` and return the response body."""
         return await caller.post(
-            f"{self.path}/{action}", body or STATEMENT, expect=expect, headers=LATEST
+            f"{self.path}/{action}", body or STATEMENT, expect=expect, headers=ANY_VERSION
         )
 
     async def as_officer(
@@ -70,7 +70,7 @@ class Case:
         ``found`` replaces the investigator's default finding.
         """
         await self.serve()
-        await self.do(self.unit, "response", HEARD)
+        await self.do(self.unit, "response", COMPLETE_RESPONSE)
         await self.as_officer(1, "findings", {**FINDINGS, "findings": [found or finding(1)]})
         await self.office.days(15)
         await self.take(2, "decider")
@@ -81,9 +81,9 @@ class Case:
         await self.as_officer(by, "publication", {"text": {"zh": zh}, **more})
         return (await self.office.officer(5).get("/v1/case-results"))["items"][0]
 
-    async def term(self, word: str) -> tuple[str, str]:
+    async def term(self, name: str) -> tuple[str, str]:
         """Return the due date and status of the deadline ``violation.<name>_term``, as the respondent sees them."""
         deadlines = (await self.unit.get(self.path))["deadlines"]
         return next(
-            (d["due_on"], d["status"]) for d in deadlines if d["rule"] == f"violation.{word}_term"
+            (d["due_on"], d["status"]) for d in deadlines if d["rule"] == f"violation.{name}_term"
         )

@@ -8,7 +8,7 @@ from typing import Any
 from deploy.demo.association import Association
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_member_list
-from deploy.demo.published import published
+from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite
@@ -66,12 +66,14 @@ class Scenario(Association):
         return done
 
 
-async def with_convention(suite: Suite) -> None:
+async def ensure_convention(suite: Suite) -> None:
     """Import the bundled reference convention, unless a convention has already been imported."""
     secretary = Caller(suite.http, suite.issuer.token(sub="secretary", roles=[Role.SECRETARY]))
     convention = await secretary.ask("GET", "/v1/convention")
     if not (await secretary.get("/v1/convention/versions"))["items"]:
-        await secretary.post("/v1/convention/imports", published(convention.json()), expect=201)
+        await secretary.post(
+            "/v1/convention/imports", convention_import_body(convention.json()), expect=201
+        )
 
 
 def scenario_of(suite: Suite, units: Sequence[str]) -> Scenario:

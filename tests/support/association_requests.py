@@ -8,7 +8,7 @@ from deploy.demo.example import ASSOCIATION
 from tests.support.world import Request, Who, World
 
 
-def picture(shade: int = 155) -> bytes:
+def png_image(shade: int = 155) -> bytes:
     """Return a valid PNG image. Each ``shade`` of red produces a different file."""
     file = io.BytesIO()
     segno.make_qr("seal").save(file, kind="png", scale=4, dark=(shade, 0, 0))
@@ -25,7 +25,7 @@ async def name_association(_: World) -> Request:
 
 async def set_seal(_: World) -> Request:
     file = {"Content-Type": "application/octet-stream"}
-    return Request("PUT", "/v1/association/seal", Who.SECRETARY, content=picture(), headers=file)
+    return Request("PUT", "/v1/association/seal", Who.SECRETARY, content=png_image(), headers=file)
 
 
 async def remove_seal(_: World) -> Request:

@@ -270,9 +270,9 @@ class RabbitNode:
     def _end(self, how: signal.Signals) -> None:
         server, epmd, guard = self._server, self._epmd, self._guard
         self._server = self._epmd = self._guard = None
-        _finish(server, signal.SIGCONT, how)
-        _finish(epmd, signal.SIGTERM)
-        _finish(guard, signal.SIGKILL)
+        _stop_process(server, signal.SIGCONT, how)
+        _stop_process(epmd, signal.SIGTERM)
+        _stop_process(guard, signal.SIGKILL)
         if guard is not None and guard.stdin is not None:
             guard.stdin.close()
 
@@ -282,7 +282,7 @@ class RabbitNode:
         self._server.send_signal(what)
 
 
-def _finish(process: subprocess.Popen[bytes] | None, *signals: signal.Signals) -> None:
+def _stop_process(process: subprocess.Popen[bytes] | None, *signals: signal.Signals) -> None:
     if process is None:
         return
     for attempt in signals:

@@ -16,7 +16,11 @@ from services.signin.signer import LIFETIME_SECONDS
 PROGRAMS = ("chromium-headless-shell", "chromium", "google-chrome")
 """Browser executables in order of preference. The headless shell takes a quarter less time, as it has no window."""
 
-QUIET = ("--disable-quic", "--disable-background-networking", "--disable-component-update")
+NO_BACKGROUND_NETWORK = (
+    "--disable-quic",
+    "--disable-background-networking",
+    "--disable-component-update",
+)
 """Flags that stop Chromium from contacting its vendor's servers."""
 
 NO_GPU = "--disable-gpu"
@@ -30,14 +34,16 @@ async def chromium() -> AsyncIterator[Browser]:
     if path is None:
         pytest.skip("needs Chromium")
     async with async_playwright() as playwright:
-        browser = await playwright.chromium.launch(executable_path=path, args=[*QUIET, NO_GPU])
+        browser = await playwright.chromium.launch(
+            executable_path=path, args=[*NO_BACKGROUND_NETWORK, NO_GPU]
+        )
         try:
             yield browser
         finally:
             await browser.close()
 
 
-async def reload_with_old_token(tab: Page, issuer: DevelopmentIssuer, sub: str) -> None:
+async def reload_with_expiring_token(tab: Page, issuer: DevelopmentIssuer, sub: str) -> None:
     """Reload a portal page with an access token that is about to expire, and assert that the token is renewed."""
     old = issuer.token(sub=sub, now=lambda: time.time() - LIFETIME_SECONDS + 60)
     url = urljoin(tab.url, "/")

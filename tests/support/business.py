@@ -24,7 +24,9 @@ class RolledBack(Exception):
     """Raised inside a transaction to roll it back."""
 
 
-async def prepare(publisher: Database, listener: Database, *, aggregates: int) -> None:
+async def create_workload_tables(
+    publisher: Database, listener: Database, *, aggregates: int
+) -> None:
     """Create the publisher's table ``things`` and the consumer's table ``effects``."""
     async with publisher.begin() as tx:
         for statement in TABLES:
@@ -33,15 +35,15 @@ async def prepare(publisher: Database, listener: Database, *, aggregates: int) -
         await tx.run(text(EFFECTS))
 
 
-async def transact(
+async def run_transactions(
     publisher: Database, *, transactions: int, aggregates: int, writers: int = 8
 ) -> set[Effect]:
     """Run concurrent transactions that each publish an event, and roll back about 30% of them.
 
     Return the effects that the committed transactions should have on the consumer.
     """
-    draw = random.Random(7)
-    plan = [(draw.randrange(aggregates) + 1, draw.random() < 0.3) for _ in range(transactions)]
+    rng = random.Random(7)
+    plan = [(rng.randrange(aggregates) + 1, rng.random() < 0.3) for _ in range(transactions)]
     waiting = iter(plan)
     committed: set[Effect] = set()
 
@@ -62,7 +64,7 @@ async def transact(
     return committed
 
 
-async def effects(listener: Database) -> list[Effect]:
+async def recorded_effects(listener: Database) -> list[Effect]:
     """Return the effects of handled events from the consumer's database, in the order they were recorded."""
     async with listener.begin() as tx:
         rows = await tx.rows(text("SELECT * FROM effects ORDER BY position"))

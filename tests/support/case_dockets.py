@@ -10,10 +10,12 @@ from typing import Any
 
 from tests.support.postgres import ZONE
 
-WEIGHT = {None: 0, "circular": 1, "cancellation": 2}
-NOT_WHILE_WAITING = "decision discontinuance joining publication addendum reconsideration missed"
+MEASURE_SEVERITY = {None: 0, "circular": 1, "cancellation": 2}
+FORBIDDEN_WHILE_SUSPENDED = (
+    "decision discontinuance joining publication addendum reconsideration missed"
+)
 RULINGS = ("decision", "reconsideration", "discontinuance")
-TERMS = {
+RESPONSE_PERIODS = {
     "findings": ("service", 15),
     "decision": ("findings", 14),
     "reconsideration": ("decision", 15),
@@ -25,7 +27,7 @@ Each maps to the docket action that starts the response period and the period's 
 
 
 @dataclass(slots=True)
-class Held:
+class CaseState:
     """The allegations, findings and sanction that currently stand against a respondent.
 
     ``provisions`` and ``findings`` are keyed by allegation number.
@@ -36,28 +38,28 @@ class Held:
     measure: str | None = None
 
     @classmethod
-    def after(cls, entries: Sequence[Any]) -> "Held":
+    def after(cls, entries: Sequence[Any]) -> "CaseState":
         """Replay docket entries and return the resulting state. A later finding on an allegation replaces an earlier
         one.
         """
-        held = cls()
+        state = cls()
         for entry in entries:
             payload = entry.details or {}
             if entry.action == "service":
-                held = cls({one["number"]: one["provision"] for one in payload["allegations"]})
+                state = cls({one["number"]: one["provision"] for one in payload["allegations"]})
             for finding in payload.get("findings", ()):
-                held.findings[finding["allegation"]] = finding
+                state.findings[finding["allegation"]] = finding
                 if finding.get("provision"):
-                    held.provisions[finding["allegation"]] = finding["provision"]
+                    state.provisions[finding["allegation"]] = finding["provision"]
             if entry.action == "discontinuance" or payload.get("outcome") == "annulled":
-                held.findings, held.measure = {}, None
+                state.findings, state.measure = {}, None
             elif entry.action == "decision" or payload.get("measure"):
-                held.measure = None if payload["measure"] == "none" else payload["measure"]
+                state.measure = None if payload["measure"] == "none" else payload["measure"]
             elif payload.get("outcome") == "replaced" and not payload.get("findings"):
-                held.measure = held.measure and "circular"
-            elif payload.get("outcome") == "replaced" and not held.has_harm:
-                held.measure = None
-        return held
+                state.measure = state.measure and "circular"
+            elif payload.get("outcome") == "replaced" and not state.has_harm:
+                state.measure = None
+        return state
 
     @property
     def breaches(self) -> dict[int, str]:
@@ -83,23 +85,34 @@ class Docket:
         """Yield a message for each procedural rule that the docket entries violate."""
         for entry in self.entries:
             before = self.entries[: entry.number - 1]
-            if entry.action in NOT_WHILE_WAITING.split() and _waits(before, entry.entered_at):
+            if entry.action in FORBIDDEN_WHILE_SUSPENDED.split() and _is_suspended(
+                before, entry.entered_at
+            ):
                 yield "a case that waits was late, decided or published"
             if entry.action in RULINGS and entry.subject in _involved(before):
                 yield "judged by an officer who took part"
-            if entry.action in TERMS and not (entry.action in RULINGS and _reopening(before)):
-                start, days = TERMS[entry.action]
+            if entry.action in RESPONSE_PERIODS and not (
+                entry.action in RULINGS and _reopening(before)
+            ):
+                start, days = RESPONSE_PERIODS[entry.action]
                 if not self._was_heard(entry, _last(before, start), days):
                     yield "a respondent had no time"
             if entry.action in ("decision", "reconsideration"):
                 yield from self._faults_of_ruling(entry, before)
 
     def _faults_of_ruling(self, entry: Any, before: Sequence[Any]) -> Iterator[str]:
-        old, new, reopening = Held.after(before), Held.after([*before, entry]), _reopening(before)
+        old, new, reopening = (
+            CaseState.after(before),
+            CaseState.after([*before, entry]),
+            _reopening(before),
+        )
         if new.measure and not new.has_harm:
             yield "a measure without the three conditions"
         is_other = not new.breaches.items() <= old.breaches.items()
-        is_heavier = WEIGHT[new.measure] > WEIGHT[old.measure] or new.breaches.keys() - old.breaches
+        is_heavier = (
+            MEASURE_SEVERITY[new.measure] > MEASURE_SEVERITY[old.measure]
+            or new.breaches.keys() - old.breaches
+        )
         if entry.action == "decision":
             if is_other:
                 yield "a decider found what the respondent was not heard on"
@@ -129,11 +142,11 @@ class Docket:
         The edition must match the state of the case when it was published, and may name only the member that committed
         the breach.
         """
-        held = Held.after([e for e in self.entries if e.entered_at <= result.published_at])
-        if result.member_id != (self.respondents[0].holder if held.breaches else None):
+        state = CaseState.after([e for e in self.entries if e.entered_at <= result.published_at])
+        if result.member_id != (self.respondents[0].holder if state.breaches else None):
             yield "a result names the wrong unit"
-        provisions = sorted({*(held.breaches or held.provisions).values()})
-        if (result.measure, result.provisions) != (held.measure, provisions):
+        provisions = sorted({*(state.breaches or state.provisions).values()})
+        if (result.measure, result.provisions) != (state.measure, provisions):
             yield "a result is not what stands"
 
     def faults_of_answer(self, report: Sequence[Any]) -> Iterator[str]:
@@ -141,7 +154,7 @@ class Docket:
         verdict.
         """
         answer, publication = _last(report, "answer"), _last(self.entries, "publication")
-        verdict = "breach" if Held.after(self.entries).breaches else "cleared"
+        verdict = "breach" if CaseState.after(self.entries).breaches else "cleared"
         verdict = "discontinued" if _last(self.entries, "discontinuance") else verdict
         if not answer or answer.entered_at < publication.entered_at:
             yield "a reporter has no answer"
@@ -166,7 +179,7 @@ def _involved(entries: Sequence[Any]) -> set[str]:
     return {entry.subject for entry in entries if entry.action in (*parts, *work)}
 
 
-def _waits(entries: Sequence[Any], at: datetime) -> bool:
+def _is_suspended(entries: Sequence[Any], at: datetime) -> bool:
     payload = [entry.details for entry in entries if entry.action == "extension"]
     days = [one["until"] for one in payload if one["deadline"] == "violation.waiting"]
     return bool(days) and days[-1] > str(at.astimezone(ZONE).date())

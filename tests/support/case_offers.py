@@ -6,7 +6,7 @@ import httpx
 
 from deploy.demo.caller import Caller
 
-NO_OBJECT = frozenset(
+UNAVAILABLE_ACTION_CODES = frozenset(
     [
         "capacity_not_needed",
         "case_waits",
@@ -30,11 +30,11 @@ NO_OBJECT = frozenset(
 They assume that the body names the right offer, capacity or deadline.
 """
 
-POINTLESS = ("acceptance", "assignment", "challenge", "confirmation", "mediation-refusal")
+NO_OP_ACTIONS = ("acceptance", "assignment", "challenge", "confirmation", "mediation-refusal")
 """Actions that may succeed even when they are not in ``allowed_actions``, because they then change nothing."""
 
 
-async def ask_as_offered(
+async def post_and_check_allowed(
     caller: Caller, path: str, action: str, body: dict[str, Any] | None
 ) -> httpx.Response:
     """POST ``action`` to the matter at ``path``, check the outcome against ``allowed_actions`` and return the response.
@@ -46,14 +46,14 @@ async def ask_as_offered(
     assert matter.get("next_action") in (None, *offered)
     for tried in [body, *(_with_other_objects(body or {}, matter) if action in offered else ())]:
         answer = await caller.ask("POST", f"{path}/{action}", tried, headers={"If-Match": "*"})
-        if answer.is_success or answer.json()["code"] not in NO_OBJECT:
+        if answer.is_success or answer.json()["code"] not in UNAVAILABLE_ACTION_CODES:
             break
     else:
         # When joining, the unserved allegations or the suspension belong to the other case. In a reconsideration, only
         # an outcome that adds something has to wait for the respondent.
         depends = action == "joining" or (body or {}).get("outcome") == "replaced"
         assert action not in offered or depends, f"{action} of {matter}: {answer.text}"
-    assert answer.is_error or action in (*offered, *POINTLESS), f"{action} of {matter}"
+    assert answer.is_error or action in (*offered, *NO_OP_ACTIONS), f"{action} of {matter}"
     return answer
 
 

@@ -11,7 +11,7 @@ from tests.support.case_stages import (
     DECISION,
     FINDINGS,
     REPORTED,
-    RESPONSE,
+    RESPONSE_DEADLINE,
     RESULT,
     SENDER,
     STATEMENT,
@@ -21,21 +21,21 @@ from tests.support.case_stages import (
     a_report,
     an_assessment,
     an_inspection,
-    at_hearing,
-    by_post,
-    challenged,
-    decided,
+    case_at_hearing,
+    case_in_reconsideration,
+    case_with_commitment,
+    challenged_case,
+    decided_case,
+    dispute_awaiting_mediator,
+    dispute_with_commitment,
+    dispute_with_mediator,
     do,
-    in_mediation,
-    in_reconsideration,
     investigated_by_officer,
-    mediated,
     officer,
-    promising,
-    published,
-    refused,
+    published_case,
+    refused_report,
+    report_by_letter,
     served_by_officer,
-    with_a_promise,
 )
 from tests.support.world import Request, Who, World
 
@@ -44,7 +44,7 @@ Stage = Callable[[World], Awaitable[Matter]]
 Factory = Callable[[World], Awaitable[Request]]
 
 
-async def asking_for_time(world: World) -> Matter:
+async def case_with_extension_request(world: World) -> Matter:
     """Create a case investigated by ``CASE_OFFICER`` in which the respondent has requested a deadline extension."""
     request = await ask_for_time(world)
     case: Matter = await world.as_(Who.FULL).post(request.path, request.json)
@@ -57,17 +57,17 @@ ACTIONS: Mapping[str, tuple[Stage, Who, str, Any]] = {
     "refuse_mediation": (a_dispute, Who.FULL, "mediation-refusal", None),
     "ask_reporter": (a_report, Who.CASE_OFFICER, "question", STATEMENT),
     "add_to_report": (a_report, Who.FULL, "response", STATEMENT),
-    "post_report_letter": (by_post, Who.CASE_OFFICER, "letters/1/posting", None),
-    "correct_report_sender": (by_post, Who.CASE_OFFICER, "sender", SENDER),
+    "post_report_letter": (report_by_letter, Who.CASE_OFFICER, "letters/1/posting", None),
+    "correct_report_sender": (report_by_letter, Who.CASE_OFFICER, "sender", SENDER),
     "discontinue_case": (a_case, Who.CASE_OFFICER, "discontinuance", STATEMENT),
     "make_offer": (a_dispute, Who.FULL, "offer", STATEMENT),
     "accept_offer": (a_dispute, Who.FULL, "acceptance", {"offer": 2}),
     "consent_to_mediation": (a_dispute, Who.FULL, "mediation-consent", None),
-    "take_mediation": (in_mediation, Who.MEDIATOR, "assignment", NO_CONFLICT),
-    "refuse_mediator": (mediated, Who.FULL, "challenge", None),
-    "record_session": (mediated, Who.MEDIATOR, "session", STATEMENT),
+    "take_mediation": (dispute_awaiting_mediator, Who.MEDIATOR, "assignment", NO_CONFLICT),
+    "refuse_mediator": (dispute_with_mediator, Who.FULL, "challenge", None),
+    "record_session": (dispute_with_mediator, Who.MEDIATOR, "session", STATEMENT),
     "withdraw_from_dispute": (a_dispute, Who.FULL, "withdrawal", STATEMENT),
-    "end_dispute": (mediated, Who.MEDIATOR, "ending", STATEMENT),
+    "end_dispute": (dispute_with_mediator, Who.MEDIATOR, "ending", STATEMENT),
     "open_case_from_report": (
         a_report,
         Who.CASE_OFFICER,
@@ -75,7 +75,7 @@ ACTIONS: Mapping[str, tuple[Stage, Who, str, Any]] = {
         {**STATEMENT, "allegations": [CONDUCT]},
     ),
     "refuse_report": (a_report, Who.CASE_OFFICER, "refusal", STATEMENT),
-    "object_to_screening": (refused, Who.FULL, "objection", STATEMENT),
+    "object_to_screening": (refused_report, Who.FULL, "objection", STATEMENT),
     "withdraw_report": (a_report, Who.FULL, "withdrawal", STATEMENT),
     "assign_case_officer": (
         a_case,
@@ -87,29 +87,34 @@ ACTIONS: Mapping[str, tuple[Stage, Who, str, Any]] = {
     "answer_allegations": (served_by_officer, Who.FULL, "response", STATEMENT),
     "record_hearing": (served_by_officer, Who.CASE_OFFICER, "session", STATEMENT),
     "add_note": (a_case, Who.CASE_OFFICER, "note", STATEMENT),
-    "review_line": (with_a_promise, Who.CASE_OFFICER, "review", {**DONE, "watched_day": "3.1"}),
-    "review_term": (promising, Who.FULL, "review", {**DONE, "watched_day": "4.1"}),
+    "review_line": (
+        case_with_commitment,
+        Who.CASE_OFFICER,
+        "review",
+        {**DONE, "watched_day": "3.1"},
+    ),
+    "review_term": (dispute_with_commitment, Who.FULL, "review", {**DONE, "watched_day": "4.1"}),
     "make_findings": (served_by_officer, Who.CASE_OFFICER, "findings", FINDINGS),
-    "return_case": (at_hearing, Who.CASE_OFFICER, "returning", STATEMENT),
-    "decide_case": (at_hearing, Who.CASE_OFFICER, "decision", DECISION),
-    "publish_result": (decided, Who.CASE_OFFICER, "publication", RESULT),
-    "correct_result": (published, Who.CASE_OFFICER, "addendum", RESULT),
-    "request_reconsideration": (decided, Who.FULL, "reconsideration-request", STATEMENT),
-    "reopen_case": (published, Who.CASE_OFFICER, "reopening", STATEMENT),
+    "return_case": (case_at_hearing, Who.CASE_OFFICER, "returning", STATEMENT),
+    "decide_case": (case_at_hearing, Who.CASE_OFFICER, "decision", DECISION),
+    "publish_result": (decided_case, Who.CASE_OFFICER, "publication", RESULT),
+    "correct_result": (published_case, Who.CASE_OFFICER, "addendum", RESULT),
+    "request_reconsideration": (decided_case, Who.FULL, "reconsideration-request", STATEMENT),
+    "reopen_case": (published_case, Who.CASE_OFFICER, "reopening", STATEMENT),
     "reconsider_case": (
-        in_reconsideration,
+        case_in_reconsideration,
         Who.CASE_OFFICER,
         "reconsideration",
         {**STATEMENT, "outcome": "confirmed"},
     ),
     "challenge_officer": (served_by_officer, Who.FULL, "challenge", CHALLENGE),
-    "reject_challenge": (challenged, Who.CASE_OFFICER, "rejection", CHALLENGE),
+    "reject_challenge": (challenged_case, Who.CASE_OFFICER, "rejection", CHALLENGE),
     "confirm_entries": (served_by_officer, Who.CASE_OFFICER, "confirmation", STATEMENT),
     "refuse_time": (
-        asking_for_time,
+        case_with_extension_request,
         Who.CASE_OFFICER,
         "extension-refusal",
-        {**STATEMENT, "deadline": RESPONSE},
+        {**STATEMENT, "deadline": RESPONSE_DEADLINE},
     ),
     "close_inspection": (an_inspection, Who.CASE_OFFICER, "closure", STATEMENT),
     "add_to_assessment": (an_assessment, Who.FULL, "answer", STATEMENT),
@@ -122,9 +127,9 @@ READS: Mapping[str, tuple[Stage, Who, str]] = {
     "read_dispute_docket": (a_dispute, Who.FULL, "/docket"),
     "read_report": (a_report, Who.FULL, ""),
     "read_report_docket": (a_report, Who.FULL, "/docket"),
-    "read_report_letters": (by_post, Who.CASE_OFFICER, "/letters"),
+    "read_report_letters": (report_by_letter, Who.CASE_OFFICER, "/letters"),
     "read_violation_case": (served_by_officer, Who.CASE_OFFICER, ""),
-    "read_standing": (decided, Who.CASE_OFFICER, "/standing"),
+    "read_standing": (decided_case, Who.CASE_OFFICER, "/standing"),
     "read_violation_case_docket": (served_by_officer, Who.CASE_OFFICER, "/docket"),
     "read_inspection": (an_inspection, Who.CASE_OFFICER, ""),
     "read_inspection_docket": (an_inspection, Who.CASE_OFFICER, "/docket"),
@@ -154,7 +159,9 @@ async def file_dispute(world: World) -> Request:
 
 
 async def file_report(world: World) -> Request:
-    await mediated(world)  # recuses the mediator from this unit, regardless of test order
+    await dispute_with_mediator(
+        world
+    )  # recuses the mediator from this unit, regardless of test order
     return Request("POST", "/v1/reports", Who.FULL, {"respondent": world.other, **REPORTED})
 
 
@@ -167,7 +174,7 @@ async def join_report(world: World) -> Request:
     return Request("POST", path, Who.CASE_OFFICER, body, headers=if_match(report))
 
 
-def _extended(matter: Matter, who: Who) -> Request:
+def _extension_request(matter: Matter, who: Who) -> Request:
     """Build the request that extends the first deadline of ``matter`` by five days."""
     term = matter["deadlines"][0]
     until = (date.fromisoformat(term["due_on"]) + timedelta(days=5)).isoformat()
@@ -176,11 +183,11 @@ def _extended(matter: Matter, who: Who) -> Request:
 
 
 async def extend_dispute(world: World) -> Request:
-    return _extended(await a_dispute(world), Who.FULL)
+    return _extension_request(await a_dispute(world), Who.FULL)
 
 
 async def extend_case(world: World) -> Request:
-    return _extended(await a_case(world), Who.CASE_OFFICER)
+    return _extension_request(await a_case(world), Who.CASE_OFFICER)
 
 
 async def join_cases(world: World) -> Request:
@@ -193,9 +200,9 @@ async def join_cases(world: World) -> Request:
 async def ask_for_time(world: World) -> Request:
     case = await investigated_by_officer(world)
     served = await do(world.as_(Who.CASE_OFFICER), case, "service", STATEMENT)
-    (due_on,) = (d["due_on"] for d in served["deadlines"] if d["rule"] == RESPONSE)
+    (due_on,) = (d["due_on"] for d in served["deadlines"] if d["rule"] == RESPONSE_DEADLINE)
     until = (date.fromisoformat(due_on) + timedelta(days=5)).isoformat()
-    body = {**STATEMENT, "deadline": RESPONSE, "until": until}
+    body = {**STATEMENT, "deadline": RESPONSE_DEADLINE, "until": until}
     return Request("POST", f"{path_of(case)}/extension-request", Who.FULL, body)
 
 
@@ -245,7 +252,7 @@ async def take_back_recusal(world: World) -> Request:
 
 
 async def _a_result(world: World) -> str:
-    case = await published(world)
+    case = await published_case(world)
     results = (await world.as_(Who.FULL).get("/v1/case-results"))["items"]
     assert case["status"] == "published"
     return path_of(results[0])

@@ -18,9 +18,11 @@ KINDS = {
     "ins": "inspections",
     "asm": "assessments",
 }
-OF_ORGAN = {f"violation.{word}_term" for word in ("screening", "investigation", "publication")}
+ORGAN_DEADLINES = {
+    f"violation.{word}_term" for word in ("screening", "investigation", "publication")
+}
 WAITING = "violation.waiting"
-TO_AUTHOR = ("question", "refusal", "answer")
+ACTIONS_FOR_REPORTER = ("question", "refusal", "answer")
 
 
 class Reader:
@@ -63,7 +65,7 @@ def readers_of(walk: Walk, issuer: str) -> list[Reader]:
     ]
 
 
-class Truth:
+class DatabaseSnapshot:
     """A snapshot of the database rows after a random walk, from which the expected visibility is computed."""
 
     def __init__(self, rows: dict[str, Sequence[Any]]) -> None:
@@ -74,7 +76,7 @@ class Truth:
         self.recusals = [row for row in rows["recusals"] if row.lifted_at is None]
 
     @classmethod
-    async def read(cls, walk: Walk) -> "Truth":
+    async def read(cls, walk: Walk) -> "DatabaseSnapshot":
         """Load the snapshot from the database of the cases service."""
         rows = {}
         async with walk.office.database.begin() as tx:
@@ -140,15 +142,15 @@ class Truth:
             yield from cases[result.case_id].faults_of_result(result)
         for report in (m for m in self.matters.values() if m.id[:3] == "rpt"):
             authors = {p.capacity for p in people[report.id]} & {"reporter", "informant"}
-            told = (e for e in entries[report.id] if e.action in TO_AUTHOR)
-            if any(not authors <= {*entry.visible_to} for entry in told):
+            for_reporter = (e for e in entries[report.id] if e.action in ACTIONS_FOR_REPORTER)
+            if any(not authors <= {*entry.visible_to} for entry in for_reporter):
                 yield "a reporter cannot read a question or an answer"
             is_owed = report.status in ("opened", "joined", "answered")
             if is_owed and self.matters[report.file_id].status == "published":
                 yield from cases[report.file_id].faults_of_answer(entries[report.id])
 
 
-def watched_in(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
+def expected_watched_days(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
     """Return the dated commitments (``watched_days``) that should be listed for ``docket``, mapping text to whether it
     is done.
 
@@ -167,7 +169,7 @@ def watched_in(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
     return {written: done.get(id, False) for id, written in lines.items()}
 
 
-def wrong_with(
+def confidentiality_violation(
     reader: Reader, own: Collection[str], matter_id: str, entry: dict[str, Any], served: int
 ) -> str | None:
     """Return the confidentiality rule that is violated if ``reader`` can see ``entry``, or None.
@@ -182,17 +184,20 @@ def wrong_with(
         return "a dispute is shown to the organ"
     if matter_id.startswith("cas") and reader.unit and entry["number"] < served:
         return "a respondent sees its case before service"
-    if reader.role == "authority" and entry["details"].get("deadline") not in (*OF_ORGAN, WAITING):
+    if reader.role == "authority" and entry["details"].get("deadline") not in (
+        *ORGAN_DEADLINES,
+        WAITING,
+    ):
         return "the authority sees more than the deadlines and waits of the organ"
     return None
 
 
 async def violations(walk: Walk, issuer: str) -> Counter[str]:
     """Read everything that each caller can see after a random walk, and count the rule violations by message."""
-    truth = await Truth.read(walk)
-    wrong = Counter(truth.errors())
+    snapshot = await DatabaseSnapshot.read(walk)
+    wrong = Counter(snapshot.errors())
     served: dict[str, int] = {}
-    for entry in truth.entries:
+    for entry in snapshot.entries:
         if entry.action == "service":
             served.setdefault(entry.matter_id, entry.number)
     for reader in readers_of(walk, issuer):
@@ -201,12 +206,17 @@ async def violations(walk: Walk, issuer: str) -> Counter[str]:
             id = matter["id"]
             for entry in docket:
                 shown.add((id, entry["number"]))
-                wrong[wrong_with(reader, own, id, entry, served.get(id, 10**9)) or "nothing"] += 1
+                wrong[
+                    confidentiality_violation(reader, own, id, entry, served.get(id, 10**9))
+                    or "nothing"
+                ] += 1
             watched = {line["text"]: line["status"] == "done" for line in matter["watched_days"]}
-            wrong["watched days are not those of the docket"] += watched != watched_in(docket)
-        owed = truth.owed_to(reader)
-        wrong["visible but should be hidden"] += len(shown - owed)
-        wrong["hidden but should be visible"] += len(owed - shown)
+            wrong["watched days are not those of the docket"] += watched != expected_watched_days(
+                docket
+            )
+        expected = snapshot.owed_to(reader)
+        wrong["visible but should be hidden"] += len(shown - expected)
+        wrong["hidden but should be visible"] += len(expected - shown)
     del wrong["nothing"]
     return +wrong
 

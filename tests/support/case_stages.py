@@ -14,9 +14,9 @@ from tests.support.world import Who, World
 Matter = dict[str, Any]
 
 STATEMENT = {"text": "说明。"}
-RESPONSE = "violation.response_term"
+RESPONSE_DEADLINE = "violation.response_term"
 PROMISE = {"text": "2099-03-02 付款。Pays."}
-HEARD = {**STATEMENT, "complete": True}
+COMPLETE_RESPONSE = {**STATEMENT, "complete": True}
 SENDER = {"name": "王芳", "postal_address": "北京市东城区示例街1号"}
 REPORTED = {"text": TEXT, "allegations": [{**CONDUCT, "citation": "第十三条"}]}
 FINDINGS = {**STATEMENT, "findings": [finding(1)], "intended": "circular"}
@@ -44,7 +44,7 @@ async def a_dispute(world: World) -> Matter:
     return await do(world.as_(Who.OTHER), dispute, "offer", STATEMENT)
 
 
-async def in_mediation(world: World) -> Matter:
+async def dispute_awaiting_mediator(world: World) -> Matter:
     """Create a dispute in which both parties have agreed to mediation but no mediator is assigned yet."""
     dispute = await a_dispute(world)
     for who in (Who.FULL, Who.OTHER):
@@ -52,12 +52,14 @@ async def in_mediation(world: World) -> Matter:
     return dispute
 
 
-async def mediated(world: World) -> Matter:
+async def dispute_with_mediator(world: World) -> Matter:
     """Create a dispute that is assigned to the caller ``MEDIATOR``."""
-    return await do(world.as_(Who.MEDIATOR), await in_mediation(world), "assignment", NO_CONFLICT)
+    return await do(
+        world.as_(Who.MEDIATOR), await dispute_awaiting_mediator(world), "assignment", NO_CONFLICT
+    )
 
 
-async def promising(world: World) -> Matter:
+async def dispute_with_commitment(world: World) -> Matter:
     """Create a settled dispute whose settlement (docket entry 4) contains a dated commitment."""
     filed = {"parties": [world.other], "text": TEXT}
     dispute = await world.as_(Who.FULL).post("/v1/disputes", filed, expect=201)
@@ -72,14 +74,14 @@ async def a_report(world: World) -> Matter:
     return filed
 
 
-async def by_post(world: World) -> Matter:
+async def report_by_letter(world: World) -> Matter:
     """Create a violation report that an officer has recorded for a person who sent a letter."""
     body = {"respondent": world.other, "sender": SENDER, **REPORTED}
     filed: Matter = await officer(world, 1).post("/v1/reports", body, expect=201)
     return filed
 
 
-async def refused(world: World) -> Matter:
+async def refused_report(world: World) -> Matter:
     """Create a violation report that an officer other than ``CASE_OFFICER`` has refused."""
     return await do(officer(world, 1), await a_report(world), "refusal", STATEMENT)
 
@@ -91,17 +93,17 @@ async def a_case(world: World) -> Matter:
     return opened
 
 
-async def taken(by: Caller, matter: Matter, capacity: str) -> Matter:
+async def assign_case(by: Caller, matter: Matter, capacity: str) -> Matter:
     """Assign the case to the officer ``by``, in a role (``capacity``) such as investigator or decider."""
     return await do(by, matter, "assignment", {"capacity": capacity, **NO_CONFLICT})
 
 
 async def investigated_by_officer(world: World) -> Matter:
     """Create a violation case with ``CASE_OFFICER`` as its investigator."""
-    return await taken(world.as_(Who.CASE_OFFICER), await a_case(world), "investigator")
+    return await assign_case(world.as_(Who.CASE_OFFICER), await a_case(world), "investigator")
 
 
-async def with_a_promise(world: World) -> Matter:
+async def case_with_commitment(world: World) -> Matter:
     """Create a case investigated by ``CASE_OFFICER`` with a dated commitment in docket entry 3."""
     case = await investigated_by_officer(world)
     return await do(world.as_(Who.CASE_OFFICER), case, "note", PROMISE)
@@ -111,48 +113,48 @@ async def served_by_officer(world: World) -> Matter:
     """Create a case investigated by ``CASE_OFFICER`` in which the respondent has answered the allegations."""
     case = await investigated_by_officer(world)
     await do(world.as_(Who.CASE_OFFICER), case, "service", STATEMENT)
-    return await do(world.as_(Who.FULL), case, "response", HEARD)
+    return await do(world.as_(Who.FULL), case, "response", COMPLETE_RESPONSE)
 
 
-async def heard(world: World, investigator: Caller) -> Matter:
+async def case_after_responses(world: World, investigator: Caller) -> Matter:
     """Create a case in which the respondent has answered both the allegations and the findings."""
     case = await a_case(world)
-    await taken(investigator, case, "investigator")
+    await assign_case(investigator, case, "investigator")
     await do(investigator, case, "service", STATEMENT)
-    await do(world.as_(Who.FULL), case, "response", HEARD)
+    await do(world.as_(Who.FULL), case, "response", COMPLETE_RESPONSE)
     await do(investigator, case, "findings", FINDINGS)
-    return await do(world.as_(Who.FULL), case, "response", HEARD)
+    return await do(world.as_(Who.FULL), case, "response", COMPLETE_RESPONSE)
 
 
-async def at_hearing(world: World) -> Matter:
+async def case_at_hearing(world: World) -> Matter:
     """Create a case that another officer has investigated and ``CASE_OFFICER`` must decide."""
-    case = await heard(world, officer(world, 2))
-    return await taken(world.as_(Who.CASE_OFFICER), case, "decider")
+    case = await case_after_responses(world, officer(world, 2))
+    return await assign_case(world.as_(Who.CASE_OFFICER), case, "decider")
 
 
-async def decided(world: World) -> Matter:
+async def decided_case(world: World) -> Matter:
     """Create a violation case that ``CASE_OFFICER`` has decided."""
-    return await do(world.as_(Who.CASE_OFFICER), await at_hearing(world), "decision", DECISION)
+    return await do(world.as_(Who.CASE_OFFICER), await case_at_hearing(world), "decision", DECISION)
 
 
-async def published(world: World) -> Matter:
+async def published_case(world: World) -> Matter:
     """Create a violation case with a published result."""
-    return await do(officer(world, 1), await decided(world), "publication", RESULT)
+    return await do(officer(world, 1), await decided_case(world), "publication", RESULT)
 
 
-async def in_reconsideration(world: World) -> Matter:
+async def case_in_reconsideration(world: World) -> Matter:
     """Create a case under reconsideration, with ``CASE_OFFICER`` as its reviewer."""
-    decider, case = officer(world, 3), await heard(world, officer(world, 2))
-    await taken(decider, case, "decider")
+    decider, case = officer(world, 3), await case_after_responses(world, officer(world, 2))
+    await assign_case(decider, case, "decider")
     await do(decider, case, "decision", DECISION)
-    await do(world.as_(Who.FULL), case, "reconsideration-request", HEARD)
-    return await taken(world.as_(Who.CASE_OFFICER), case, "reviewer")
+    await do(world.as_(Who.FULL), case, "reconsideration-request", COMPLETE_RESPONSE)
+    return await assign_case(world.as_(Who.CASE_OFFICER), case, "reviewer")
 
 
-async def challenged(world: World) -> Matter:
+async def challenged_case(world: World) -> Matter:
     """Create a case in which the respondent has challenged the investigator."""
     other, case = officer(world, 2), await a_case(world)
-    await taken(other, case, "investigator")
+    await assign_case(other, case, "investigator")
     await do(other, case, "service", STATEMENT)
     return await do(world.as_(Who.FULL), case, "challenge", CHALLENGE)
 

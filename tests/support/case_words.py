@@ -7,7 +7,7 @@ from typing import Any
 
 STATEMENT = {"text": "陈述。"}
 PROVISIONS = ("art_9", "art_13")
-NEEDED = {
+REQUIRED_CAPACITY = {
     "mediation": "mediator",
     "investigation": "investigator",
     "hearing": "decider",
@@ -17,7 +17,7 @@ PROMISE = "PROMISE"
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
+class RandomBodies:
     """A generator of random request bodies for one matter.
 
     ``promises`` holds the numbers of the matter's docket entries that start with a date.
@@ -73,7 +73,7 @@ class Words:
         return {
             "assignment": {
                 "no_conflict": True,
-                "capacity": NEEDED.get(self.status, "investigator"),
+                "capacity": REQUIRED_CAPACITY.get(self.status, "investigator"),
             },
             "challenge": {**STATEMENT, "capacity": "investigator"},
             "rejection": {**STATEMENT, "capacity": "investigator"},

@@ -5,7 +5,7 @@ import re
 import httpx
 
 
-async def credential_of(url: str, member: str) -> tuple[str, str]:
+async def create_client_credentials(url: str, member: str) -> tuple[str, str]:
     """Register an API client as the representative of ``member``, and return its ``client_id`` and
     ``client_secret``.
     """

@@ -9,7 +9,7 @@ DATA = Path(__file__).parents[1] / "data"
 NO_REAL_CONVENTION = "GONGYUE_CONVENTION_TEXT names no file with the real convention"
 
 
-def given(name: str) -> bytes:
+def read_data_file(name: str) -> bytes:
     """Return the contents of the file ``tests/data/<name>``."""
     return (DATA / name).read_bytes()
 

@@ -33,7 +33,7 @@ from shared.http.problems import (
 from shared.kernel.errors import TooOften
 from tests.support.documented import openapi_documents
 
-OF_EVERY_OPERATION = {
+COMMON_ERROR_CODES = {
     kind.code
     for kind in (
         BodyTooLarge,
@@ -71,7 +71,7 @@ class Received(NamedTuple):
 
 
 @contextmanager
-def recording() -> Iterator[set[Received]]:
+def record_responses() -> Iterator[set[Received]]:
     """Record the API responses that any httpx client receives in the block.
 
     Responses from mocks are recognized by their missing security headers and are ignored.
@@ -119,10 +119,10 @@ def _summary(response: httpx.Response, service: str | None) -> Iterator[Received
         yield received._replace(headers=frozenset(h for h in HEADERS if h in response.headers))
 
 
-def undeclared(received: Received) -> str | None:
+def declaration_mismatch(received: Received) -> str | None:
     """Return a message that says how a response differs from its OpenAPI declaration, or None if it matches."""
     operation = _operation_for(received)
-    if operation is None or received.code in OF_EVERY_OPERATION:
+    if operation is None or received.code in COMMON_ERROR_CODES:
         return None
     name, declared = operation["operationId"], operation["responses"].get(str(received.status))
     if received.code is not None:

@@ -9,7 +9,7 @@ CACHE = Path(__file__).parents[2] / ".cache"
 
 
 @contextmanager
-def alone_in(folder: Path) -> Iterator[None]:
+def lock_folder(folder: Path) -> Iterator[None]:
     """Create ``folder`` and hold an exclusive lock on it in the block, so that no other process sees a partial
     download.
     """

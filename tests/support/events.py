@@ -43,7 +43,7 @@ async def add_dead_event(tx: Transaction) -> str:
     return event_id
 
 
-async def put_aside(tx: Transaction, body: bytes = b"no event") -> str:
+async def add_poison_message(tx: Transaction, body: bytes = b"no event") -> str:
     """Store a poison message and return its id. The first release stored such messages during database outages."""
     sha256 = hashlib.sha256(body).hexdigest()
     reason = "it crashed a process"

@@ -7,12 +7,12 @@ from typing import TypeVar
 T = TypeVar("T")
 
 POLL_SECONDS = 0.02
-SHARE_OF_THE_WAIT = 0.05
+BACKOFF_FRACTION = 0.05
 """Fraction of the elapsed time that is added to the polling interval, so that long waits leave the CPU to other
 work.
 """
 
-LONGEST_POLL_SECONDS = 1.0
+MAX_POLL_SECONDS = 1.0
 
 
 async def eventually(probe: Callable[[], Awaitable[T]], *, within: float = 60) -> T:
@@ -26,6 +26,6 @@ async def eventually(probe: Callable[[], Awaitable[T]], *, within: float = 60) -
         before = time()
         if answer := await probe():
             return answer
-        await asyncio.sleep(POLL_SECONDS + min(waited * SHARE_OF_THE_WAIT, 0.5))
-        waited += min(time() - before, LONGEST_POLL_SECONDS)
+        await asyncio.sleep(POLL_SECONDS + min(waited * BACKOFF_FRACTION, 0.5))
+        waited += min(time() - before, MAX_POLL_SECONDS)
     raise AssertionError(f"condition not met within {within} s; last result: {answer!r}")

@@ -12,7 +12,7 @@ import httpx
 import pytest
 
 from deploy.postgres.data_folder import persistent_home
-from tests.support.downloads import alone_in
+from tests.support.downloads import lock_folder
 from tests.support.ports import free_port
 
 
@@ -42,7 +42,7 @@ def running(data: Path, *options: str, is_killed: bool = False) -> Iterator[http
             process.communicate()
 
 
-def remove_server(data: Path) -> None:
+def remove_postgres_files(data: Path) -> None:
     """Remove PostgreSQL's files, which are outside ``data`` if the tests run as root."""
     if (data / "postgres").is_symlink():
         shutil.rmtree((data / "postgres").resolve(), ignore_errors=True)
@@ -53,12 +53,12 @@ def copy_example(data: Path, folders: pytest.TempPathFactory) -> None:
     own = folders.getbasetemp()
     is_worker = "PYTEST_XDIST_WORKER" in os.environ  # noqa: TID251 - set by pytest-xdist
     shared = (own.parent if is_worker else own) / "example"
-    with alone_in(shared):
+    with lock_folder(shared):
         if not (shared / "pgdata").exists():
             with running(shared, "--demo"):
                 pass
             _copy(shared / "postgres" / "pgdata", shared)
-            remove_server(shared)
+            remove_postgres_files(shared)
     _copy(shared / "pgdata", persistent_home(data / "postgres"))
     _copy(shared / "keys", data)
 

@@ -3,9 +3,9 @@
 from typing import Any
 
 from deploy.demo.caller import Caller
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 
-ONE_AGREES = {
+ONE_VOTE_ADOPTS = {
     "key": "amendment.adoption",
     "value": {"numerator": 0, "denominator": 1, "inclusive": False},
     "article": "27",
@@ -19,7 +19,7 @@ async def found_convention(
     """Import, sign and publish the test convention with one founding member, whose legal representative is
     ``signatory``.
     """
-    text = an_import(awaits_founding=True, rule_changes=[ONE_AGREES])
+    text = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
     await secretary.post("/v1/convention/imports", text, expect=201)
     units = [an_initiating_unit(identifier, signatory_sub)]
     await secretary.post("/v1/founding", {"units": units}, expect=201)

@@ -23,7 +23,7 @@ async def running_gateway(
     """
     port = free_port()
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
-        file = _written(Path(name), port, upstream, change)
+        file = _write_configuration(Path(name), port, upstream, change)
         nginx = await asyncio.to_thread(find_tool, "nginx")
         process = await asyncio.create_subprocess_exec(
             nginx.path,
@@ -31,14 +31,16 @@ async def running_gateway(
             env=dict(nginx.environment),
         )
         try:
-            await eventually(lambda: accepts(port))
+            await eventually(lambda: accepts_connections(port))
             yield port
         finally:
             process.terminate()
             await process.wait()
 
 
-def _written(folder: Path, port: int, upstream: int, change: Callable[[str], str]) -> Path:
+def _write_configuration(
+    folder: Path, port: int, upstream: int, change: Callable[[str], str]
+) -> Path:
     """Write the nginx configuration, adapted to local paths and ports, into ``folder`` and return the file's path."""
     folder.chmod(0o777)  # the workers run as another user if nginx is started by root
     configuration = change(CONFIGURATION.read_text())
@@ -54,7 +56,7 @@ def _written(folder: Path, port: int, upstream: int, change: Callable[[str], str
     return file
 
 
-async def accepts(port: int) -> bool:
+async def accepts_connections(port: int) -> bool:
     """Check whether a server accepts connections on ``port`` of 127.0.0.1."""
     try:
         _, writer = await asyncio.open_connection("127.0.0.1", port)

@@ -16,7 +16,7 @@ class Effect:
 
 
 @dataclass(slots=True)
-class Verdict:
+class EffectComparison:
     """The differences between the expected and the actual effects of published events."""
 
     lost: set[Effect] = field(default_factory=set)
@@ -32,11 +32,11 @@ class Verdict:
         return not (self.lost or self.unexpected or self.doubled or self.out_of_order)
 
 
-def judge(announced: Iterable[Effect], effects: Iterable[Effect]) -> Verdict:
+def compare_effects(expected: Iterable[Effect], effects: Iterable[Effect]) -> EffectComparison:
     """Compare the ``expected`` effects of published events with the actual ``effects``, given in the order they
     occurred.
     """
-    wanted, verdict = set(announced), Verdict()
+    wanted, verdict = set(expected), EffectComparison()
     seen: Counter[Effect] = Counter()
     last: dict[str, int] = defaultdict(int)
     for effect in effects:

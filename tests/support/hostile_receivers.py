@@ -33,7 +33,7 @@ class Received:
 
 
 @dataclass(slots=True)
-class Zoo:
+class MockReceivers:
     """The running mock webhook receivers. ``connections`` counts all accepted connections."""
 
     scheme: str
@@ -47,7 +47,7 @@ class Zoo:
         """Return the URL of a receiver with this behavior, for example ``ok``, ``status/503`` or ``late/14``."""
         if behaviour == "slow_tls":
             return f"https://{host}:{self.mute_port}/slow_tls"
-        assert behaviour.partition("/")[0] in SCRIPTS.keys() | ANSWERS.keys(), behaviour
+        assert behaviour.partition("/")[0] in SCRIPTS.keys() | HANDLERS.keys(), behaviour
         return f"{self.scheme}://{host}:{self.port}/{behaviour}"
 
     def requests(self, behaviour: str) -> list[Received]:
@@ -88,22 +88,24 @@ class Zoo:
             self.received.append(request)
             if request.behaviour in SCRIPTS:
                 return await SCRIPTS[request.behaviour].play(writer)
-            await ANSWERS[request.behaviour](Turn(self, request, writer))
+            await HANDLERS[request.behaviour](Exchange(self, request, writer))
 
 
 @asynccontextmanager
-async def running_receivers(tls: ssl.SSLContext | None = None) -> AsyncIterator[Zoo]:
+async def running_receivers(tls: ssl.SSLContext | None = None) -> AsyncIterator[MockReceivers]:
     """Run the mock webhook receivers for the duration of the block. They use TLS if ``tls`` is given."""
-    zoo = Zoo("https" if tls else "http")
+    receivers = MockReceivers("https" if tls else "http")
     async with (
-        await asyncio.start_server(zoo.receive, LOOPBACK, 0, ssl=tls, backlog=1024) as main,
-        await asyncio.start_server(zoo.ignore, LOOPBACK, 0, backlog=1024) as mute,
+        await asyncio.start_server(receivers.receive, LOOPBACK, 0, ssl=tls, backlog=1024) as main,
+        await asyncio.start_server(receivers.ignore, LOOPBACK, 0, backlog=1024) as mute,
     ):
-        zoo.port, zoo.mute_port = (server.sockets[0].getsockname()[1] for server in (main, mute))
+        receivers.port, receivers.mute_port = (
+            server.sockets[0].getsockname()[1] for server in (main, mute)
+        )
         try:
-            yield zoo
+            yield receivers
         finally:
-            await zoo.leave()
+            await receivers.leave()
 
 
 async def _read(reader: asyncio.StreamReader) -> Received:
@@ -173,10 +175,10 @@ SCRIPTS = {
 """Fixed raw responses by behavior name. The gzip bomb is 200 kB long and decompresses to 200 MB."""
 
 
-class Turn(NamedTuple):
+class Exchange(NamedTuple):
     """A request awaiting its response, on a keep-alive connection."""
 
-    zoo: Zoo
+    zoo: MockReceivers
     request: Received
     writer: asyncio.StreamWriter
 
@@ -187,44 +189,46 @@ class Turn(NamedTuple):
         await self.writer.drain()
 
 
-async def ok(turn: Turn) -> None:
+async def ok(exchange: Exchange) -> None:
     """Respond with 200 and a small body."""
-    await turn.answer(200, b'{"ok":true}')
+    await exchange.answer(200, b'{"ok":true}')
 
 
-async def status(turn: Turn) -> None:
+async def status(exchange: Exchange) -> None:
     """Respond with the status code given in the path, as in ``status/410``."""
-    code = int(turn.request.argument)
-    await turn.answer(code, b"" if code in {204, 304} else b"because")
+    code = int(exchange.request.argument)
+    await exchange.answer(code, b"" if code in {204, 304} else b"because")
 
 
-async def late(turn: Turn) -> None:
+async def late(exchange: Exchange) -> None:
     """Respond with 200 after the number of seconds given in the path, as in ``late/14``."""
-    await asyncio.sleep(float(turn.request.argument))
-    await turn.answer(200)
+    await asyncio.sleep(float(exchange.request.argument))
+    await exchange.answer(200)
 
 
-async def retry_after(turn: Turn) -> None:
+async def retry_after(exchange: Exchange) -> None:
     """Respond with 429 and the percent-encoded ``Retry-After`` value given in the path, as in ``retry_after/120``."""
-    await turn.answer(429, b"", f"Retry-After: {turn.request.argument}")
+    await exchange.answer(429, b"", f"Retry-After: {exchange.request.argument}")
 
 
-async def redirect(turn: Turn) -> None:
+async def redirect(exchange: Exchange) -> None:
     """Redirect to the ``ok`` receiver with the status code given in the path, as in ``redirect/308``."""
-    await turn.answer(int(turn.request.argument), b"", f"Location: {turn.zoo.url('ok')}")
+    await exchange.answer(
+        int(exchange.request.argument), b"", f"Location: {exchange.zoo.url('ok')}"
+    )
 
 
-async def echo(turn: Turn) -> None:
+async def echo(exchange: Exchange) -> None:
     """Respond with 200 and the request's headers and body as JSON."""
-    request = {"headers": dict(turn.request.headers), "body": turn.request.body.decode()}
-    await turn.answer(200, json.dumps(request).encode())
+    request = {"headers": dict(exchange.request.headers), "body": exchange.request.body.decode()}
+    await exchange.answer(200, json.dumps(request).encode())
 
 
-async def never(_: Turn) -> None:
+async def never(_: Exchange) -> None:
     """Never respond, and keep the connection open."""
     await asyncio.Event().wait()
 
 
-ANSWERS = {
+HANDLERS = {
     answer.__name__: answer for answer in (ok, status, late, retry_after, redirect, echo, never)
 }

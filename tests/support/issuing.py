@@ -36,12 +36,12 @@ class SigningKey:
         return {**self._engine.to_jwk(self.private, as_dict=True), "kid": self.kid}
 
     def sign(self, header: str, claims: str) -> str:
-        signed = part(header) + "." + part(claims)
+        signed = encode_segment(header) + "." + encode_segment(claims)
         signature = self._engine.sign(signed.encode(), self.private)
         return signed + "." + base64url_encode(signature).decode()
 
 
-def part(text: str) -> str:
+def encode_segment(text: str) -> str:
     return base64url_encode(text.encode()).decode()
 
 
@@ -49,7 +49,7 @@ ED = SigningKey("ed", "EdDSA", ed25519.Ed25519PrivateKey.generate())
 EC = SigningKey("ec", "ES256", ec.generate_private_key(ec.SECP256R1()))
 RSA = SigningKey("rsa", "RS256", rsa.generate_private_key(65537, 2048))
 SHORT_RSA = SigningKey("short", "RS256", rsa.generate_private_key(65537, 1024))
-STRANGER = SigningKey("ed", "EdDSA", ed25519.Ed25519PrivateKey.generate())
+UNTRUSTED_KEY = SigningKey("ed", "EdDSA", ed25519.Ed25519PrivateKey.generate())
 KEY_SET = {"keys": [ED.jwk(), EC.jwk(), RSA.jwk(), SHORT_RSA.jwk()]}
 
 Members = dict[str, Any]
@@ -78,7 +78,7 @@ def without_header(name: str) -> str:
     return token(header={n: value for n, value in header_of().items() if n != name})
 
 
-def written(claims: str) -> str:
+def token_with_raw_claims(claims: str) -> str:
     """Return a signed token whose claims end with the raw text ``claims``, which may be invalid JSON or repeat a
     key.
     """
@@ -122,7 +122,7 @@ class Clock:
         return self.now
 
 
-class Bench:
+class VerifierHarness:
     """A ``TokenVerifier`` wired to a fake clock and a mock JWKS server."""
 
     def __init__(

@@ -66,7 +66,7 @@ def replacements() -> list[dict[str, Any]]:
     return [{"kind": "replace", "id": id, "texts": {"zh": prose(1_500)[::-1]}} for id in ids]
 
 
-def slip(questions: int = 1_000) -> str:
+def reply_slip(questions: int = 1_000) -> str:
     """Return a circular's reply form (reply slip) whose questions can all be answered in every row."""
     return "\n".join(["每人", *names(questions)])
 
@@ -95,9 +95,9 @@ def merged_notes(rows: int = 3_000, notes: int = 20) -> bytes:
 
 
 def _plain_list(rows: int) -> str:
-    draw = random.Random(1)
+    rng = random.Random(1)
     lines = (
-        f"示例{number}有限公司,{invented_identifier(draw)},product_maker,张磊,a@unit.example,2014-08-21"
+        f"示例{number}有限公司,{invented_identifier(rng)},product_maker,张磊,a@unit.example,2014-08-21"
         for number in range(rows)
     )
     header = "legal_name_zh,identifier,sectors,legal_representative,contact_email,acceded_on"

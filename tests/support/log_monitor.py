@@ -23,17 +23,17 @@ def root(leaves: list[bytes]) -> bytes:
     return node(root(leaves[:half]), root(leaves[half:]))
 
 
-def proved(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:
+def root_from_proof(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:
     """Return the Merkle tree root computed from a leaf hash and its inclusion proof."""
     if size == 1:
         return leaf
     half, (*below, sibling) = 1 << (size - 1).bit_length() - 1, path
     if index < half:
-        return node(proved(leaf, index, half, below), sibling)
-    return node(sibling, proved(leaf, index - half, size - half, below))
+        return node(root_from_proof(leaf, index, half, below), sibling)
+    return node(sibling, root_from_proof(leaf, index - half, size - half, below))
 
 
-class Rewritten(Exception):
+class LogRewritten(Exception):
     """Raised when the log's entries contradict a checkpoint that it has published."""
 
 
@@ -84,5 +84,5 @@ class LogMonitor:
         self.kept.setdefault(size, head)
         for seen, then in self.kept.items():
             if seen > size or root(leaves[:seen]) != then:
-                raise Rewritten(f"{seen} entries")
+                raise LogRewritten(f"{seen} entries")
         return entries

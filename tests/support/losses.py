@@ -25,19 +25,19 @@ _UNDELIVERED: Mapping[Literal["webhook", "message"], str] = {
 }
 
 
-def heard() -> Mapping[Pair, Sequence[str]]:
+def subscribed_event_types() -> Mapping[Pair, Sequence[str]]:
     """Return the event types for each ``(publisher, consumer)`` pair, according to the event catalog."""
     types: dict[Pair, list[str]] = defaultdict(list)
     publishers = {t: e.publisher for t, e in CATALOG.items() if not t.endswith(REPLAY_REQUESTED)}
-    for listener in {name for entry in CATALOG.values() for name in entry.listeners}:
-        bindings = bindings_of(listener)
+    for consumer in {name for entry in CATALOG.values() for name in entry.listeners}:
+        bindings = bindings_of(consumer)
         for type, publisher in publishers.items():
             if any(topic_matches(binding, type) for binding in bindings):
-                types[publisher, listener].append(type)
+                types[publisher, consumer].append(type)
     return types
 
 
-def losses(rows: Rows) -> list[str]:
+def find_losses(rows: Rows) -> list[str]:
     """Return a message for each problem: unhandled events, handled events that were never published, undelivered
     webhooks.
 
@@ -46,33 +46,33 @@ def losses(rows: Rows) -> list[str]:
     return [*_lost_events(rows), *_lost_webhooks(rows)]
 
 
-def counted(rows: Rows) -> str:
+def delivery_summary(rows: Rows) -> str:
     """Return a one-line summary of the numbers of published events and webhook deliveries."""
     events = ", ".join(
-        f"{len(_announced(rows, publisher, types))} of {publisher} by {listener}"
-        for (publisher, listener), types in sorted(heard().items())
+        f"{len(_published_ids(rows, publisher, types))} of {publisher} by {consumer}"
+        for (publisher, consumer), types in sorted(subscribed_event_types().items())
     )
     webhooks = len(rows("notifications", "SELECT id FROM webhook_deliveries"))
     return f"events published and handled: {events}; webhooks delivered: {webhooks}"
 
 
 def _lost_events(rows: Rows) -> Iterator[str]:
-    for (publisher, listener), types in sorted(heard().items()):
-        announced = _announced(rows, publisher, types)
+    for (publisher, consumer), types in sorted(subscribed_event_types().items()):
+        published = _published_ids(rows, publisher, types)
         handled = rows(
-            listener,
+            consumer,
             f"SELECT event_id FROM incoming_events WHERE type IN ({_quoted(types)})"
             f" AND source = '{publisher}' AND status = 'done'",
         )
-        if announced - handled:
-            yield f"{listener} has not handled {len(announced - handled)} events of {publisher}"
-        if handled - announced:
-            yield f"{listener} has handled {len(handled - announced)} events that {publisher} did not publish"
-        if not announced and types != [RegisterChangeRefused.type]:  # published only after an error
-            yield f"{publisher} has published no events for {listener}"
+        if published - handled:
+            yield f"{consumer} has not handled {len(published - handled)} events of {publisher}"
+        if handled - published:
+            yield f"{consumer} has handled {len(handled - published)} events that {publisher} did not publish"
+        if not published and types != [RegisterChangeRefused.type]:  # published only after an error
+            yield f"{publisher} has published no events for {consumer}"
 
 
-def _announced(rows: Rows, publisher: str, types: Sequence[str]) -> set[str]:
+def _published_ids(rows: Rows, publisher: str, types: Sequence[str]) -> set[str]:
     return rows(publisher, f"SELECT event_id FROM outgoing_events WHERE type IN ({_quoted(types)})")
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from aiosmtpd.smtp import SMTP, Envelope
 
-LATE_SECONDS = 600
+MAX_DATE_SKEW_SECONDS = 600
 
 
 class Mailbox:
@@ -61,7 +61,7 @@ class Mailbox:
         email = message_from_bytes(envelope.content, policy=policy.default)
         assert isinstance(email, EmailMessage)
         assert envelope.rcpt_tos == [email["To"]]
-        if error := fault_in(email, envelope.content):
+        if error := rejection_reason(email, envelope.content):
             return f"550 5.7.1 {error}"
         self.received.append(email)
         if email["To"] not in self.slow_recipients:
@@ -73,11 +73,14 @@ class Mailbox:
         return [email for email in self.received if email["To"] == address]
 
 
-def fault_in(email: EmailMessage, content: bytes) -> str | None:
+def rejection_reason(email: EmailMessage, content: bytes) -> str | None:
     """Return the reason why large providers would reject the e-mail or treat it as spam, or None if there is none."""
     if not email["Message-ID"]:
         return "Messages missing a valid Message-ID header are not accepted"
-    if not email["Date"] or abs(email["Date"].datetime.timestamp() - time.time()) > LATE_SECONDS:
+    if (
+        not email["Date"]
+        or abs(email["Date"].datetime.timestamp() - time.time()) > MAX_DATE_SKEW_SECONDS
+    ):
         return "The Date is not the time at which the message was sent"
     if bool(email["List-Unsubscribe"]) != bool(email["List-Id"]):
         return "Incomplete mailing list headers"

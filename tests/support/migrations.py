@@ -22,7 +22,7 @@ from shared.db.migrations import upgrade as migrate
 from shared.service import Service
 from tests.support.postgres import TestPostgres
 
-_SHORTER = (
+_ABBREVIATIONS = (
     (r"sa\.String\(length=64, collation='C'\)", "ID"),
     (r"sa\.DateTime\(timezone=True\)", "INSTANT"),
     (r"sa\.(\w+)\(\)(?=, |\))", r"sa.\1"),
@@ -52,7 +52,7 @@ def downgrade() -> None:
 '''
 
 
-async def steps(url: str, tables: Sequence[sa.MetaData]) -> tuple[str, str]:
+async def migration_steps(url: str, tables: Sequence[sa.MetaData]) -> tuple[str, str]:
     """Return the bodies of ``upgrade()`` and ``downgrade()`` that migrate the database at ``url`` to ``tables`` and
     back.
 
@@ -81,14 +81,14 @@ def _plain_type(kind: str, item: Any, _context: AutogenContext) -> str | Literal
     """Render the project's column types as plain SQLAlchemy types, so that changing them does not affect old
     migrations.
     """
-    is_resource_error = isinstance(item, sa.TypeDecorator) and type(item).__module__.startswith(
+    is_project_type = isinstance(item, sa.TypeDecorator) and type(item).__module__.startswith(
         "shared."
     )
-    return f"sa.{item.impl!r}" if kind == "type" and is_resource_error else False
+    return f"sa.{item.impl!r}" if kind == "type" and is_project_type else False
 
 
 def _shortened(code: str) -> str:
-    for long, short in _SHORTER:
+    for long, short in _ABBREVIATIONS:
         code = re.sub(long, short, code)
     lines = (line for line in code.splitlines() if line.strip() and "# ###" not in line)
     return "\n".join(f"    {line}" if not line.startswith("    ") else line for line in lines)
@@ -101,11 +101,11 @@ def next_revision(service: Service, url: str) -> str:
     before = len(list((service.migrations / "versions").glob("*.py")))
     if before:
         migrate(url, service.migrations)
-        upgrade, downgrade = asyncio.run(steps(url, service.tables))
+        upgrade, downgrade = asyncio.run(migration_steps(url, service.tables))
         imports = ""
     else:
         asyncio.run(_create_common(url, keeps_roster=service.keeps_roster))
-        upgrade, _ = asyncio.run(steps(url, service.tables))
+        upgrade, _ = asyncio.run(migration_steps(url, service.tables))
         common = f"create_common_tables(keeps_roster={service.keeps_roster})"
         upgrade = f"    {common}\n    create_searchable()\n{upgrade}"
         downgrade = "    drop_all_tables()\n    drop_searchable()"

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from tests.support.downloads import CACHE, alone_in
+from tests.support.downloads import CACHE, lock_folder
 
 FOLDER = CACHE / "node"
 INSTALL = ("--ignore-scripts", "--no-audit", "--no-fund")
@@ -21,7 +21,7 @@ def node_with(*packages: str) -> str:
     if node is None or npm is None:
         pytest.skip("needs node and npm")
     installed = FOLDER / "installed"
-    with alone_in(FOLDER):
+    with lock_folder(FOLDER):
         known = installed.read_text().split() if installed.exists() else []
         if missing := [package for package in packages if package not in known]:
             command = [npm, "install", "--prefix", str(FOLDER), *INSTALL, *missing]

@@ -14,19 +14,19 @@ from shared.contracts.membership import Ending
 from shared.db.database import Database
 from shared.db.event_tables import test_clock
 from shared.db.migrations import upgrade
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Scope, Subject
 from shared.service import Service
 from shared.settings import ServiceSettings, SuiteSettings
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, SUITE, RunningApp
 from tests.support.timers import run_timer
 
 
-async def migrated(
+async def migrated_service(
     postgres: TestPostgres,
     declare: Callable[[Any, SuiteSettings], Service],
     settings: type[ServiceSettings],
@@ -85,7 +85,7 @@ class RosterOffice(ServiceOffice):
 
     def __init__(self, app: RunningApp, service: Service, now: datetime) -> None:
         super().__init__(app, service)
-        self.register = MadeUpRegister(now)
+        self.register = FakeRegister(now)
         self.secretary = app.as_("secretary", Role.SECRETARY)
         self.mandates: dict[str, str] = {}
         self._told = 0
@@ -101,7 +101,7 @@ class RosterOffice(ServiceOffice):
 
     async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
         """Apply register changes as the service does when it receives them."""
-        await enter_changes(tx, changes)
+        await apply_register_changes(tx, changes)
 
     async def member(self, *sectors: str, scope: Scope, former: str | None = None) -> str:
         """Add a member with a representative, or readmit the ``former`` member, and return the member id."""

@@ -13,20 +13,20 @@ VERIFIER = "a" * 43
 CHALLENGE = urlsafe_b64encode(sha256(VERIFIER.encode()).digest()).decode().rstrip("=")
 
 
-def authorize(**changes: str) -> str:
+def authorization_url(**changes: str) -> str:
     """Return the authorization URL, with a PKCE challenge, to which the app redirects its user."""
-    asked = {"client_id": "pages", "redirect_uri": f"{PORTAL}/signed-in", "scope": "openid"}
-    asked |= {"code_challenge": CHALLENGE, "code_challenge_method": "S256"}
-    return f"/issuer/authorize?{urlencode(asked | changes)}"
+    params = {"client_id": "pages", "redirect_uri": f"{PORTAL}/signed-in", "scope": "openid"}
+    params |= {"code_challenge": CHALLENGE, "code_challenge_method": "S256"}
+    return f"/issuer/authorize?{urlencode(params | changes)}"
 
 
-def for_code(back: httpx.Response) -> dict[str, str]:
+def code_exchange_form(back: httpx.Response) -> dict[str, str]:
     """Return the token request form that exchanges the authorization code in the redirect response ``back``."""
     code = httpx.URL(back.headers["location"]).params["code"]
     return {"grant_type": "authorization_code", "code": code, "code_verifier": VERIFIER}
 
 
-def for_renewal(tokens: dict[str, Any]) -> dict[str, str]:
+def refresh_form(tokens: dict[str, Any]) -> dict[str, str]:
     """Return the token request form that uses the refresh token in ``tokens``."""
     return {"grant_type": "refresh_token", "refresh_token": tokens["refresh_token"]}
 

@@ -9,7 +9,7 @@ PATH = "/v1/oversight-reports"
 REPORT = {"text": "秘书处人员未回避。"}
 
 
-def a_sealed_message() -> str:
+def an_encrypted_message() -> str:
     """Return a base64-encoded message that is encrypted with a random key."""
     return base64.b64encode(Sealer("", "").seal(REPORT, new_code()).sealed).decode()
 
@@ -34,7 +34,7 @@ async def list_oversight_reports(_: World) -> Request:
 async def answer_oversight_report(world: World) -> Request:
     filed = await world.as_(Who.PUBLIC).post(PATH, REPORT, expect=201)
     path = f"{PATH}/ovs_{filed['receipt']['sha256'][:32]}/answer"
-    return Request("POST", path, Who.AUTHORITY, {"sealed": a_sealed_message()})
+    return Request("POST", path, Who.AUTHORITY, {"sealed": an_encrypted_message()})
 
 
 OVERSIGHT_REQUESTS = (

@@ -14,7 +14,7 @@ from tests.support.supervised import supervised
 
 
 @asynccontextmanager
-async def side(
+async def running_event_pipeline(
     name: str,
     database: Database,
     bus: Bus,
@@ -30,9 +30,11 @@ async def side(
         yield ingestor
 
 
-async def hear(database: Database, handlers: EventHandlers, announced: Sequence[Envelope]) -> None:
+async def consume_events(
+    database: Database, handlers: EventHandlers, events: Sequence[Envelope]
+) -> None:
     """Store ``events`` in the event inbox in this order, then run the handlers until nothing more can be handled."""
     handler = EventDispatcher(database, handlers)
-    await Ingestor(database, handler).ingest([event.to_json() for event in announced])
+    await Ingestor(database, handler).ingest([event.to_json() for event in events])
     while await handler.handle_waiting():
         pass

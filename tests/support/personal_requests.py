@@ -8,13 +8,13 @@ from tests.support.world import Request, Who, World
 DELETIONS = "/v1/deletion-requests"
 
 
-def _of_somebody() -> dict[str, str]:
+def _unknown_person() -> dict[str, str]:
     return {"person_email": f"{new_id('sub')}@unit.example"}
 
 
-async def a_request(world: World) -> str:
+async def a_deletion_request(world: World) -> str:
     """Create a deletion request as a registrar, for a person with no stored data, and return its API path."""
-    return path_of(await world.as_(Who.REGISTRAR).post(DELETIONS, _of_somebody(), expect=201))
+    return path_of(await world.as_(Who.REGISTRAR).post(DELETIONS, _unknown_person(), expect=201))
 
 
 async def request_deletion(_: World) -> Request:
@@ -26,15 +26,17 @@ async def list_deletion_requests(_: World) -> Request:
 
 
 async def read_deletion_request(world: World) -> Request:
-    return get(await a_request(world), Who.REGISTRAR)
+    return get(await a_deletion_request(world), Who.REGISTRAR)
 
 
 async def delete_personal_data(world: World) -> Request:
-    return post(f"{await a_request(world)}/deletion", Who.REGISTRAR)
+    return post(f"{await a_deletion_request(world)}/deletion", Who.REGISTRAR)
 
 
 async def close_deletion_request(world: World) -> Request:
-    return post(f"{await a_request(world)}/closing", Who.REGISTRAR, {"reasons": "未能核实身份。"})
+    return post(
+        f"{await a_deletion_request(world)}/closing", Who.REGISTRAR, {"reasons": "未能核实身份。"}
+    )
 
 
 PERSONAL_REQUESTS = (

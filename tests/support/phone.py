@@ -9,7 +9,7 @@ from tests.support.eventually import eventually
 STEP = 30
 
 
-class Phone:
+class AuthenticatorApp:
     """A TOTP authenticator app that never returns the same code twice.
 
     The server accepts each code only once, but also accepts the codes of the previous and the next 30-second step.

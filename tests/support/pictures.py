@@ -18,9 +18,9 @@ from tests.support.browser import chromium
 FOLDER = Path("docs/pictures")
 FILES = {"en": "ballot.png", "zh": "ballot.zh-CN.png"}
 WIDTH, MARGIN = 1280, 24
-LEFT_OUT = ".people, .try { display: none !important }"
+HIDING_CSS = ".people, .try { display: none !important }"
 
-OF_THE_MANUAL = {
+HELP_SCREENSHOTS = {
     "home": ("secretary", "/", ".work", "main > section"),
     "import": ("registrar", "/imports", "main .card", "main .card"),
     "application": ("registrar", "/try/application", "main .over", "main .actions"),
@@ -34,18 +34,18 @@ NARROW, WITH_MENU = 720, 960
 """Screenshot widths in pixels. Narrow screenshots are readable on a phone and make small files."""
 
 
-async def take_for_the_manual(page: Page, url: str, language: str) -> None:
+async def take_help_screenshots(page: Page, url: str, language: str) -> None:
     """Take the Help screenshots in one language and save them in the portal's static files, which every deployment
     has.
     """
-    for name, (person, path, first, last) in OF_THE_MANUAL.items():
+    for name, (person, path, first, last) in HELP_SCREENSHOTS.items():
         width = WITH_MENU if first == ".work" else NARROW
         await page.set_viewport_size({"width": width, "height": 2000})
         await page.goto(f"{url}/sign-in?login_hint={person}&to=/{language}{path}")
         if name == "replies":
             await page.get_by_role("link", name=INVITATION["title"][language]).click()
             await page.goto(f"{page.url}/replies")
-        await page.add_style_tag(content=LEFT_OUT)
+        await page.add_style_tag(content=HIDING_CSS)
         await page.evaluate("scrollTo(0, 0)")
         start, end = [await page.locator(one).first.bounding_box() for one in (first, last)]
         assert start
@@ -68,14 +68,14 @@ async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
         page = await browser.new_page(viewport={"width": WIDTH, "height": WIDTH}, bypass_csp=True)
         for language, name in FILES.items():
             await page.goto(f"{suite.url}/{language}/try/vote")
-            await page.add_style_tag(content=LEFT_OUT)
+            await page.add_style_tag(content=HIDING_CSS)
             await page.evaluate("scrollTo(0, 0)")
             end = await page.locator(".law").evaluate("law => law.getBoundingClientRect().bottom")
             await page.screenshot(
                 path=FOLDER / name, clip={"x": 0, "y": 0, "width": WIDTH, "height": end + MARGIN}
             )
         for language in FILES:
-            await take_for_the_manual(page, suite.url, language)
+            await take_help_screenshots(page, suite.url, language)
 
 
 def main() -> None:

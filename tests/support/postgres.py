@@ -24,7 +24,7 @@ ZONE = ZoneInfo("Asia/Shanghai")
 SEARCHABLE = Path(searching.__file__).with_name("searchable.sql").read_text("utf-8")
 FOLDER = "gongyue-test-"
 MEMORY_BYTES = 4 * 1024**3
-DROPPED_TOGETHER = 20
+DROP_BATCH_SIZE = 20
 SHARED_TABLES = (event_tables.metadata, roster.metadata, rulebooks.metadata)
 
 
@@ -77,7 +77,7 @@ class TestPostgres:
         yield
         self._unused += self._in_use[before:]
         del self._in_use[before:]
-        if len(self._unused) >= DROPPED_TOGETHER:
+        if len(self._unused) >= DROP_BATCH_SIZE:
             self.server.drop_databases(self._unused)
             self._unused.clear()
 
@@ -87,7 +87,7 @@ class TestPostgres:
 
 
 @asynccontextmanager
-async def connected(url: str) -> AsyncIterator[asyncpg.Connection]:
+async def raw_connection(url: str) -> AsyncIterator[asyncpg.Connection]:
     """Open a raw asyncpg connection to the database at ``url`` for the duration of the block."""
     connection = await asyncpg.connect(url.replace("+asyncpg", "", 1))
     try:

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 
 
-class Kept:
+class RestartingWorker:
     """A worker subprocess that is restarted whenever it exits."""
 
     def __init__(self, arguments: Sequence[str]) -> None:
@@ -38,9 +38,9 @@ class Kept:
 
 
 @asynccontextmanager
-async def kept(*commands: Sequence[str]) -> AsyncIterator[list[Kept]]:
+async def running_workers(*commands: Sequence[str]) -> AsyncIterator[list[RestartingWorker]]:
     """Run an auto-restarting worker process for each argument list in ``commands`` for the duration of the block."""
-    workers = [Kept(arguments) for arguments in commands]
+    workers = [RestartingWorker(arguments) for arguments in commands]
     tasks = [asyncio.create_task(worker.keep()) for worker in workers]
     try:
         yield workers

@@ -16,7 +16,7 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.notifications.conftest import Office
 from tests.support.log_monitor import LogMonitor
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.suite import SUITE, running
 
 SEED = bytes(range(32))
@@ -43,7 +43,7 @@ def monitor(office: Office, series: int = 1, seed: bytes = SEED) -> LogMonitor:
     return LogMonitor(office.app.http, url, LogKey(f"{ORIGIN}/{series}", seed).verifier)
 
 
-async def publish(office: Office) -> None:
+async def sign_checkpoint_now(office: Office) -> None:
     """Make the public log sign a new checkpoint now, as if an hour had passed."""
     async with office.database.begin() as tx:
         await tx.run(text("UPDATE log_state SET signed_at = '-infinity'"))
@@ -53,4 +53,4 @@ async def publish(office: Office) -> None:
 async def deliver(office: Office, event: Event, sequence: int = 1) -> None:
     """Have the notifications service consume an event from another service."""
     sent = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
-    await hear(office.database, office.service.handlers, [sent])
+    await consume_events(office.database, office.service.handlers, [sent])

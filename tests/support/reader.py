@@ -13,7 +13,7 @@ from shared.kernel.actor import Role
 from tests.support.topologies import Suite
 
 
-class Reader:
+class PortalClient:
     """A portal client signed in as ``sub``, or anonymous without it. ``api`` is an API client for the same person."""
 
     def __init__(
@@ -26,7 +26,7 @@ class Reader:
         self._http = suite.http
 
     @classmethod
-    def of_unit(cls, suite: Suite, unit: str) -> "Reader":
+    def of_unit(cls, suite: Suite, unit: str) -> "PortalClient":
         """Return a portal client for the legal representative of the imported member ``unit``."""
         return cls(suite, f"dev:{unit}", member=unit)
 

@@ -51,7 +51,7 @@ class Reply:
     retry_after: str | None = None
 
 
-def confirming(request: Received) -> Reply:
+def echo_challenge(request: Received) -> Reply:
     """Respond like a working receiver: echo the challenge of a verification request, and accept all other webhooks."""
     challenge = json.loads(request.body)["data"].get("challenge")
     return Reply() if challenge is None else Reply(200, challenge.encode())
@@ -80,7 +80,7 @@ class Receiver:
 
 
 @asynccontextmanager
-async def receiving(
+async def running_receiver(
     behave: Callable[[Received], Reply] = lambda _request: Reply(),
     tls: ssl.SSLContext | None = None,
 ) -> AsyncIterator[Receiver]:

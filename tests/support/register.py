@@ -27,7 +27,7 @@ C = TypeVar("C", bound=RegisterChange)
 SECTORS = tuple(sector.key for sector in REFERENCE_RULEBOOK.sectors)
 
 
-class MadeUpRegister:
+class FakeRegister:
     """An in-memory member register that generates change events with consecutive versions.
 
     ``now`` is the time at which the next change is recorded.

@@ -16,7 +16,7 @@ class DatedValue:
 
 
 @dataclass(slots=True)
-class UnitRules:
+class UnitHistory:
     """The expected register history of one organization.
 
     ``memberships`` holds ``(joining date, leaving date)`` pairs. ``names`` and ``chairs`` are in the order they were
@@ -52,13 +52,13 @@ class UnitRules:
         return any(first <= day and (end is None or day < end) for first, end in self.memberships)
 
 
-def on(day: date, values: list[DatedValue]) -> str:
+def value_on(day: date, values: list[DatedValue]) -> str:
     """Return the value in effect on ``day``. Among values with the same effective date, the last one recorded wins."""
     order = [(one.since, place, one.value) for place, one in enumerate(values) if one.since <= day]
     return max(order)[2]
 
 
-def renamings(unit: UnitRules) -> Iterator[tuple[date, str, str]]:
+def renamings(unit: UnitHistory) -> Iterator[tuple[date, str, str]]:
     """Yield ``(date, old name, new name)`` for each name change that took effect.
 
     A scheduled change that was replaced before its effective date is skipped.

@@ -14,7 +14,7 @@ from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 RELEASED = ("aa3fd47", "1e62f0d", "4706886b")
 """The released commits, oldest first."""
 
-LATER = """
+NEXT_MIGRATION = """
 from alembic import op
 revision, down_revision = "{number:04}", "{before}"
 def upgrade():
@@ -24,7 +24,7 @@ def upgrade():
 """
 
 
-def release_of(revision: str, folder: Path) -> Path:
+def extract_release(revision: str, folder: Path) -> Path:
     """Extract the code, docs and tests of the git commit ``revision`` into ``folder``. Skip the test if it is
     missing.
     """
@@ -49,7 +49,7 @@ def next_release(services: Sequence[Service], folder: Path) -> Path:
         shutil.copytree(ROOT / package, folder / package)
     for service in services:
         before = newest_revision(service.migrations)
-        revision = LATER.format(
+        revision = NEXT_MIGRATION.format(
             number=int(before) + 1,
             before=before,
             tables=[table for metadata in service.tables for table in metadata.tables],

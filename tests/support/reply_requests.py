@@ -12,7 +12,7 @@ FILE: dict[str, Any] = {
 }
 
 
-async def _slip(world: World) -> str:
+async def _notice_with_reply_slip(world: World) -> str:
     """Issue a circular with a reply form to the member ``world.own``, and return the id of its notice."""
     audience = {"kind": "members", "members": [world.own]}
     slip = "是否参加：参加/不参加\n盖章件：文件"
@@ -22,11 +22,17 @@ async def _slip(world: World) -> str:
 
 
 async def reply_to_notice(world: World) -> Request:
-    return Request("PUT", f"/v1/inbox/{await _slip(world)}/reply", Who.FULL, REPLY)
+    return Request(
+        "PUT", f"/v1/inbox/{await _notice_with_reply_slip(world)}/reply", Who.FULL, REPLY
+    )
 
 
 async def add_reply_file(world: World) -> Request:
-    return post(f"/v1/inbox/{await _slip(world)}/reply/files?title=a.pdf", Who.FULL, **FILE)
+    return post(
+        f"/v1/inbox/{await _notice_with_reply_slip(world)}/reply/files?title=a.pdf",
+        Who.FULL,
+        **FILE,
+    )
 
 
 async def download_reply_file(world: World) -> Request:
@@ -35,12 +41,14 @@ async def download_reply_file(world: World) -> Request:
 
 
 async def enter_reply(world: World) -> Request:
-    path = f"/v1/notices/{await _slip(world)}/replies/{world.own}"
+    path = f"/v1/notices/{await _notice_with_reply_slip(world)}/replies/{world.own}"
     return Request("PUT", path, Who.SECRETARY, REPLY)
 
 
 async def enter_reply_file(world: World) -> Request:
-    path = f"/v1/notices/{await _slip(world)}/replies/{world.own}/files?title=a.pdf"
+    path = (
+        f"/v1/notices/{await _notice_with_reply_slip(world)}/replies/{world.own}/files?title=a.pdf"
+    )
     return post(path, Who.SECRETARY, **FILE)
 
 

@@ -25,7 +25,7 @@ MAY_BE_SKIPPED = (
 SCENARIOS = Path(__file__).parents[1] / "e2e"
 MAIN_JOB = SCENARIOS / "test_demo.py"
 
-LONG_RUN = 10
+LONG_RUN_SECONDS = 10
 """The total test duration, in seconds, above which the report lists the slowest files."""
 
 
@@ -110,7 +110,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         for report in reports:
             if isinstance(report, pytest.TestReport):
                 seconds[report.nodeid.partition("::")[0]] += report.duration
-    if seconds.total() > LONG_RUN:
+    if seconds.total() > LONG_RUN_SECONDS:
         terminalreporter.section("slowest files")
         for file, taken in seconds.most_common(10):
             terminalreporter.write_line(f"{taken:6.0f} s  {file}")

@@ -14,7 +14,7 @@ from shared.messaging.bus import Bus, Consumer, Message, PublishResult
 SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 
 
-class StandIn(Consumer):
+class FakeService(Consumer):
     """A fake of the service ``name`` on the message bus. Its events get consecutive sequence numbers per aggregate."""
 
     def __init__(self, bus: Bus, name: str) -> None:

@@ -67,6 +67,6 @@ async def running(
         yield RunningApp(app, http)
 
 
-def code_of(answer: httpx.Response) -> tuple[int, str]:
+def status_and_code(answer: httpx.Response) -> tuple[int, str]:
     """Return the response's HTTP status and its error code, which is empty if there is none."""
     return answer.status_code, answer.json().get("code", "")

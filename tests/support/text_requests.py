@@ -3,12 +3,12 @@
 from itertools import count
 
 from deploy.demo.caller import path_of
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.founding import an_initiating_unit
 from tests.support.world import Request, Who, World
 
 NUMBERS = count(1)
-MEANING = {
+INTERPRETATION = {
     "provision_id": "art_27",
     "text": {"zh": "“以上”含本数。", "en": "The number itself is included."},
     "reasons": {"zh": "依法律用语通例。"},
@@ -44,7 +44,7 @@ async def read_rulebook(_: World) -> Request:
 
 
 async def import_text(_: World) -> Request:
-    return Request("POST", "/v1/convention/imports", Who.SECRETARY, an_import())
+    return Request("POST", "/v1/convention/imports", Who.SECRETARY, convention_import_body())
 
 
 async def list_translations(_: World) -> Request:
@@ -78,7 +78,7 @@ async def publish_convention(_: World) -> Request:
 
 
 async def issue_interpretation(_: World) -> Request:
-    return Request("POST", "/v1/interpretations", Who.SECRETARY, MEANING)
+    return Request("POST", "/v1/interpretations", Who.SECRETARY, INTERPRETATION)
 
 
 async def read_days_off(_: World) -> Request:
@@ -96,7 +96,7 @@ async def list_interpretations(_: World) -> Request:
 
 async def read_interpretation(world: World) -> Request:
     secretary = world.as_(Who.SECRETARY)
-    made = await secretary.post("/v1/interpretations", MEANING, expect=201)
+    made = await secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     return Request("GET", path_of(made), Who.PUBLIC)
 
 
@@ -122,7 +122,7 @@ TEXT_REQUESTS = (
     read_interpretation,
 )
 
-ONCE = {
+FOUNDING_OPERATIONS = {
     ("amendments", "import_text"),
     ("amendments", "name_initiating_units"),
     ("amendments", "sign_convention"),

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from tests.support.downloads import CACHE, alone_in
+from tests.support.downloads import CACHE, lock_folder
 
 FOLDER = CACHE / "tools"
 PACKAGES = {
@@ -39,7 +39,7 @@ def find_tool(name: str) -> Tool:
     found = shutil.which(name, path=f"{search}:/usr/sbin:/usr/local/sbin")
     if found is not None:
         return Tool(found, {"PATH": search})
-    with alone_in(FOLDER):
+    with lock_folder(FOLDER):
         if (unpacked := _unpacked(name)) is None:
             _unpack(PACKAGES[name])
             unpacked = _unpacked(name)

@@ -15,7 +15,7 @@ from types import MappingProxyType
 import httpx
 from pydantic import SecretStr
 
-from deploy.clock import TestClock, Timed
+from deploy.clock import ClockedService, TestClock
 from deploy.declared import services as all_services
 from deploy.demo.caller import Caller
 from deploy.docker.databases import migrate
@@ -74,7 +74,7 @@ class SeparateSuite(Suite):
         return await self.processes[service].stop()
 
 
-class ByPath(httpx.AsyncBaseTransport):
+class PathRoutingTransport(httpx.AsyncBaseTransport):
     """An httpx transport that routes each request to the service for its path, like the gateway."""
 
     def __init__(self, ports: Mapping[str, int]) -> None:
@@ -120,8 +120,8 @@ async def separate(
     """
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     async with AsyncExitStack() as stack:
-        jwks_url = await stack.enter_async_context(served_keys(issuer))
-        declared = declared_on(postgres, rabbit, jwks_url)
+        jwks_url = await stack.enter_async_context(serving_jwks(issuer))
+        declared = configured_services(postgres, rabbit, jwks_url)
         if restored is None:
             await asyncio.to_thread(_create_databases, postgres, declared)
         services = [service for service in declared if service.name in only]
@@ -135,7 +135,9 @@ async def separate(
             ports |= dict.fromkeys(service.paths, process.port)
         await asyncio.gather(*(process.start() for process in processes.values()))
         http = await stack.enter_async_context(
-            httpx.AsyncClient(transport=ByPath(ports), base_url="http://suite.test", timeout=60)
+            httpx.AsyncClient(
+                transport=PathRoutingTransport(ports), base_url="http://suite.test", timeout=60
+            )
         )
         databases = {
             s.name: Database(s.settings.database_url.get_secret_value(), zone=ZONE)
@@ -143,7 +145,7 @@ async def separate(
         }
         for database in databases.values():
             stack.push_async_callback(database.close)
-        clock = TestClock([Timed(s, databases[s.name]) for s in services])
+        clock = TestClock([ClockedService(s, databases[s.name]) for s in services])
 
         async def advance(days: int) -> None:
             await clock.advance_to(await clock.now() + timedelta(days=days))
@@ -263,7 +265,7 @@ class ServiceProcess:
 
 
 @asynccontextmanager
-async def served_keys(issuer: DevelopmentIssuer) -> AsyncIterator[str]:
+async def serving_jwks(issuer: DevelopmentIssuer) -> AsyncIterator[str]:
     """Serve the public key of ``issuer`` for the duration of the block, and yield the JWKS URL."""
     port = free_port()
     keys = server(issuer.app(), port=port)
@@ -280,7 +282,7 @@ async def _started(running: object) -> bool:
     return bool(getattr(running, "started", False))
 
 
-def declared_on(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> list[Service]:
+def configured_services(postgres: TestPostgres, rabbit: RabbitNode, jwks_url: str) -> list[Service]:
     """Return the definitions of all services, configured for these servers. Their databases need not exist yet."""
     suite = SuiteSettings(
         issuer=ISSUER, jwks_url=jwks_url, broker_url=SecretStr(rabbit.url), test_clock=True

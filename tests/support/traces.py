@@ -6,7 +6,7 @@ from collections.abc import Mapping
 import asyncpg
 
 
-async def traces(urls: Mapping[str, str], *values: str) -> set[str]:
+async def find_traces(urls: Mapping[str, str], *values: str) -> set[str]:
     """Search the databases for ``values`` and return each ``service.table.column`` that contains one.
 
     The search is case-insensitive and covers text, JSON and binary columns. ``urls`` maps service names to database

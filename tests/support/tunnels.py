@@ -11,7 +11,7 @@ async def proxy(port: int, status: str = "200 OK") -> AsyncIterator[tuple[int, l
 
     Yield the proxy's port and the list of requested hosts.
     """
-    asked: list[str] = []
+    requested: list[str] = []
 
     async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with suppress(ConnectionError):
@@ -23,7 +23,7 @@ async def proxy(port: int, status: str = "200 OK") -> AsyncIterator[tuple[int, l
         head = await reader.readuntil(b"\r\n\r\n")
         target = head.split(b" ")[1]
         assert b"\r\nHost: " + target + b"\r\n" in head
-        asked.append(target.decode())
+        requested.append(target.decode())
         writer.write(f"HTTP/1.1 {status}\r\n\r\n".encode())
         if not status.startswith("2"):
             writer.close()
@@ -32,4 +32,4 @@ async def proxy(port: int, status: str = "200 OK") -> AsyncIterator[tuple[int, l
         await asyncio.gather(copy(reader, to_there), copy(there, writer))
 
     async with await asyncio.start_server(tunnel, "127.0.0.1") as server:
-        yield server.sockets[0].getsockname()[1], asked
+        yield server.sockets[0].getsockname()[1], requested

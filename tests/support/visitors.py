@@ -14,14 +14,14 @@ from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox
-from tests.support.postgres import connected
+from tests.support.postgres import raw_connection
 from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer
 
 TITLE = "关于开展自律检查的通知"
 CODE = re.compile(r"(\d{4} \d{4}) 登录验证码")
 
 
-class Refused(Exception):
+class PageError(Exception):
     """Raised when a page returns an HTTP error. ``args`` holds the status code and the URL."""
 
 
@@ -30,8 +30,10 @@ class Browser:
     ``transport``.
     """
 
-    def __init__(self, server: SmallServer, wire: httpx.AsyncBaseTransport, address: str) -> None:
-        self._url, self._wire = server.url, wire
+    def __init__(
+        self, server: SmallServer, transport: httpx.AsyncBaseTransport, address: str
+    ) -> None:
+        self._url, self._wire = server.url, transport
         self._headers = {"X-Forwarded-For": address, "Accept": "text/html"}
         self._cookies: dict[str, str] = {}
         self.at = f"{PUBLIC_URL}/"
@@ -52,13 +54,13 @@ class Browser:
         answer = await self._wire.handle_async_request(request)
         page = (await answer.aread()).decode()
         for line in answer.headers.get_list("set-cookie"):
-            self._cookies |= {name: kept.value for name, kept in SimpleCookie(line).items()}
+            self._cookies |= {name: cookie.value for name, cookie in SimpleCookie(line).items()}
         if answer.is_error:
-            raise Refused(answer.status_code, self.at)
+            raise PageError(answer.status_code, self.at)
         return await self.open(answer.headers["location"]) if answer.is_redirect else page
 
 
-class Codes:
+class SignInCodes:
     """A collector of the sign-in codes in received e-mails."""
 
     def __init__(self, mails: Mailbox) -> None:
@@ -88,9 +90,9 @@ def representative(number: int) -> str:
     return f"chief@unit{number}.example"
 
 
-async def begin_import(server: SmallServer, http: httpx.AsyncClient, many: int) -> str:
+async def begin_import(server: SmallServer, http: httpx.AsyncClient, count: int) -> str:
     """Start importing ``count`` generated members with their representatives, and return the import's API path."""
-    header, *rows = csv.reader(io.StringIO(invented_member_list(many).decode()))
+    header, *rows = csv.reader(io.StringIO(invented_member_list(count).decode()))
     named = io.StringIO()
     csv.writer(named).writerow([*header, "representative_email"])
     csv.writer(named).writerows([*row, representative(n)] for n, row in enumerate(rows))
@@ -113,13 +115,13 @@ async def finish_import(server: SmallServer, http: httpx.AsyncClient, path: str)
         await second.post(f"/v1/claim-codes/{batch['id']}/release")
 
 
-async def issue_circular(server: SmallServer, http: httpx.AsyncClient, many: int) -> Any:
+async def issue_circular(server: SmallServer, http: httpx.AsyncClient, count: int) -> Any:
     """Issue a circular to all members, once the notifications service has received ``count`` representatives."""
     secretary = officer(server, http)
 
     async def knows_all() -> bool:
-        async with connected(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
-            return bool(await database.fetchval("SELECT count(*) FROM roster_mandates") == many)
+        async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
+            return bool(await database.fetchval("SELECT count(*) FROM roster_mandates") == count)
 
     await eventually(knows_all, within=600)
     content = {
@@ -131,7 +133,7 @@ async def issue_circular(server: SmallServer, http: httpx.AsyncClient, many: int
     return await secretary.act(await secretary.post("/v1/circulars", content, 201), "issue")
 
 
-async def read_circular(browser: Browser, codes: Codes, address: str) -> str:
+async def read_circular(browser: Browser, codes: SignInCodes, address: str) -> str:
     """Sign in, navigate from the home page through the inbox to the circular, and return its HTML.
 
     Raise ``PageError`` if a page returns an HTTP error.

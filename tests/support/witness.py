@@ -99,7 +99,7 @@ class Witness:
 
 
 @asynccontextmanager
-async def witnessing(witness: Witness) -> AsyncIterator[Witness]:
+async def witness_server(witness: Witness) -> AsyncIterator[Witness]:
     """Serve ``witness`` over HTTP for the duration of the block, and set its ``url``."""
     port = free_port()
     running = server(

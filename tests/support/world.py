@@ -16,8 +16,8 @@ import httpx
 from fastapi import FastAPI
 from pydantic import SecretStr
 
-from deploy.clock import TestClock, Timed
-from deploy.demo.caller import Caller, if_match, path_of, signed_in
+from deploy.clock import ClockedService, TestClock
+from deploy.demo.caller import Caller, auth_headers, if_match, path_of
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.issuer import DevelopmentIssuer
 from deploy.whole.host import Host
@@ -41,18 +41,18 @@ from tests.support.events import add_dead_event
 from tests.support.eventually import eventually
 from tests.support.founding import found_convention
 from tests.support.postgres import TestPostgres, create_tables
-from tests.support.receiving import Receiver, confirming, receiving
+from tests.support.receiving import Receiver, echo_challenge, running_receiver
 from tests.support.suite import SUITE
 
 POOL_SIZE = 20
-WEBHOOKS_TO_THIS_MACHINE: Mapping[str, Any] = {
+LOCAL_WEBHOOK_SETTINGS: Mapping[str, Any] = {
     "webhook_plain_http": True,
     "webhook_ports": frozenset[int](),
     "webhook_networks": ("127.0.0.0/8",),
 }
 
 
-A_LOG: Mapping[str, Any] = {"log_keys": SecretStr("00" * 32), "log_seconds": 5}
+PUBLIC_LOG_SETTINGS: Mapping[str, Any] = {"log_keys": SecretStr("00" * 32), "log_seconds": 5}
 
 
 class Who(StrEnum):
@@ -138,7 +138,7 @@ class World:
 
     def headers(self, who: Who, own: str = "") -> dict[str, str]:
         """Return the authentication headers for ``who``. ``own`` overrides the member ``self.own``."""
-        return signed_in(self.bearer(who), self._member(who, own))
+        return auth_headers(self.bearer(who), self._member(who, own))
 
     def as_(self, who: Who, own: str = "") -> Caller:
         """Return an API client for the kind of caller ``who``. ``own`` overrides the member ``self.own``."""
@@ -179,7 +179,7 @@ class World:
         """Return the request body of a membership application for a new organization."""
         return {
             "identifier": invented_identifier(self._draw),
-            **completed(legal),
+            **application_fields(legal),
             **changes,
         }
 
@@ -260,7 +260,7 @@ class World:
     async def pass_time(self, span: timedelta) -> None:
         """Advance the test clock by ``span`` and run all timers that become due."""
         clock = TestClock(
-            [Timed(app.state.service, app.state.database) for app in self.apps.values()]
+            [ClockedService(app.state.service, app.state.database) for app in self.apps.values()]
         )
         await clock.advance_to(await clock.now() + span)
 
@@ -303,7 +303,7 @@ class World:
 _APPLICANTS = count(1)
 
 
-def completed(legal: str = Who.LEGAL) -> dict[str, Any]:
+def application_fields(legal: str = Who.LEGAL) -> dict[str, Any]:
     """Return all fields of a membership application except the organization's identifier.
 
     Each call uses a different name, because a duplicate name would need confirmation.
@@ -345,7 +345,13 @@ def fresh_services(postgres: TestPostgres) -> Sequence[Service]:
         _fresh(postgres, amendments, AmendmentsSettings),
         _fresh(postgres, cases, CasesSettings, reports_per_day=10_000),
         _fresh(postgres, membership, MembershipSettings, applications_in_progress=10_000),
-        _fresh(postgres, notifications, NotificationsSettings, **WEBHOOKS_TO_THIS_MACHINE, **A_LOG),
+        _fresh(
+            postgres,
+            notifications,
+            NotificationsSettings,
+            **LOCAL_WEBHOOK_SETTINGS,
+            **PUBLIC_LOG_SETTINGS,
+        ),
     )
 
 
@@ -387,12 +393,12 @@ async def running_world(
                 event_hooks={"response": [check_allowed_actions(apps)]},
             )
         )
-        systems = await stack.enter_async_context(receiving(confirming))
+        systems = await stack.enter_async_context(running_receiver(echo_challenge))
         yield World(host, apps, http, issuer, systems)
 
 
 @asynccontextmanager
-async def peopled_world(postgres: TestPostgres) -> AsyncIterator[World]:
+async def populated_world(postgres: TestPostgres) -> AsyncIterator[World]:
     """Run all services on new databases, with a convention, two members and a former member (see
     ``World.populate``).
     """

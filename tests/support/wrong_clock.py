@@ -17,7 +17,7 @@ _INSTANTS = text(
 )
 
 
-async def written_ahead(database: Database, ahead: timedelta = timedelta(hours=8)) -> None:
+async def shift_timestamps(database: Database, ahead: timedelta = timedelta(hours=8)) -> None:
     """Add ``ahead`` to every timestamp in ``database``, as if the clock had been fast when they were written."""
     async with database.engine.begin() as db:
         for table, columns in (await db.execute(_INSTANTS)).all():

@@ -5,15 +5,15 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.convention.domain.changes import InsertProvision, apply
-from services.amendments.convention.domain.redline import Budget, between
+from services.amendments.convention.domain.redline import Budget, diff_texts
 from services.amendments.text_import.domain.text import read_published_text
-from services.membership.imports.domain.columns import LazyRows, found_table
-from services.membership.imports.domain.csv_files import csv_rows, filled_rows
+from services.membership.imports.domain.columns import LazyRows, find_table
+from services.membership.imports.domain.csv_files import csv_rows, non_blank_rows
 from services.membership.imports.usecases.workbooks import workbook_rows
-from services.notifications.notices.domain.reply_slip import questions_of
-from shared.kernel.addresses import address_in
-from shared.kernel.errors import MOST_LISTED, Invalid
-from shared.kernel.names import composed, retyped
+from services.notifications.notices.domain.reply_slip import parse_questions
+from shared.kernel.addresses import normalize_email
+from shared.kernel.errors import MAX_LISTED_ERRORS, Invalid
+from shared.kernel.names import normalize_name, normalize_pasted
 from tests.support import large_inputs as large
 from tests.support.cost import executed_lines, peak_megabytes
 
@@ -32,15 +32,15 @@ def test_inserting_200_articles_does_not_rebuild_the_text_each_time() -> None:
 
 def test_a_comparison_becomes_coarser_when_its_budget_is_used_up() -> None:
     old, new = large.prose(300), large.prose(300, 5).replace("法律", "法令")
-    fine, coarse = between(old, new), between(old, new, Budget(steps=1))
+    fine, coarse = diff_texts(old, new), diff_texts(old, new, Budget(steps=1))
     assert len(coarse) < len(fine)
     assert "".join(step.old_text for step in coarse) == old
     assert "".join(step.new_text for step in coarse) == new
 
 
-def test_equal_questions_are_numbered_in_linear_time() -> None:
+def test_duplicate_questions_are_numbered_in_linear_time() -> None:
     with executed_lines("reply_slip") as lines:
-        questions = questions_of("姓名 (3)\n" + "姓名\n" * 1_000) or ()
+        questions = parse_questions("姓名 (3)\n" + "姓名\n" * 1_000) or ()
     assert [one.text for one in questions[:4]] == ["姓名 (3)", "姓名", "姓名 (2)", "姓名 (4)"]
     assert len({one.text for one in questions}) == 1_001
     assert lines.value < 50_000
@@ -57,18 +57,18 @@ def test_a_merged_cell_is_not_copied_for_each_row() -> None:
 def test_the_rows_of_a_list_are_not_held_in_memory() -> None:
     file = large.many_cells(1_000_000)
     with peak_megabytes() as memory:
-        table = found_table(LazyRows(lambda: filled_rows(csv_rows(file))))
+        table = find_table(LazyRows(lambda: non_blank_rows(csv_rows(file))))
     assert table.count == sum(1 for _ in table.rows) > 2_000
     assert memory.value < 8
 
 
-@pytest.mark.parametrize("normalize", [address_in, composed, retyped])
+@pytest.mark.parametrize("normalize", [normalize_email, normalize_name, normalize_pasted])
 def test_a_long_run_of_combining_marks_is_not_sorted(normalize) -> None:
     marks = large.combining_marks(4_000)
     assert normalize(marks) == marks
     assert normalize("e\u0301") == "é"
 
 
-def test_a_refusal_builds_a_limited_number_of_errors() -> None:
+def test_validation_error_builds_a_limited_number_of_details() -> None:
     errors = ({"code": number} for number in range(10**6))
-    assert len(Invalid(errors=errors).errors) == next(errors)["code"] == MOST_LISTED
+    assert len(Invalid(errors=errors).errors) == next(errors)["code"] == MAX_LISTED_ERRORS

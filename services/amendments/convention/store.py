@@ -105,14 +105,14 @@ class FoundText:
 
 
 _ON = bindparam("on", type_=Date)
-_SHOWN = func.coalesce(
+_REQUESTED_NUMBER = func.coalesce(
     bindparam("number", type_=Integer),
     select(_IN_FORCE.with_only_columns(versions.c.number).subquery().c.number).scalar_subquery(),
     case((_ON.is_(None), 1)),
 )
 _FOUND = select(
     *(column for column in versions.c if column.name != "text"),
-    case((versions.c.number == _SHOWN, versions.c.text)).label("text"),
+    case((versions.c.number == _REQUESTED_NUMBER, versions.c.text)).label("text"),
     TODAY.label("today"),
 ).order_by(versions.c.number)
 
@@ -123,10 +123,10 @@ async def find_text(db: Reader, on: date | None, number: int | None) -> FoundTex
     If both arguments are None, return the version in force today, or version 1 if none is in force yet.
     """
     rows = await db.rows(_FOUND, on=on, number=number)
-    shown = next((from_row(Version, row) for row in rows if row.text is not None), None)
-    if shown is None:
+    requested = next((from_row(Version, row) for row in rows if row.text is not None), None)
+    if requested is None:
         return None
-    return FoundText(shown, [from_row(VersionHead, row) for row in rows], rows[0].today)
+    return FoundText(requested, [from_row(VersionHead, row) for row in rows], rows[0].today)
 
 
 _ONE = select(versions).where(versions.c.number == bindparam("number"))
@@ -187,7 +187,7 @@ async def save_version(tx: Transaction, *changed: Version) -> None:
     await tx.save(versions, *(to_row(versions, version) for version in changed))
 
 
-async def last_translation(tx: Transaction) -> int:
+async def last_translation_number(tx: Transaction) -> int:
     """Return the highest number of any translation change, or 0. The caller must hold the convention lock."""
     return await tx.value("SELECT max(number) FROM translations") or 0
 
@@ -205,7 +205,7 @@ async def was_announced(tx: Transaction, occasion: str) -> bool:
     )
 
 
-async def undescribed(tx: Transaction) -> list[int]:
+async def undescribed_versions(tx: Transaction) -> list[int]:
     """Return the numbers of the published versions that have no up-to-date ``ConventionDescribed`` event.
 
     The first releases do not emit this event, so such versions were published before an upgrade or after a rollback.
@@ -240,7 +240,7 @@ async def set_reminder(tx: Transaction, number: int, at: datetime | None) -> Non
     )
 
 
-async def to_remind(tx: Transaction) -> list[tuple[int, date]]:
+async def due_reminders(tx: Transaction) -> list[tuple[int, date]]:
     """Return ``(number, in_force_on)`` for each version whose entry-into-force reminder is due."""
     return [
         (row.number, row.in_force_on)
@@ -293,7 +293,7 @@ _INTERPRETATIONS = select(interpretations, _STALE_SINCE)
 
 
 @cache
-def listed(*, of_provision: bool) -> Select[Any]:
+def interpretations_query(*, of_provision: bool) -> Select[Any]:
     """Build the paginated query for interpretations, newest first.
 
     With ``of_provision``, the query filters by the bind parameter ``provision``.
@@ -322,7 +322,7 @@ async def get_interpretation(db: Reader, interpretation_id: str) -> Interpretati
 
 _later = interpretations.alias("later")
 
-_HOLDING = _INTERPRETATIONS.where(
+_CURRENT_INTERPRETATIONS = _INTERPRETATIONS.where(
     or_(
         interpretations.c.superseded_by.is_(None),
         exists().where(
@@ -332,15 +332,15 @@ _HOLDING = _INTERPRETATIONS.where(
 ).order_by(interpretations.c.number)
 
 
-async def holding_interpretations(db: Reader) -> Sequence[Row[Any]]:
+async def current_interpretations(db: Reader) -> Sequence[Row[Any]]:
     """Return the rows of all interpretations that are in effect now or will take effect later.
 
     A superseded interpretation remains in effect until its successor takes effect.
     """
-    return await db.rows(_HOLDING)
+    return await db.rows(_CURRENT_INTERPRETATIONS)
 
 
-async def last_number(tx: Transaction) -> int:
+async def last_interpretation_number(tx: Transaction) -> int:
     """Return the highest interpretation number, or 0. The caller must hold the convention lock."""
     return await tx.value("SELECT max(number) FROM interpretations") or 0
 

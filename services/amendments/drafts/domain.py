@@ -58,7 +58,7 @@ class ProposalDraft:
             raise DraftSubmitted
 
 
-def fitted(draft: Draft, base_version: int, base: Base, annexes: Collection[str]) -> Draft:
+def normalize_draft(draft: Draft, base_version: int, base: Base, annexes: Collection[str]) -> Draft:
     """Validate ``draft`` against the latest version of the convention and return it normalized for submission.
 
     Blank lines and indentation are removed, and inserted provisions get unused numbers. ``annexes`` lists the annex ids

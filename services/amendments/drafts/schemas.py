@@ -7,7 +7,7 @@ from pydantic import Field
 
 from services.amendments.convention.schemas.parts import ChangeOut, RuleChangeOut, WordingOut
 from services.amendments.convention.schemas.texts import RedlineOut
-from shared.http.views import View, shown
+from shared.http.views import View, response_example
 
 
 class RuleEffectOut(View):
@@ -29,7 +29,7 @@ class RuleEffectOut(View):
 class EffectOut(View):
     """The simulated effect of a proposal on past events, with one result for each rule that the proposal changes."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "rules": [
                 {

@@ -6,11 +6,11 @@ import secrets
 from services.amendments.convention import store as convention
 from services.amendments.convention.domain.changes import Draft
 from services.amendments.drafts import store
-from services.amendments.drafts.domain import ProposalDraft, fitted
+from services.amendments.drafts.domain import ProposalDraft, normalize_draft
 from services.amendments.proposals.domain.entry import Meeting
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.usecases.entries import enter_change
-from services.amendments.proposals.usecases.proposals import check_first_day, submit_proposal
+from services.amendments.proposals.usecases.entries import record_change
+from services.amendments.proposals.usecases.proposals import check_effective_date, submit_proposal
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import ID_DIGITS
@@ -22,7 +22,7 @@ async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft
 
     Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
-    id, content = _secret_id(), await _fitted(tx, base_version, draft)
+    id, content = _secret_id(), await _normalize(tx, base_version, draft)
     await store.save_draft(
         tx, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, tx.now)
     )
@@ -44,7 +44,7 @@ async def change_draft(
     """
     stored = await _lock_own(tx, draft_id, actor)
     expected.check(stored.version)
-    stored.base_version, stored.draft = base_version, await _fitted(tx, base_version, draft)
+    stored.base_version, stored.draft = base_version, await _normalize(tx, base_version, draft)
     await _save_changed(tx, stored)
 
 
@@ -58,14 +58,14 @@ async def submit_draft(
     stored = await _lock_own(tx, draft_id, actor)
     expected.check(stored.version)
     await convention.lock_convention(tx)
-    stored.draft = await _fitted(tx, stored.base_version, stored.draft)
+    stored.draft = await _normalize(tx, stored.base_version, stored.draft)
     proposal = await submit_proposal(tx, actor, stored.base_version, stored.draft)
     stored.proposal_id = proposal.id
     await _save_changed(tx, stored)
     return proposal
 
 
-async def enter_draft(
+async def record_without_ballot(
     tx: Transaction, draft_id: str, actor: Actor, meeting: Meeting | None
 ) -> Proposal:
     """Record a secretary's draft as a change without a ballot, and return the resulting proposal.
@@ -75,8 +75,8 @@ async def enter_draft(
     """
     stored = await _lock_own(tx, draft_id, actor)
     await convention.lock_convention(tx)
-    stored.draft = await _fitted(tx, stored.base_version, stored.draft)
-    proposal = await enter_change(tx, actor, stored.base_version, stored.draft, meeting)
+    stored.draft = await _normalize(tx, stored.base_version, stored.draft)
+    proposal = await record_change(tx, actor, stored.base_version, stored.draft, meeting)
     stored.proposal_id = proposal.id
     await _save_changed(tx, stored)
     return proposal
@@ -88,7 +88,7 @@ async def discard_draft(tx: Transaction, draft_id: str, actor: Actor) -> None:
     await store.delete_draft(tx, draft_id)
 
 
-async def replace_address(tx: Transaction, draft_id: str, actor: Actor) -> str:
+async def regenerate_draft_id(tx: Transaction, draft_id: str, actor: Actor) -> str:
     """Give a draft a new secret id, which invalidates its old URL, and return the id. Raises ``DraftSubmitted``."""
     stored = await _lock_own(tx, draft_id, actor)
     await store.delete_draft(tx, draft_id)
@@ -108,11 +108,11 @@ async def _lock_own(tx: Transaction, draft_id: str, actor: Actor) -> ProposalDra
     return stored
 
 
-async def _fitted(tx: Transaction, base_version: int, draft: Draft) -> Draft:
+async def _normalize(tx: Transaction, base_version: int, draft: Draft) -> Draft:
     base = await convention.get_base(tx)
-    await check_first_day(tx, draft)
+    await check_effective_date(tx, draft)
     annexes = await store.proposed_annexes(tx)
-    return await asyncio.to_thread(fitted, draft, base_version, base, annexes)
+    return await asyncio.to_thread(normalize_draft, draft, base_version, base, annexes)
 
 
 async def _save_changed(tx: Transaction, stored: ProposalDraft) -> None:

@@ -5,7 +5,11 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field, ValidationError, model_validator
 
-from services.amendments.founding.domain.founding import MOST_UNITS, Founding, InitiatingUnit
+from services.amendments.founding.domain.founding import (
+    MAX_INITIATING_UNITS,
+    Founding,
+    InitiatingUnit,
+)
 from services.amendments.founding.domain.lifecycle import FoundingStatus
 from shared.contracts.base import SectorKey
 from shared.http.strict import (
@@ -18,9 +22,9 @@ from shared.http.strict import (
     LongProse,
     SubjectBody,
 )
-from shared.http.views import BasisOut, SubjectOut, View, sent
+from shared.http.views import BasisOut, SubjectOut, View, request_example
 from shared.kernel.actor import Actor, Issuer, Role
-from shared.kernel.credit_code import normalised
+from shared.kernel.credit_code import normalize_code
 
 
 class InitiatingUnitIn(Body):
@@ -45,7 +49,7 @@ class InitiatingUnitIn(Body):
         """
         entrusted = self.entrusted_subject
         return InitiatingUnit(
-            normalised(self.identifier),
+            normalize_code(self.identifier),
             {
                 "legal_name_zh": self.legal_name_zh,
                 "legal_name_en": self.legal_name_en or self.legal_name_zh,
@@ -63,7 +67,7 @@ class NameInitiatingUnits(Body):
     both.
     """
 
-    model_config = sent(
+    model_config = request_example(
         {
             "units": [
                 {
@@ -90,7 +94,8 @@ class NameInitiatingUnits(Body):
         ),
     ] = None
     units: Annotated[
-        list[InitiatingUnitIn], Field(default_factory=list, min_length=1, max_length=MOST_UNITS)
+        list[InitiatingUnitIn],
+        Field(default_factory=list, min_length=1, max_length=MAX_INITIATING_UNITS),
     ]
 
     @model_validator(mode="after")
@@ -114,7 +119,7 @@ class SignConvention(AddedBody):
     The signature is rejected if either has changed since.
     """
 
-    model_config = sent({"text_digest": "0" * 64, "rulebook_version": 2})
+    model_config = request_example({"text_digest": "0" * 64, "rulebook_version": 2})
 
     text_digest: Line | None = None
     rulebook_version: Annotated[int | None, Field(strict=True, ge=0, lt=2**31)] = None

@@ -9,13 +9,18 @@ from services.amendments.convention.domain.version import Version
 from services.amendments.convention.errors import ConventionNotImported, VersionUnknown
 from services.amendments.convention.usecases import publish_version
 from services.amendments.founding import store
-from services.amendments.founding.domain.founding import MOST_UNITS, Founding, InitiatingUnit, begin
+from services.amendments.founding.domain.founding import (
+    MAX_INITIATING_UNITS,
+    Founding,
+    InitiatingUnit,
+    create_founding,
+)
 from services.amendments.founding.domain.founding_emails import (
     Email,
     emails_about_list,
     emails_about_text,
 )
-from services.amendments.founding.domain.founding_list import listed_units
+from services.amendments.founding.domain.founding_list import parse_initiating_units
 from services.amendments.founding.errors import AlreadyValid, TextChanged
 from shared.contracts import amendments as events
 from shared.contracts.amendments import SignatoryAddressed
@@ -24,7 +29,7 @@ from shared.kernel.actor import Issuer, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import Rulebook
 
-FIRST = 1
+FIRST_VERSION = 1
 
 
 async def name_initiating_units(
@@ -37,7 +42,7 @@ async def name_initiating_units(
     """
     locked = await convention.lock_convention(tx)
     try:
-        version = await convention.get_version(tx, FIRST)
+        version = await convention.get_version(tx, FIRST_VERSION)
     except VersionUnknown:
         raise ConventionNotImported from None
     if version.in_force_on is not None:
@@ -46,28 +51,30 @@ async def name_initiating_units(
     for number, unit in enumerate(units):
         rulebook.check_sectors(unit.sectors, f"/units/{number}/sectors")
     if table or not units:
-        free = MOST_UNITS - len(units)
-        listed = await asyncio.to_thread(listed_units, table or "", rulebook.sectors, issuer, free)
+        free = MAX_INITIATING_UNITS - len(units)
+        listed = await asyncio.to_thread(
+            parse_initiating_units, table or "", rulebook.sectors, issuer, free
+        )
         units = [*units, *listed]
-    founding = begin(version.text.digest, units, tx.now)
+    founding = create_founding(version.text.digest, units, tx.now)
     earlier = await store.find_founding(tx)
     if earlier is not None:
         founding.replace_earlier(earlier)
     if founding.complete(rulebook, tx.now, tx.today):
-        await tx.publish(_founded(locked.id, founding))
+        await tx.publish(_founded_event(locked.id, founding))
     await store.save_founding(tx, founding)
     await _send(tx, founding, emails_about_list(earlier.units if earlier else (), founding))
     return founding
 
 
-async def follow_text(
+async def reset_signatures_if_changed(
     tx: Transaction, founding: Founding, version: Version, rulebook: Rulebook
 ) -> None:
     """Clear the founding's signatures and ask for new ones if a re-imported ``version`` changes the text or rules.
 
     This must be called before ``version`` is saved.
     """
-    signed = await convention.get_version(tx, FIRST)
+    signed = await convention.get_version(tx, FIRST_VERSION)
     if (signed.text.digest, signed.rulebook_version) != (version.text.digest, rulebook.version):
         founding.change_text(version.text.digest, rulebook, tx.now)
         await store.save_founding(tx, founding)
@@ -84,7 +91,7 @@ async def sign_convention(
     """
     locked = await convention.lock_convention(tx)
     founding = await store.lock_founding(tx)
-    version = await convention.get_version(tx, FIRST)
+    version = await convention.get_version(tx, FIRST_VERSION)
     rulebook = await convention.get_rulebook(tx, version.rulebook_version)
     is_valid = founding.sign(subject, rulebook=rulebook, now=tx.now, today=tx.today)
     if text_digest not in (None, version.text.digest) or rulebook_version not in (
@@ -94,7 +101,7 @@ async def sign_convention(
         raise TextChanged
     await store.save_founding(tx, founding)
     if is_valid:
-        await tx.publish(_founded(locked.id, founding))
+        await tx.publish(_founded_event(locked.id, founding))
     return founding
 
 
@@ -105,7 +112,7 @@ async def publish_convention(tx: Transaction) -> Founding:
     founding.publish(tx.now, tx.today)
     await store.save_founding(tx, founding)
     version = replace(
-        await convention.get_version(tx, FIRST),
+        await convention.get_version(tx, FIRST_VERSION),
         valid_on=founding.valid_on,
         in_force_on=tx.today,
         promulgated_at=tx.now,
@@ -152,7 +159,7 @@ async def _send(tx: Transaction, founding: Founding, emails: Iterable[Email]) ->
     )
 
 
-def _founded(convention_id: str, founding: Founding) -> events.ConventionFounded:
+def _founded_event(convention_id: str, founding: Founding) -> events.ConventionFounded:
     return events.ConventionFounded.model_validate(
         {
             "convention_id": convention_id,

@@ -58,12 +58,12 @@ from services.amendments.proposals.store.views import BALLOTS_OF_UNIT
 from services.amendments.proposals.store.votes import get_votes
 from services.amendments.proposals.usecases import ballots, proposals, votes
 from services.amendments.proposals.usecases.promulgations import promulgate
-from services.amendments.proposals.usecases.records import record_head, record_pieces
+from services.amendments.proposals.usecases.records import record_chunks, record_head
 from services.amendments.proposals.usecases.votes import Cast
 from shared.db.database import Database
 from shared.db.rows import from_row
 from shared.db.rulebooks import find_rulebook
-from shared.http.access import Access, MemberNotNamed, NoMandate, RepresentedNow, role
+from shared.http.access import Access, MandateLookup, MemberNotNamed, NoMandate, role
 from shared.http.bodies import LARGE_JSON
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, id_path
@@ -71,8 +71,8 @@ from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batch
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.views import LONG_AGO, URL, SubjectOut, View, shown
-from shared.http.withheld import WithheldOut, leads_to
+from shared.http.views import LONG_AGO, URL, SubjectOut, View, response_example
+from shared.http.withheld import WithheldOut, bars_later_action
 from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -165,7 +165,7 @@ async def _database(request: Request) -> Database:
     status_code=201,
     summary="Propose an amendment",
     tags=[PROPOSING],
-    openapi_extra=leads_to(ProposerPromulgates(), Role.SECRETARY),
+    openapi_extra=bars_later_action(ProposerPromulgates(), Role.SECRETARY),
 )
 @declares(
     AnnexNumberTaken,
@@ -212,11 +212,11 @@ async def list_proposals(
     given: dict[str, Any] = {"status": status.value} if status else {}
     rows = await pager.page(
         ctx.db,
-        views.proposals_shown(
+        views.proposals_query(
             decided=not ctx.sees_all, status=status is not None, open_to_me=open_to_me
         ),
         lambda row: row,
-        **views.caller(ctx.actor),
+        **views.caller_params(ctx.actor),
         **given,
     )
     return await ctx.proposals(rows)
@@ -270,9 +270,9 @@ async def list_collisions(
     rivals = await rivals_of(ctx.db, from_row(Proposal, await ctx.row(proposal_id)))
     rows = await pager.page(
         ctx.db,
-        views.proposals_shown(decided=False, among=True),
+        views.proposals_query(decided=False, among=True),
         lambda row: row,
-        **views.caller(ctx.actor),
+        **views.caller_params(ctx.actor),
         ids=[rival.id for rival in rivals],
     )
     return await ctx.proposals(rows)
@@ -289,7 +289,7 @@ async def list_supporters(
 ) -> Page[SupporterOut]:
     """Lists the members that support the proposal, in the order in which they declared their support."""
     await get_proposal(ctx.db, proposal_id)
-    return await pager.page(ctx.db, views.SUPPORTERS_SHOWN, SupporterOut.from_row, id=proposal_id)
+    return await pager.page(ctx.db, views.SUPPORTERS_QUERY, SupporterOut.from_row, id=proposal_id)
 
 
 @router.put(
@@ -357,7 +357,7 @@ async def abandon_proposal(proposal_id: ProposalId, ctx: CurrentProposalsContext
     dependencies=[Depends(OFFICER)],
     summary="Extend a ballot's voting period",
     tags=[VOTING],
-    openapi_extra=leads_to(OfficerVotes(), Role.BALLOT_OFFICER),
+    openapi_extra=bars_later_action(OfficerVotes(), Role.BALLOT_OFFICER),
 )
 @declares(
     ExtensionNotLater, ExtensionTooLong, NotAllowedNow, ProposerExtends, VoterExtends, etag=True
@@ -404,7 +404,7 @@ async def cast_vote(
     actor: CurrentActor,
     proposal_id: ProposalId,
     body: CastVote,
-    represented: Annotated[RepresentedNow, Depends(mandates_in_batch)],
+    represented: Annotated[MandateLookup, Depends(mandates_in_batch)],
 ) -> ReceiptOut:
     """Casts a vote on behalf of your organization. You can change the vote until the ballot closes, and only the last
     vote counts (Art. 27).
@@ -453,7 +453,7 @@ async def read_record(
     proposal = await get_proposal(ctx.db, proposal_id)
     if proposal.entry and proposal.opened_at is None:
         return Response(entry_record(proposal), media_type="application/json")
-    pieces = record_pieces(database, proposal_id, record_head(proposal))
+    pieces = record_chunks(database, proposal_id, record_head(proposal))
     return StreamingResponse(pieces, media_type="application/json")
 
 
@@ -508,7 +508,7 @@ class UnitVoteOut(View):
     proposal.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {
             "object": "vote",
             "url": f"{URL}/proposals/{PROPOSAL_ID}",

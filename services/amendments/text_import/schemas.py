@@ -13,11 +13,11 @@ from services.amendments.text_import.domain.text import LeftOutPlace
 from services.amendments.text_import.usecases import Imported, TextImport
 from shared.contracts.base import SectorKey
 from shared.http.strict import CLEANED, Body, Day, Flag, Line
-from shared.http.views import View, sent
+from shared.http.views import View, request_example
 from shared.kernel.rulebook import Sector
 from shared.kernel.text import Language
 
-MOST_CHARACTERS = 300_000
+MAX_IMPORT_LENGTH = 300_000
 
 HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN), CLEANED]
 
@@ -87,7 +87,7 @@ class SectorIn(Body):
 class ImportText(Body):
     """A request to import the published text of a convention, with its heading patterns, rules and sectors."""
 
-    model_config = sent(
+    model_config = request_example(
         {
             "text": "第一章 总则\n第一条 ……\n\nChapter I: General\nArticle 1: …\n",
             "title": {"zh": "示例公约", "en": "Example Convention"},
@@ -95,7 +95,7 @@ class ImportText(Body):
         }
     )
 
-    text: Annotated[str, Field(min_length=1, max_length=MOST_CHARACTERS), CLEANED]
+    text: Annotated[str, Field(min_length=1, max_length=MAX_IMPORT_LENGTH), CLEANED]
     title: TitleIn
     headings: BothHeadingsIn | None = None
     rule_changes: Annotated[

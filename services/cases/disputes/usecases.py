@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from services.cases.disputes.errors import TooFewParties
-from services.cases.docket.domain.acts import Acceptance, ActionInput, TakingMediation
+from services.cases.docket.domain.acts import Acceptance, ActionInput, MediatorAssignment
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.rules import may_mediate
@@ -12,7 +12,7 @@ from services.cases.docket.domain.settlement import (
     all_consent_to_mediation,
     check_accepts_for_one_side,
     open_offer,
-    result_of,
+    settlement_action,
 )
 from services.cases.docket.errors import HasAnotherCapacity
 from services.cases.docket.store.matters import POOL, delete_participant, lock_matter
@@ -20,19 +20,22 @@ from services.cases.docket.store.roster import members_among
 from services.cases.docket.usecases.docket import (
     Content,
     act,
+    add_system_entry,
     enter,
-    enter_by_service,
     join,
     leave,
     lock_named_matter,
     open_matter,
 )
-from services.cases.docket.usecases.watched_days import quoting_settlement, watch_terms
+from services.cases.docket.usecases.watched_days import (
+    watch_settlement_terms,
+    with_earlier_settlements,
+)
 from services.cases.officers.usecases import (
-    check_represents_none,
-    naming_both,
-    separate_sides,
-    step_in,
+    assign_capacity,
+    check_not_representative,
+    recuse_after_assignment,
+    with_takeover_details,
 )
 from services.cases.reports.errors import NotMembers
 from shared.db.transaction import Transaction
@@ -60,7 +63,7 @@ async def file_dispute(
         raise NotMembers(pointers=unknown)
     if follows is not None:
         earlier = await lock_named_matter(tx, follows, actor)
-        content = await quoting_settlement(tx, content, earlier, units)
+        content = await with_earlier_settlements(tx, content, earlier, units)
     parties = dict.fromkeys(units, Capacity.PARTY)
     return await open_matter(tx, DISPUTE, parties, Action.FILING, actor, content, source_id=follows)
 
@@ -75,10 +78,10 @@ async def accept_offer(
     content = Content(payload=Acceptance(offer))
     matter = await enter(tx, dispute_id, Action.ACCEPTANCE, actor, replace(content, text=text))
     check_accepts_for_one_side(matter, subject_of(actor), member_of(actor), text)
-    result = result_of(matter, open_offer(matter, offer, actor.member_id))
+    result = settlement_action(matter, open_offer(matter, offer, actor.member_id))
     if result is not None:
-        matter = await enter_by_service(tx, matter, result, content)
-        await watch_terms(tx, matter, offer)
+        matter = await add_system_entry(tx, matter, result, content)
+        await watch_settlement_terms(tx, matter, offer)
     return matter
 
 
@@ -92,11 +95,11 @@ async def _begin_mediation_if_agreed(tx: Transaction, matter: Matter) -> Matter:
     if matter.status != "consultation" or not all_consent_to_mediation(matter):
         return matter
     matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
-    return await enter_by_service(tx, matter, Action.MEDIATION)
+    return await add_system_entry(tx, matter, Action.MEDIATION)
 
 
 async def take_mediation(
-    tx: Transaction, dispute_id: str, actor: Actor, content: Content[TakingMediation]
+    tx: Transaction, dispute_id: str, actor: Actor, content: Content[MediatorAssignment]
 ) -> Matter:
     """Assign the caller as the dispute's mediator, on their declaration that they have no conflict of interest.
 
@@ -105,14 +108,14 @@ async def take_mediation(
     """
     matter, subject = await lock_matter(tx, dispute_id, actor), subject_of(actor)
     is_free = may_mediate(matter, subject)
-    content = naming_both(content, matter, Capacity.MEDIATOR, subject)
+    content = with_takeover_details(content, matter, Capacity.MEDIATOR, subject)
     matter = await act(tx, matter, Action.ASSIGNMENT, actor, content)
-    await check_represents_none(tx, subject, dispute_id)
+    await check_not_representative(tx, subject, dispute_id)
     if not is_free:
         raise HasAnotherCapacity
-    matter = await step_in(tx, matter, Capacity.MEDIATOR, subject)
+    matter = await assign_capacity(tx, matter, Capacity.MEDIATOR, subject)
     await delete_participant(tx, dispute_id, POOL)
-    await separate_sides(tx, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
+    await recuse_after_assignment(tx, subject, DISPUTE, matter.holders_of(Capacity.PARTY))
     return matter
 
 
@@ -133,12 +136,12 @@ async def withdraw_from_dispute(
     The unit can still see the earlier docket entries.
     """
     matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content)
-    return await without_party(tx, matter, member_of(actor))
+    return await remove_party(tx, matter, member_of(actor))
 
 
-async def without_party(tx: Transaction, matter: Matter, unit: str) -> Matter:
+async def remove_party(tx: Transaction, matter: Matter, unit: str) -> Matter:
     """Remove a party from a dispute, and end the dispute if only one party remains."""
     matter = await leave(tx, matter, unit)
     if len(matter.holders_of(Capacity.PARTY)) < 2:
-        return await enter_by_service(tx, matter, Action.ENDING)
+        return await add_system_entry(tx, matter, Action.ENDING)
     return await _begin_mediation_if_agreed(tx, matter)

@@ -14,8 +14,8 @@ from pydantic import AwareDatetime
 from starlette.responses import Response
 
 from services.cases.docket.domain.acts import INPUT_TYPES, ActionInput
-from services.cases.docket.domain.document import MOST_BYTES
-from services.cases.docket.domain.expulsion import proposed_day
+from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
+from services.cases.docket.domain.expulsion import proposed_effective_date
 from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure, procedure_of
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
@@ -23,14 +23,19 @@ from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.documents import DocumentOut
 from services.cases.docket.schemas.views import EntryOut, MatterOut
 from services.cases.docket.store.documents import get_document
-from services.cases.docket.store.views import kind_of, read_matter, visible_docket, visible_matters
-from services.cases.docket.store.visibility import BY_ROLE, CallerTraits, caller
+from services.cases.docket.store.views import (
+    kind_params,
+    read_matter,
+    visible_docket,
+    visible_matters,
+)
+from services.cases.docket.store.visibility import BY_ROLE, CallerTraits, caller_params
 from services.cases.docket.tables import document_chunks
 from services.cases.docket.usecases import docket, documents
 from services.cases.docket.usecases.docket import EMPTY
 from services.cases.settings import CasesSettings
 from shared.contracts.base import MemberId
-from shared.db.officers import copy_of
+from shared.db.officers import find_officer_copy
 from shared.db.rulebooks import find_rulebook
 from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
 from shared.http.bodies import BodyRule, CurrentUpload
@@ -47,7 +52,7 @@ from shared.kernel.terms import civil_day
 from shared.kernel.versions import ANY_VERSION, Expected
 
 
-class OrFromOutside(Access):
+class AccessWithOutsiders(Access):
     """Access rule that also admits an external person whom two officers appointed for one case.
 
     The appointment does not apply while that person is acting for a member.
@@ -64,7 +69,7 @@ class OrFromOutside(Access):
                 raise
             is_admitted = False
         if actor.member_id is None and not actor.has(*BY_ROLE):
-            named = await copy_of(db, subject_of(actor))
+            named = await find_officer_copy(db, subject_of(actor))
             actor = replace(actor, only_case=named.only_case if named else None)
         if not is_admitted and actor.only_case is None:
             raise NotFound
@@ -84,7 +89,7 @@ UNITS_AND_ORGAN = Access(
     systems=True,
     former=True,
 )
-UNITS_ORGAN_AND_OUTSIDERS = OrFromOutside(
+UNITS_ORGAN_AND_OUTSIDERS = AccessWithOutsiders(
     roles=UNITS_AND_ORGAN.roles, scope=Scope.CASES, systems=True, former=True
 )
 UNITS_ORGAN_AND_PERSONS = Access(
@@ -95,14 +100,14 @@ UNITS_ORGAN_AND_PERSONS = Access(
     persons=True,
 )
 
-WITH_AN_AGENDA = OrFromOutside(
+WITH_AN_AGENDA = AccessWithOutsiders(
     roles=frozenset({Role.CASE_OFFICER, Role.MEDIATOR, Role.AUTHORITY}),
     scope=Scope.CASES,
     systems=True,
     former=True,
 )
 
-ANYONE_IN_A_MATTER = OrFromOutside(
+ANYONE_IN_A_MATTER = AccessWithOutsiders(
     roles=frozenset({Role.CASE_OFFICER, Role.MEDIATOR}),
     scope=Scope.CASES,
     systems=True,
@@ -141,29 +146,29 @@ class CasesContext(RequestContext):
 
     async def matter(self, matter: Matter, *, created: bool = False) -> MatterOut:
         """Build the response for a matter after an action, with status 201 if ``created`` is True."""
-        shown = await self.read(matter.id)
-        return self.created(shown) if created else shown
+        view = await self.read(matter.id)
+        return self.created(view) if created else view
 
     async def read(self, matter_id: str) -> MatterOut:
         """Load a matter and build its response for the caller."""
         procedure = procedure_of(matter_id)
         row = await read_matter(self.db, self.actor, procedure, matter_id)
-        shown = MatterOut.of(row, procedure, self.actor, self.url)
-        if Action.DECISION in shown.allowed_actions:
+        view = MatterOut.of(row, procedure, self.actor, self.url)
+        if Action.DECISION in view.allowed_actions:
             rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
-            day = proposed_day(rulebook, civil_day(row.now, self.db.zone))
-            shown = shown.model_copy(update={"proposed_effective_on": day})
-        return self.versioned(shown, shown.version)
+            day = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
+            view = view.model_copy(update={"proposed_effective_on": day})
+        return self.versioned(view, view.version)
 
 
 CurrentContext = Annotated[CasesContext, Depends(CasesContext.of_request)]
 
 
-def add_reading_routes(router: APIRouter, procedure: Procedure) -> None:
+def add_read_routes(router: APIRouter, procedure: Procedure) -> None:
     """Add the list, detail and docket routes for one kind of matter."""
     name, plural = procedure.name, procedure.path.replace("-", "_")
     kind = name.replace("_", " ")
-    for path, route, called, summary in (
+    for path, route, route_name, summary in (
         ("", _list(procedure), f"list_{plural}", f"List {kind}s"),
         ("/{id}", _one(procedure), f"read_{name}", f"Get one {kind}"),
         (
@@ -173,7 +178,7 @@ def add_reading_routes(router: APIRouter, procedure: Procedure) -> None:
             f"List the {kind}'s docket entries",
         ),
     ):
-        router.get(path, name=called, summary=summary)(route)
+        router.get(path, name=route_name, summary=summary)(route)
 
 
 def _list(procedure: Procedure) -> Callable[..., Any]:
@@ -239,8 +244,8 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
                 CallerTraits.of(ctx.actor), frozenset(given), by_last_day=sort == "last_day"
             ),
             lambda row: MatterOut.of(row, procedure, ctx.actor, ctx.url),
-            **kind_of(procedure),
-            **caller(ctx.actor, procedure.prefix),
+            **kind_params(procedure),
+            **caller_params(ctx.actor, procedure.prefix),
             **given,
         )
 
@@ -271,7 +276,7 @@ def _docket(procedure: Procedure) -> Callable[..., Any]:
             lambda row: EntryOut.of(row, ctx.actor, ctx.url),
             id=id,
             kind=procedure.prefix,
-            **caller(ctx.actor, procedure.prefix),
+            **caller_params(ctx.actor, procedure.prefix),
         )
         if not page.items:
             raise NotFound
@@ -296,7 +301,7 @@ def _view(row: Any, public_url: str) -> DocumentOut:
     "",
     status_code=201,
     summary="Upload a document",
-    dependencies=[Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
+    dependencies=[Depends(BodyRule(MAX_DOCUMENT_BYTES, media_types=(), spooled=True))],
     openapi_extra=FILE_BODY,
 )
 async def upload_document(

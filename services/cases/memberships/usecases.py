@@ -1,7 +1,11 @@
 """Use cases that apply a membership termination, or its reversal, to the unit's matters (Art. 23, 28)."""
 
 from services.cases.docket.domain.acts import Effect
-from services.cases.overview.usecases import enter_effect, hand_back, replace_by_successor
+from services.cases.overview.usecases import (
+    record_cancellation_effect,
+    replace_by_successor,
+    restore_respondent,
+)
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import RegisterChangeRefused
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
@@ -13,7 +17,7 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 
-async def follow_membership(tx: Transaction, change: RegisterChange) -> None:
+async def apply_membership_change(tx: Transaction, change: RegisterChange) -> None:
     """Apply a member register change to the unit's matters, if it is a termination or the reversal of one.
 
     If a matter rejects the change, the local copy of the register must still be updated, because later changes depend
@@ -58,9 +62,9 @@ async def apply_to_matters(tx: Transaction, event: RegisterChangeRefused) -> Non
     - After a reversal, make the unit the respondent in its cases again.
     """
     if event.change == "reversal":
-        await hand_back(tx, event.member_id, event.effective_on)
+        await restore_respondent(tx, event.member_id, event.effective_on)
     if event.ground_case_id is not None:
         effect = Effect("ended", effective_on=event.effective_on)
-        await enter_effect(tx, event.ground_case_id, effect)
+        await record_cancellation_effect(tx, event.ground_case_id, effect)
     if event.successor_member_id is not None:
         await replace_by_successor(tx, event.member_id, event.successor_member_id)

@@ -11,15 +11,15 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.cases.docket.api import CurrentContext
-from services.cases.docket.domain.allowed_actions import Steps
+from services.cases.docket.domain.allowed_actions import ActionEvaluator
 from services.cases.docket.domain.lifecycle import DISPUTE, VIOLATION_CASE, Capacity, Procedure
 from services.cases.docket.schemas.views import MatterOut
 from services.cases.docket.store.alerts import count_conflicts_of_mediator
-from services.cases.docket.store.allowed_actions import matter_in
+from services.cases.docket.store.allowed_actions import matter_from_row
 from services.cases.docket.usecases.docket import capacities_of
 from services.cases.officers.schemas import DeclareConflict, RecusalOut, TakeConflictBack
-from services.cases.officers.store import OWN, get_subject, matters_of, mediations_of
-from services.cases.officers.usecases import declare_conflict, seek_stand_ins, take_conflict_back
+from services.cases.officers.store import OWN_RECUSALS, assigned_matters, get_subject, mediations_of
+from services.cases.officers.usecases import declare_conflict, seek_stand_ins, withdraw_conflict
 from shared.http.access import role
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
@@ -27,13 +27,13 @@ from shared.http.route import ServiceRoute
 from shared.http.views import View
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 
-SEEKERS = (Role.SECRETARY, Role.REGISTRAR)
+STAND_IN_REQUESTER_ROLES = (Role.SECRETARY, Role.REGISTRAR)
 """The roles that may request stand-ins for a mediator.
 
 Mediators are excluded, because they could use a request to see the parties of a colleague's mediations.
 """
 
-COLLEAGUES = role(*SEEKERS, Role.CASE_OFFICER, Role.MEDIATOR)
+COLLEAGUES = role(*STAND_IN_REQUESTER_ROLES, Role.CASE_OFFICER, Role.MEDIATOR)
 OfficerId = Annotated[str, id_path("ofc")]
 
 router = APIRouter(
@@ -87,18 +87,20 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
     actor, person = ctx.actor, await get_subject(ctx.db, officer_id)
     taken_on = list[TakenOnOut]()
     for procedure, needed in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
-        for row in await matters_of(ctx.db, person, procedure, actor) if actor.has(needed) else ():
-            taken_on += _shown(row, procedure, person, actor, ctx.url)
+        for row in (
+            await assigned_matters(ctx.db, person, procedure, actor) if actor.has(needed) else ()
+        ):
+            taken_on += _workload_items(row, procedure, person, actor, ctx.url)
     # Recusals do not filter these dates, because a date that disappeared would reveal the party.
     mediations = await mediations_of(ctx.db, person)
-    can_seek = actor.has(*SEEKERS) and not all(one.is_sought for one in mediations)
-    sees_days = actor.has(*SEEKERS, Role.MEDIATOR)
-    sees_conflicts = sees_days and not actor.has(Role.REGISTRAR)
+    can_seek = actor.has(*STAND_IN_REQUESTER_ROLES) and not all(one.is_sought for one in mediations)
+    sees_due_dates = actor.has(*STAND_IN_REQUESTER_ROLES, Role.MEDIATOR)
+    sees_conflicts = sees_due_dates and not actor.has(Role.REGISTRAR)
     conflicts = await count_conflicts_of_mediator(ctx.db, str(person))
     return WorkloadOut(
         mediations_with_conflict=conflicts if sees_conflicts else None,
         taken_on=taken_on,
-        mediations_due_on=sorted(one.due_on for one in mediations) if sees_days else None,
+        mediations_due_on=sorted(one.due_on for one in mediations) if sees_due_dates else None,
         allowed_actions=["stand-in-search"] if can_seek else [],
     )
 
@@ -106,7 +108,7 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
 @router.post(
     "/{officer_id}/stand-in-search",
     status_code=204,
-    dependencies=[Depends(role(*SEEKERS, seen_by=COLLEAGUES))],
+    dependencies=[Depends(role(*STAND_IN_REQUESTER_ROLES, seen_by=COLLEAGUES))],
     summary="Request stand-ins for a mediator",
 )
 async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
@@ -119,12 +121,14 @@ async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
     await seek_stand_ins(ctx.tx, await get_subject(ctx.tx, officer_id))
 
 
-def _shown(
+def _workload_items(
     row: Any, procedure: Procedure, person: Subject, actor: Actor, url: str
 ) -> Iterator[TakenOnOut]:
-    matter, caller = matter_in(row, procedure), subject_of(actor)
+    matter, caller = matter_from_row(row, procedure), subject_of(actor)
     accused = procedure is VIOLATION_CASE and row.accused_in_file
-    steps = Steps(matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused)
+    steps = ActionEvaluator(
+        matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused
+    )
     for capacity in matter.capacities_of([str(person)]):
         yield TakenOnOut(
             matter=MatterOut.of(row, procedure, actor, url),
@@ -146,7 +150,7 @@ async def list_recusals(ctx: CurrentContext, pager: CurrentPager) -> Page[Recusa
     """Lists your recusals from units, which hide those units' matters from you. Recusals caused by a respondent's
     challenge are omitted, because they would reveal the case.
     """
-    return await pager.page(ctx.db, OWN, RecusalOut.of, subject=ctx.actor.subject)
+    return await pager.page(ctx.db, OWN_RECUSALS, RecusalOut.of, subject=ctx.actor.subject)
 
 
 @recusals_router.post("", status_code=201, summary="Declare a conflict of interest")
@@ -168,4 +172,4 @@ async def take_back_recusal(
 
     The reason remains in your list of recusals. Other officers can read it in every case of this unit that you take on.
     """
-    await take_conflict_back(ctx.tx, ctx.actor, id, body.reason)
+    await withdraw_conflict(ctx.tx, ctx.actor, id, body.reason)

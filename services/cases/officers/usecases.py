@@ -12,7 +12,7 @@ from typing import Any, Literal, TypeVar
 from sqlalchemy import Row
 
 from services.cases.docket.domain.acts import Takeover
-from services.cases.docket.domain.allowed_actions import Steps
+from services.cases.docket.domain.allowed_actions import ActionEvaluator
 from services.cases.docket.domain.lifecycle import (
     ASSESSMENT,
     DISPUTE,
@@ -34,21 +34,25 @@ from services.cases.docket.store.matters import (
     lock_matter,
     save_matter,
 )
-from services.cases.docket.store.outsiders import has_represented, named_for_judging, taken_on_by
+from services.cases.docket.store.outsiders import (
+    has_represented,
+    matters_assigned_to,
+    outsiders_due_to_judge,
+)
 from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.docket import Content, capacities_of, join, leave, rejoin
 from services.cases.officers.errors import RepresentsUnit
 from services.cases.officers.store import (
-    is_told,
+    is_notification_published,
     matters_left_at,
     mediations_of,
     own_recusal,
     recuse_from_unit,
-    take_back,
+    withdraw_recusal,
 )
 from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, WorkReturned
 from shared.contracts.membership import OfficerChanged
-from shared.db.officers import OfficerCopy, copy_of, get_copy, save_officer_copy
+from shared.db.officers import OfficerCopy, find_officer_copy, get_officer_copy, save_officer_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
@@ -64,13 +68,13 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     even if no matter was open, so that the notification reveals nothing about files that are hidden from one of them.
     """
     subject = Subject(event.subject_issuer, event.subject_sub)
-    before = await copy_of(tx, subject)
+    before = await find_officer_copy(tx, subject)
     await save_officer_copy(tx, event)
-    after = await get_copy(tx, subject)
+    after = await get_officer_copy(tx, subject)
     lost = set[str]()
     if before is not None and before.roles is not None and after.roles is not None:
         lost = set(before.roles) - set(after.roles)
-    for matter_id in await taken_on_by(tx, subject):
+    for matter_id in await matters_assigned_to(tx, subject):
         is_unknown = after.roles is None and not (before and before.only_case == matter_id)
         if not is_unknown and not may_handle(matter_id, after):
             matter = await leave(tx, await lock_matter(tx, matter_id), str(subject))
@@ -95,27 +99,31 @@ async def call_outsiders(tx: Transaction) -> int:
     """E-mail external decision-makers whose violation case awaits their action, once per pending step. Always return
     0.
     """
-    for named in await named_for_judging(tx):
+    for named in await outsiders_due_to_judge(tx):
         subject = Subject.parse(named.subject)
         actor = Actor(subject, only_case=named.only_case)
         try:
             matter = await get_matter(tx, named.only_case, actor)
         except NotFound:
             continue
-        steps = Steps(matter, capacities_of(matter, actor), tx.now, subject, is_from_outside=True)
+        steps = ActionEvaluator(
+            matter, capacities_of(matter, actor), tx.now, subject, is_from_outside=True
+        )
         step, latest = steps.next_among(steps.possible()), matter.entries[-1]
-        is_at_it = latest.subject == subject and civil_day(latest.entered_at, tx.zone) == tx.today
-        if step is None or is_at_it or not is_mail_address(named.account or ""):
+        acted_today = (
+            latest.subject == subject and civil_day(latest.entered_at, tx.zone) == tx.today
+        )
+        if step is None or acted_today or not is_mail_address(named.account or ""):
             continue
         rounds = sum(entry.action is Action.RETURNING for entry in matter.entries)
         payload = f"{matter.id} {named.account} {matter.status} {rounds} {step}"
         turn_id = f"trn_{sha256(payload.encode()).hexdigest()[:32]}"
-        if not await is_told(tx, turn_id):
+        if not await is_notification_published(tx, turn_id):
             await tx.publish(OutsiderAwaited(turn_id=turn_id, email=named.account))
     return 0
 
 
-OTHER_SIDE = {
+INCOMPATIBLE_PROCEDURES = {
     DISPUTE: (REPORT, VIOLATION_CASE, ASSESSMENT),
     VIOLATION_CASE: (DISPUTE,),
 }
@@ -136,14 +144,14 @@ async def declare_conflict(tx: Transaction, actor: Actor, unit: str, reason: str
     return await own_recusal(tx, subject, recusal_id)
 
 
-async def take_conflict_back(tx: Transaction, actor: Actor, recusal_id: str, because: str) -> None:
+async def withdraw_conflict(tx: Transaction, actor: Actor, recusal_id: str, because: str) -> None:
     """Withdraw a conflict-of-interest declaration that named the wrong unit. Raises ``NotFound`` if there is none.
 
     The caller is reassigned to the open matters that no colleague has taken over. The reason is stored, and is shown to
     other officers when the caller takes on a case of this unit.
     """
     subject = subject_of(actor)
-    since = await take_back(tx, subject, recusal_id, because)
+    since = await withdraw_recusal(tx, subject, recusal_id, because)
     if since is None:
         raise NotFound
     for matter_id in await matters_left_at(tx, subject, since):
@@ -155,7 +163,7 @@ async def take_conflict_back(tx: Transaction, actor: Actor, recusal_id: str, bec
             await rejoin(tx, matter, before)
 
 
-async def check_represents_none(tx: Transaction, subject: Subject, matter_id: str) -> None:
+async def check_not_representative(tx: Transaction, subject: Subject, matter_id: str) -> None:
     """Raise ``RepresentsUnit`` if the person has represented a unit involved in the matter since it was opened.
 
     This applies even if the person has declared that there is no conflict of interest.
@@ -176,7 +184,7 @@ async def alert_to_mandates(tx: Transaction, representative_ids: Sequence[str]) 
         await notify_officers(tx, "mandate_received", [matter_id], Subject.parse(holder), role=role)
 
 
-async def separate_sides(
+async def recuse_after_assignment(
     tx: Transaction, subject: Subject, procedure: Procedure, units: list[str]
 ) -> None:
     """Recuse a newly assigned person so that they cannot both mediate for ``units`` and handle their violation cases.
@@ -184,7 +192,7 @@ async def separate_sides(
     ``procedure`` is the kind of matter to which the person was assigned. A mediator loses access to the units' reports,
     violation cases and assessments, and a case officer loses access to their disputes.
     """
-    kinds = [other.prefix for other in OTHER_SIDE[procedure]]
+    kinds = [other.prefix for other in INCOMPATIBLE_PROCEDURES[procedure]]
     for unit in units:
         await recuse_from_unit(tx, subject, unit, kinds, f"assigned to a {procedure.name}")
 
@@ -192,7 +200,9 @@ async def separate_sides(
 T = TypeVar("T", bound=Takeover)
 
 
-def naming_both(content: Content[T], matter: Matter, capacity: Capacity, by: Subject) -> Content[T]:
+def with_takeover_details(
+    content: Content[T], matter: Matter, capacity: Capacity, by: Subject
+) -> Content[T]:
     """Return an assignment's docket content, with the previous and the new officer added if it replaces a colleague."""
     for former in map(Subject.parse, matter.holders_of(capacity)):
         if former != by:
@@ -201,7 +211,9 @@ def naming_both(content: Content[T], matter: Matter, capacity: Capacity, by: Sub
     return content
 
 
-async def step_in(tx: Transaction, matter: Matter, capacity: Capacity, person: Subject) -> Matter:
+async def assign_capacity(
+    tx: Transaction, matter: Matter, capacity: Capacity, person: Subject
+) -> Matter:
     """Assign a person to a matter in the given ``capacity``, replacing and notifying the previous holder.
 
     The person may have held the same capacity before. Raises ``HasAnotherCapacity`` if they have or had a different
@@ -210,7 +222,7 @@ async def step_in(tx: Transaction, matter: Matter, capacity: Capacity, person: S
     for holder in matter.holders_of(capacity):
         if holder != str(person):
             matter = await leave(tx, matter, holder)
-            await _tell(tx, Subject.parse(holder), matter, stand_in="found")
+            await _notify_of_stand_in(tx, Subject.parse(holder), matter, stand_in="found")
     before = next((p for p in matter.participants if p.holder == str(person)), None)
     if before and before.capacity is capacity:
         return await rejoin(tx, matter, before)
@@ -230,13 +242,13 @@ async def seek_stand_ins(tx: Transaction, mediator: Subject) -> None:
         if matter.status is DisputeStatus.MEDIATION and is_own and not is_shown:
             matter = await join(tx, matter, POOL, Capacity.MEDIATOR_POOL)
             await save_matter(tx, matter)  # so that the morning reminder treats it as new
-            await _tell(tx, mediator, matter, stand_in="sought")
+            await _notify_of_stand_in(tx, mediator, matter, stand_in="sought")
 
 
-async def _tell(
+async def _notify_of_stand_in(
     tx: Transaction, person: Subject, matter: Matter, *, stand_in: Literal["sought", "found"]
 ) -> None:
-    known = await copy_of(tx, person)
+    known = await find_officer_copy(tx, person)
     if known and is_mail_address(known.account):
         await tx.publish(
             ColleagueSteppedIn(

@@ -35,7 +35,7 @@ from shared.kernel.errors import NotFound
 from shared.kernel.ids import id_pattern
 
 AUTHORITY = role(Role.AUTHORITY)
-MOST_ON_A_PAGE = 10
+MAX_REPORTS_PER_PAGE = 10
 
 router = APIRouter(
     prefix="/v1/oversight-reports",
@@ -121,7 +121,7 @@ async def list_oversight_reports(
     ten, because reports can be large.
     """
     return await pager.page(
-        ctx.db, reports_by_answer(answered), OversightReportOut.of, most=MOST_ON_A_PAGE
+        ctx.db, reports_by_answer(answered), OversightReportOut.of, most=MAX_REPORTS_PER_PAGE
     )
 
 

@@ -14,8 +14,8 @@ from pydantic_core import PydanticCustomError
 from services.cases.sealing import SealedReport
 from shared.http.bodies import LARGE_BODY_BYTES
 from shared.http.strict import PROSE_LENGTH, Body, Line, ProseToSeal
-from shared.http.views import View, sent
-from shared.kernel.credit_code import normalised
+from shared.http.views import View, request_example
+from shared.kernel.credit_code import normalize_code
 
 Base64 = Annotated[
     str,
@@ -32,14 +32,14 @@ _CODE = "[A-Z2-7]{28}"
 _LOOK_ALIKES = str.maketrans("018", "OIB")
 
 
-def _as_issued(typed: object) -> object:
+def _normalize_code(typed: object) -> object:
     """Normalize a reporter's code as typed to the form in which it was issued.
 
     Input that is not a valid code is returned unchanged, so that validation rejects it.
     """
     if not isinstance(typed, str) or len(typed) > PROSE_LENGTH:
         return typed
-    code = normalised(typed).translate(_LOOK_ALIKES)
+    code = normalize_code(typed).translate(_LOOK_ALIKES)
     return code if re.fullmatch(_CODE, code) else typed
 
 
@@ -57,7 +57,7 @@ class FileOversightReport(Body):
     follow up on an earlier report, add its `code`, or use the same `thread` and `reply_key`.
     """
 
-    model_config = sent({"text": "秘书处未回避。The secretariat did not recuse itself."})
+    model_config = request_example({"text": "秘书处未回避。The secretariat did not recuse itself."})
 
     text: ProseToSeal = Field(default_factory=str)
     member: Annotated[Line, Field(description="The name of your organization (optional).")] = Field(
@@ -67,7 +67,7 @@ class FileOversightReport(Body):
     code: Annotated[
         str,
         StringConstraints(pattern=f"^({_CODE})?$"),
-        BeforeValidator(_as_issued),
+        BeforeValidator(_normalize_code),
         Field(description="The code of your earlier report, if this message follows up on it."),
     ] = Field(default_factory=str)
     sealed: Annotated[
@@ -103,9 +103,9 @@ class FollowUp(Body):
     Letter case, full-width or half-width forms, spaces and hyphens in the code make no difference.
     """
 
-    model_config = sent({"code": "A" * 28})
+    model_config = request_example({"code": "A" * 28})
 
-    code: Annotated[str, StringConstraints(pattern=f"^{_CODE}$"), BeforeValidator(_as_issued)]
+    code: Annotated[str, StringConstraints(pattern=f"^{_CODE}$"), BeforeValidator(_normalize_code)]
 
 
 class AnswerOversightReport(Body):

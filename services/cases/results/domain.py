@@ -12,7 +12,7 @@ from services.cases.docket.domain.matter import Entry, Matter
 from shared.kernel.text import shortened
 
 RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
-NOT_AGREED = Publication(
+AWAITING_APPROVAL_TEXT = Publication(
     ResultText(
         "所涉条款和措施见本结果。说明文字待另一名官员确认。",
         "This result shows the provisions and the measure. Its words wait for a second officer.",
@@ -26,8 +26,8 @@ SUPERSEDED = ResultText(
 )
 """The text that other members see instead of an old edition that named a unit, if the latest edition names none."""
 
-FEWEST_SHOWN = 5
-MOST_OF_SUMMARY = 200
+MIN_PUBLIC_COUNT = 5
+MAX_SUMMARY_LENGTH = 200
 _SENTENCE = re.compile(r"[。！？\n]|[.!?](?=\s+[A-Z“\"]|\s*$)")
 
 
@@ -36,7 +36,7 @@ def last_ruling(matter: Matter) -> Entry[Any]:
     return next(entry for entry in reversed(matter.entries) if entry.action in RULINGS)
 
 
-def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addendum | None:
+def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addendum | None:
     """Return the result text that may be published after the latest submission, or None if a second officer must
     approve it.
 
@@ -58,7 +58,7 @@ def agreed_words(matter: Matter, reasons: str, *, has_four_eyes: bool) -> Addend
     return words if is_decided or not has_four_eyes else None
 
 
-def instead_of_text(reasons: str) -> ResultText:
+def blocked_text_notice(reasons: str) -> ResultText:
     """Return the notice that replaces the text of a blocked case result."""
     return ResultText(
         f"本处理结果的文字系误发，已被屏蔽。理由：{reasons}",
@@ -66,12 +66,12 @@ def instead_of_text(reasons: str) -> ResultText:
     )
 
 
-def beginning_of(text: str) -> str:
+def default_summary(text: str) -> str:
     """Return the first sentences of a result text, as a fallback summary when no officer has written one."""
-    if len(text) <= MOST_OF_SUMMARY:
+    if len(text) <= MAX_SUMMARY_LENGTH:
         return text
-    ends = [match.end() for match in _SENTENCE.finditer(text, 0, MOST_OF_SUMMARY)]
-    return text[: ends[-1]].strip() if ends else shortened(text, MOST_OF_SUMMARY)
+    ends = [match.end() for match in _SENTENCE.finditer(text, 0, MAX_SUMMARY_LENGTH)]
+    return text[: ends[-1]].strip() if ends else shortened(text, MAX_SUMMARY_LENGTH)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,12 +108,12 @@ def statistics(
             for r in results
         ],
     }
-    return {name: _counted(rows, hide_small=hide_small) for name, rows in tables.items()}
+    return {name: _count_rows(rows, hide_small=hide_small) for name, rows in tables.items()}
 
 
-def _counted(rows: Sequence[Mapping[str, Any]], *, hide_small: bool) -> list[dict[str, Any]]:
+def _count_rows(rows: Sequence[Mapping[str, Any]], *, hide_small: bool) -> list[dict[str, Any]]:
     counts = Counter(tuple(row.items()) for row in rows)
-    fewest = FEWEST_SHOWN if hide_small else 1
+    fewest = MIN_PUBLIC_COUNT if hide_small else 1
     return [
         {**dict(row), "count": count}
         for row, count in sorted(counts.items(), key=str)

@@ -10,10 +10,10 @@ from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, UNIT, URL, DeadlineOut
 from shared.contracts.cases import Measure
 from shared.http.strict import Body, Prose, Whole
-from shared.http.views import View, sent, shown
+from shared.http.views import View, request_example, response_example
 from shared.kernel.provisions import PROVISION_ID_PATTERN
 
-_FORMS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
+_PROVISION_PATTERNS = (PROVISION_ID_PATTERN, r"^[a-z]{2,4}_[0-9a-z_]{1,30}$")
 """The accepted patterns for a provision id.
 
 The second is the pattern that the first releases accepted, and clients may still send ids in that form.
@@ -21,8 +21,10 @@ The second is the pattern that the first releases accepted, and clients may stil
 
 Provision = Annotated[
     str,
-    StringConstraints(pattern="|".join(_FORMS)),
-    WithJsonSchema({"anyOf": [{"type": "string", "pattern": form} for form in _FORMS]}),
+    StringConstraints(pattern="|".join(_PROVISION_PATTERNS)),
+    WithJsonSchema(
+        {"anyOf": [{"type": "string", "pattern": form} for form in _PROVISION_PATTERNS]}
+    ),
 ]
 
 
@@ -45,7 +47,7 @@ class FindingOut(View):
 class ResultOut(View):
     """The published result of a violation case. `member_id` is null if no breach was established."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "number": 14,
             "edition": 1,
@@ -147,7 +149,7 @@ class ResultOut(View):
 class BlockResult(Body):
     """A request to block the published text of a case result: the edition and the reasons."""
 
-    model_config = sent({"reasons": "文中误写了用户的个人信息。"})
+    model_config = request_example({"reasons": "文中误写了用户的个人信息。"})
 
     reasons: Annotated[
         Prose,
@@ -186,7 +188,7 @@ class PackOut(View):
     names.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {
             "number": 14,
             "steps": [
@@ -264,7 +266,7 @@ class StatisticsOut(View):
     small counts.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {
             "outcomes": [{"year": 2026, "measure": "circular", "count": 7}],
             "without_breach": [{"year": 2026, "verdict": "cleared", "count": 5}],

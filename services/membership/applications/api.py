@@ -10,10 +10,13 @@ from sqlalchemy import Row
 
 from services.membership.applications import store
 from services.membership.applications.domain.allowed_actions import (
-    open_on_application,
-    withheld_on_application,
+    allowed_application_actions,
+    withheld_application_actions,
 )
-from services.membership.applications.domain.application import MOST_BYTES, Application
+from services.membership.applications.domain.application import (
+    MAX_APPLICATION_DOCUMENT_BYTES,
+    Application,
+)
 from services.membership.applications.errors import (
     GroundNotLawful,
     HandledByRepresentative,
@@ -64,7 +67,7 @@ from services.membership.register.errors import (
 )
 from services.membership.register.store import members
 from shared.db.rows import from_row
-from shared.db.searching import words_of
+from shared.db.searching import split_search_terms
 from shared.http.access import SIGNED_IN
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import BodyRule, CurrentUpload
@@ -75,7 +78,7 @@ from shared.http.files import BYTES, FILE_BODY, FILE_RESPONSE, download, downloa
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Copied, Line, Prose
-from shared.http.views import BasisOut, SubjectOut, View, sent
+from shared.http.views import BasisOut, SubjectOut, View, request_example
 from shared.http.withheld import WithheldOut
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
@@ -103,9 +106,9 @@ class ApplicationsContext(MembershipContext):
         """
         now = row.now if row else self.tx.now
         updated_at = row.updated_at if row else now
-        shown = self._application(application, now, updated_at, former, row)
-        self.versioned(shown, application.version)
-        return self.created(shown) if created else shown
+        out = self._application(application, now, updated_at, former, row)
+        self.versioned(out, application.version)
+        return self.created(out) if created else out
 
     def listed_application(self, row: Row[Any]) -> ApplicationOut:
         """Build the list item for an application's database row."""
@@ -122,13 +125,13 @@ class ApplicationsContext(MembershipContext):
         is_registrar = self.actor.has(Role.REGISTRAR)
         is_open = application.status is ApplicationStatus.SUBMITTED
         today = civil_day(now, self.db.zone)
-        asking = application, self.own_subject, now
-        withheld = withheld_on_application(*asking, is_registrar=is_registrar)
+        action_args = application, self.own_subject, now
+        withheld = withheld_application_actions(*action_args, is_registrar=is_registrar)
         return ApplicationOut.from_row(
             application,
             object="application",
             url=f"{self.url}/v1/applications/{application.id}",
-            allowed_actions=open_on_application(*asking, is_registrar=is_registrar),
+            allowed_actions=allowed_application_actions(*action_args, is_registrar=is_registrar),
             withheld_actions=WithheldOut.all_of(withheld),
             particulars=ParticularsOut.of(application.particulars),
             legal_representative_subject=SubjectOut.of(application.legal_representative_subject),
@@ -208,11 +211,11 @@ async def list_applications(
     is_party = not ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
         ctx.db,
-        store.applications_of(party=is_party, status=status is not None, q=q is not None),
+        store.applications_query(party=is_party, status=status is not None, q=q is not None),
         ctx.listed_application,
         status=status,
-        words=words_of(q),
-        **store.party(ctx.actor),
+        words=split_search_terms(q),
+        **store.party_parameters(ctx.actor),
     )
 
 
@@ -495,7 +498,7 @@ class ApplicationDocumentsOut(View):
 @documents_router.post(
     "",
     status_code=201,
-    dependencies=[Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
+    dependencies=[Depends(BodyRule(MAX_APPLICATION_DOCUMENT_BYTES, media_types=(), spooled=True))],
     openapi_extra=FILE_BODY,
     summary="Add a document to an application",
 )
@@ -563,7 +566,7 @@ class ReopenApplication(Body):
     to the applicant.
     """
 
-    model_config = sent({"reasons": "误将另一份申请的决定登记在本申请上。"})
+    model_config = request_example({"reasons": "误将另一份申请的决定登记在本申请上。"})
 
     reasons: Prose
 

@@ -36,7 +36,16 @@ from shared.http.strict import (
     SubjectBody,
 )
 from shared.http.validation import KNOWN_SECTORS
-from shared.http.views import LONG_AGO, SUBJECT, URL, BasisOut, SubjectOut, View, sent, shown
+from shared.http.views import (
+    LONG_AGO,
+    SUBJECT,
+    URL,
+    BasisOut,
+    SubjectOut,
+    View,
+    request_example,
+    response_example,
+)
 from shared.http.withheld import WithheldActions
 from shared.kernel.actor import Issuer, Subject
 
@@ -117,8 +126,8 @@ class ParticularsIn(Body):
         english = {"legal_name_en": self.legal_name_en or self.legal_name_zh}
         try:
             return Particulars.checked(**self.model_dump() | english)
-        except ParticularsNotValid as refusal:
-            own = [p for p in refusal.problems if self.legal_name_en or p.field not in english]
+        except ParticularsNotValid as error:
+            own = [p for p in error.problems if self.legal_name_en or p.field not in english]
             raise ParticularsNotValid(own, within="/particulars") from None
 
 
@@ -127,7 +136,9 @@ class EntrustedMandateIn(Body):
     exclusive.
     """
 
-    model_config = sent({"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": LONG_AGO})
+    model_config = request_example(
+        {"name": "李敏", "subject": {"sub": "li.min"}, "valid_from": LONG_AGO}
+    )
 
     name: Line
     subject: SubjectBody
@@ -144,7 +155,7 @@ class EntrustedMandateIn(Body):
 class ResubmitApplication(Body):
     """The completed details with which a returned application is resubmitted."""
 
-    model_config = sent(_COMPLETED)
+    model_config = request_example(_COMPLETED)
 
     particulars: ParticularsIn
     legal_representative_subject: Annotated[
@@ -166,7 +177,7 @@ class ResubmitApplication(Body):
 class SubmitApplication(ResubmitApplication):
     """An organization's application for membership (Art. 28)."""
 
-    model_config = sent({"identifier": "91110108QTY458N227", **_COMPLETED})
+    model_config = request_example({"identifier": "91110108QTY458N227", **_COMPLETED})
 
     identifier: Annotated[
         Copied, IDENTIFIER, Field(description="Unified social credit code, 18 characters.")
@@ -180,7 +191,9 @@ class NameSuccessor(Body):
     The name and the account change together; otherwise the previous representative would act under the new name.
     """
 
-    model_config = sent({"legal_representative": "王强", "subject": {"sub": "wang.qiang"}})
+    model_config = request_example(
+        {"legal_representative": "王强", "subject": {"sub": "wang.qiang"}}
+    )
 
     legal_representative: Line
     subject: SubjectBody
@@ -189,7 +202,7 @@ class NameSuccessor(Body):
 class ReturnApplication(Body):
     """The missing items that the applicant must supply before resubmitting the application."""
 
-    model_config = sent({"missing": ["Proof of the legal representative"]})
+    model_config = request_example({"missing": ["Proof of the legal representative"]})
 
     missing: Annotated[list[Line], Field(min_length=1, max_length=50)]
 
@@ -197,7 +210,7 @@ class ReturnApplication(Body):
 class ApproveApplication(AddedBody):
     """Options for approving an application. Required only if another unit has the same name as the applicant."""
 
-    model_config = sent({"name_confirmed": False})
+    model_config = request_example({"name_confirmed": False})
 
     name_confirmed: NameConfirmed = False
 
@@ -205,7 +218,9 @@ class ApproveApplication(AddedBody):
 class RefuseApplication(Body):
     """The lawful ground (Art. 28) and the reasons for refusing an application."""
 
-    model_config = sent({"ground": "not_a_practitioner", "reasons": "Runs no Internet business."})
+    model_config = request_example(
+        {"ground": "not_a_practitioner", "reasons": "Runs no Internet business."}
+    )
 
     ground: Annotated[
         str,
@@ -221,7 +236,7 @@ class RefuseApplication(Body):
 class CloseApplication(Body):
     """The reasons for closing an application whose applicant is not authorized to act for the unit."""
 
-    model_config = sent({"reasons": "该单位来函称未委托申请人。"})
+    model_config = request_example({"reasons": "该单位来函称未委托申请人。"})
 
     reasons: Prose
 
@@ -277,7 +292,7 @@ class EarlierRefusalOut(View):
 class ApplicationOut(View):
     """A membership application, as shown to its parties and to registrars."""
 
-    model_config = shown(_APPLICATION)
+    model_config = response_example(_APPLICATION)
 
     id: str
     object: Literal["application"] = "application"

@@ -31,7 +31,7 @@ from services.membership.applications.domain.application import (
     Application,
     SignedText,
 )
-from services.membership.applications.domain.lifecycle import LIVE
+from services.membership.applications.domain.lifecycle import IN_PROGRESS_STATUSES
 from services.membership.applications.tables import (
     application_chunks,
     application_documents,
@@ -40,7 +40,7 @@ from services.membership.applications.tables import (
 )
 from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.register.domain.period import AccessionBasis, Period
-from services.membership.register.store.rows import found
+from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import members
 from shared.db.files import FileStore, StoredFile, Upload
 from shared.db.pagination import paginated
@@ -56,7 +56,7 @@ _OTHERS = func.array(
     .where(
         _other.c.identifier == applications.c.identifier,
         _other.c.id != applications.c.id,
-        _other.c.status.in_(sorted(LIVE)),
+        _other.c.status.in_(sorted(IN_PROGRESS_STATUSES)),
     )
     .order_by(_other.c.id)
     .scalar_subquery()
@@ -77,7 +77,7 @@ IS_PARTY = or_(
 
 
 @cache
-def applications_of(
+def applications_query(
     *, one: bool = False, party: bool, status: bool = False, q: bool = False
 ) -> Select[Any]:
     """Build the query that lists applications, newest first, with the current time in the column ``now``.
@@ -105,7 +105,7 @@ def applications_of(
     return statement
 
 
-def party(actor: Actor) -> dict[str, Any]:
+def party_parameters(actor: Actor) -> dict[str, Any]:
     """Return the bound parameters that restrict ``applications_query`` to applications the actor is a party to."""
     subject = subject_of(actor)
     return {"subject": subject, "entrusted": [{"subject": asdict(subject)}]}
@@ -114,11 +114,11 @@ def party(actor: Actor) -> dict[str, Any]:
 async def read_application(db: Reader, application_id: str, actor: Actor) -> Row[Any]:
     """Return an application's row. Raises ``NotFound`` unless the actor is a party to it or a registrar."""
     row = await db.row(
-        applications_of(one=True, party=not actor.has(Role.REGISTRAR)),
+        applications_query(one=True, party=not actor.has(Role.REGISTRAR)),
         id=application_id,
-        **party(actor),
+        **party_parameters(actor),
     )
-    return found(row)
+    return row_or_404(row)
 
 
 REMINDER_DAYS = 7
@@ -130,7 +130,7 @@ _REMINDED_ON: Any = case(
     (_IS_APPROVED, applications.c.signature_due_on - REMINDER_DAYS),
     else_=applications.c.review_due_on + 1,
 )
-_WAITS = and_(
+_AWAITS_REMINDER = and_(
     applications.c.reminded_at.is_(None),
     applications.c.status.in_([ApplicationStatus.SUBMITTED, ApplicationStatus.APPROVED]),
 )
@@ -154,7 +154,9 @@ The rows are always locked in the same order.
 async def lock_application(tx: Transaction, application_id: str) -> Application:
     """Lock and return an application, also locking the organization's other applications. Raises ``NotFound``."""
     rows = await tx.rows(_LOCK, id=application_id)
-    return from_row(Application, found(next((r for r in rows if r.id == application_id), None)))
+    return from_row(
+        Application, row_or_404(next((r for r in rows if r.id == application_id), None))
+    )
 
 
 async def save_application(tx: Transaction, application: Application) -> None:
@@ -166,14 +168,14 @@ _LOCK_LIVE = (
     .where(
         applications.c.identifier == any_(bindparam("identifiers", type_=ARRAY(Text))),
         applications.c.id != all_(bindparam("but", type_=ARRAY(Text))),
-        applications.c.status.in_(sorted(LIVE)),
+        applications.c.status.in_(sorted(IN_PROGRESS_STATUSES)),
     )
     .order_by(applications.c.id)
     .with_for_update()
 )
 
 
-async def lock_live_applications(
+async def lock_applications_in_progress(
     tx: Transaction, identifiers: Sequence[str], *, but: Sequence[str]
 ) -> list[Application]:
     """Lock and return the applications in progress for the given organizations, except those whose id is in ``but``."""
@@ -186,12 +188,12 @@ async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
     count: int = await tx.value(
         "SELECT count(*) FROM applications WHERE applicant = :applicant AND status = ANY (:live)",
         applicant=str(applicant),
-        live=sorted(LIVE),
+        live=sorted(IN_PROGRESS_STATUSES),
     )
     return count
 
 
-async def ids_unsigned(tx: Transaction) -> Sequence[str]:
+async def ids_past_signing_deadline(tx: Transaction) -> Sequence[str]:
     """Return the ids of the approved applications whose signing deadline has passed."""
     rows = await tx.rows(
         "SELECT id FROM applications WHERE status = 'approved' AND signature_due_on < :today ORDER BY id",
@@ -201,7 +203,9 @@ async def ids_unsigned(tx: Transaction) -> Sequence[str]:
 
 
 _TO_REMIND = (
-    select(applications.c.id).where(_WAITS, _REMINDED_ON <= TODAY).order_by(applications.c.id)
+    select(applications.c.id)
+    .where(_AWAITS_REMINDER, _REMINDED_ON <= TODAY)
+    .order_by(applications.c.id)
 )
 
 
@@ -213,7 +217,7 @@ async def ids_to_remind(tx: Transaction) -> Sequence[str]:
     return [row.id for row in await tx.rows(_TO_REMIND)]
 
 
-_NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_WAITS)
+_NEXT_REMINDER = select(func.min(_REMINDED_ON)).where(_AWAITS_REMINDER)
 
 
 async def next_reminder_on(tx: Transaction) -> date | None:
@@ -259,7 +263,7 @@ async def get_document(db: Reader, application_id: str, document_id: str) -> Doc
         id=document_id,
         application_id=application_id,
     )
-    return from_row(DocumentToSend, found(row))
+    return from_row(DocumentToSend, row_or_404(row))
 
 
 async def count_documents(tx: Transaction, application_id: str) -> int:

@@ -25,7 +25,7 @@ from services.membership.members.domain.lifecycle import ApplicationStatus
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.tables import NAMES, index_names, metadata
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson
-from shared.db.searching import searched
+from shared.db.searching import search_column
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import Basis
 
@@ -38,7 +38,7 @@ applications = Table(
     Column("applicant", SubjectText, nullable=False),
     Column("identifier", String(18), nullable=False),
     Column("particulars", ValueJson(Particulars), nullable=False),
-    searched("searched_names", *(f"particulars ->> '{name}'" for name in NAMES)),
+    search_column("searched_names", *(f"particulars ->> '{name}'" for name in NAMES)),
     Column("legal_representative_subject", SubjectText, nullable=False),
     Column("accepts_rules", Boolean, nullable=False),
     Column("entrusted", ValueJson(list[EntrustedMandate]), nullable=False),

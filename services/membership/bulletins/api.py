@@ -12,7 +12,7 @@ from services.membership.bulletins.domain import Edition, Movement
 from services.membership.bulletins.errors import EditionUnknown
 from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR_OF_PUBLIC, VISIBLE
-from services.membership.register.domain.register import why_empty
+from services.membership.register.domain.register import empty_register_message
 from services.membership.register.errors import DayInTheFuture
 from services.membership.register.store import register
 from shared.http.access import SIGNED_IN
@@ -21,7 +21,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Body, Day, Prose
-from shared.http.views import View, sent
+from shared.http.views import View, request_example
 from shared.kernel.errors import NotFound
 from shared.kernel.headers import prefers
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -113,7 +113,7 @@ async def read_register(
     For dates before the first entry, the register is empty and `explanation` says so.
     """
     row = await register.read_register(ctx.db, as_of)
-    empty = why_empty(row.as_of, first_change_on=row.first_change_on, today=row.today)
+    empty = empty_register_message(row.as_of, first_change_on=row.first_change_on, today=row.today)
     sectors = row.sectors or REFERENCE_RULEBOOK.sectors
     return RegisterOut.from_row(
         row,
@@ -242,7 +242,7 @@ class BulletinOut(BulletinSummaryOut):
 class PublishErratum(Body):
     """The text of an erratum in Chinese and English, stating the error in the bulletin and its correction."""
 
-    model_config = sent(
+    model_config = request_example(
         {"correction_zh": "第三行名称应为……", "correction_en": "Line 3 should read …"}
     )
 
@@ -254,7 +254,7 @@ class PublishErratum(Body):
 async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[BulletinSummaryOut]:
     """Lists the bulletins, which report the register changes of each period, newest first."""
     return await pager.page(
-        ctx.db, store.EDITIONS, lambda row: _shown(BulletinSummaryOut, row, ctx.url)
+        ctx.db, store.EDITIONS, lambda row: _edition_view(BulletinSummaryOut, row, ctx.url)
     )
 
 
@@ -303,10 +303,10 @@ def _bulletin(row: Row[Any], url: str) -> BulletinOut:
         MovementLineOut.from_row(movement, is_late=movement.on < edition.from_day)
         for movement in edition.movements
     ]
-    return _shown(BulletinOut, row, url, movements=movements, errata=row.errata)
+    return _edition_view(BulletinOut, row, url, movements=movements, errata=row.errata)
 
 
-def _shown(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:
+def _edition_view(kind: type[T], row: Row[Any], url: str, **more: Any) -> T:
     edition: Edition = row.content
     return kind.from_row(
         edition,

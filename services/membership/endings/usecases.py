@@ -5,27 +5,30 @@ This includes approvals, objections and reversals.
 
 from datetime import date
 
-from services.membership.bulletins.usecases import correct_reversed_ending
+from services.membership.bulletins.usecases import publish_reversal_errata
 from services.membership.endings import store
 from services.membership.endings.domain.confirming import (
     Confirmation,
     confirm,
     object_to,
     reverse,
-    take_back_reversal,
+    withdraw_reversal,
 )
 from services.membership.endings.domain.entering import (
     OBJECTION_TERM,
     RegisteredAct,
+    apply_house_rules,
     dissolve,
     merge,
     retract,
-    under_house_rules,
     withdraw_in_writing,
 )
 from services.membership.endings.domain.expelling import annul, expel, stay
 from services.membership.endings.errors import SuccessorNotMember
-from services.membership.members.usecases import tell_registrars_of_withdrawal, tell_unit
+from services.membership.members.usecases import (
+    notify_registrars_of_withdrawal,
+    notify_unit_of_changes,
+)
 from services.membership.register.domain.facts import EndingAnnounced, EndingNotified, PeriodEnded
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
@@ -37,10 +40,10 @@ from services.membership.register.domain.period import (
 )
 from services.membership.register.store import members
 from services.membership.register.usecases import (
-    check_no_interest,
+    check_no_conflict_of_interest,
     lock_register,
-    tell_of_ending,
-    tell_second,
+    notify_of_unconfirmed_ending,
+    notify_second_registrar,
 )
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
@@ -67,8 +70,8 @@ async def withdraw(
         new_id("end"), effective_on, rulebook.wait(WITHDRAWAL_TERM), register.moment
     )
     on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
-    await tell_unit(tx, member, by, ["withdrawal"], on)
-    await tell_registrars_of_withdrawal(tx, member, "withdrawal", on)
+    await notify_unit_of_changes(tx, member, by, ["withdrawal"], on)
+    await notify_registrars_of_withdrawal(tx, member, "withdrawal", on)
     await register.enter((member, happened))
 
 
@@ -86,9 +89,9 @@ async def merge_members(
     except NotFound:
         raise SuccessorNotMember from None
     awaited = await members.mergers_into(tx, member.id)
-    act = under_house_rules(act, await rulebook_in_force(tx))
+    act = apply_house_rules(act, await rulebook_in_force(tx))
     happened = merge(member, successor, new_id("end"), act, awaited.values(), register.moment)
-    await tell_of_ending(tx, member, Ending.MERGED)
+    await notify_of_unconfirmed_ending(tx, member, Ending.MERGED)
     await register.enter((member, happened))
 
 
@@ -103,9 +106,9 @@ async def dissolve_member(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     awaited = await members.mergers_into(tx, member.id)
-    act = under_house_rules(act, await rulebook_in_force(tx))
+    act = apply_house_rules(act, await rulebook_in_force(tx))
     happened = dissolve(member, new_id("end"), act, dissolved_on, awaited.values(), register.moment)
-    await tell_of_ending(tx, member, Ending.DISSOLVED)
+    await notify_of_unconfirmed_ending(tx, member, Ending.DISSOLVED)
     await register.enter((member, happened))
 
 
@@ -118,9 +121,9 @@ async def record_withdrawal(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
-    notice, act = rulebook.wait(WITHDRAWAL_TERM), under_house_rules(act, rulebook)
+    notice, act = rulebook.wait(WITHDRAWAL_TERM), apply_house_rules(act, rulebook)
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
-    await tell_of_ending(tx, member, Ending.WITHDRAWN)
+    await notify_of_unconfirmed_ending(tx, member, Ending.WITHDRAWN)
     await register.enter((member, happened))
 
 
@@ -136,9 +139,9 @@ async def retract_ending(
     happened = retract(member, kind, register.moment, by_registrar=by.has(Role.REGISTRAR))
     # ``EndingNotified`` already notifies the unit.
     if not any(isinstance(fact, EndingNotified) for fact in happened):
-        await tell_unit(tx, member, by, ["withdrawal_retraction"])
+        await notify_unit_of_changes(tx, member, by, ["withdrawal_retraction"])
     if not by.has(Role.REGISTRAR):
-        await tell_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
+        await notify_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
     await register.enter((member, happened))
 
 
@@ -147,7 +150,7 @@ async def confirm_ending(
 ) -> None:
     """Approve a membership termination, or the reversal of one, that another registrar recorded."""
     register = await lock_register(tx)
-    member = await _member_of(tx, ending_id)
+    member = await _lock_member_of_ending(tx, ending_id)
     rulebook = await rulebook_in_force(tx)
     confirmation = Confirmation(
         registrar, reasons, rulebook.has_four_eyes, rulebook.wait(OBJECTION_TERM)
@@ -155,15 +158,15 @@ async def confirm_ending(
     happened = confirm(member, ending_id, confirmation, register.moment)
     if rulebook.has_four_eyes:
         ending = await store.get_parties(tx, ending_id)
-        await check_no_interest(tx, registrar, ending.member_id, ending.successor_id)
+        await check_no_conflict_of_interest(tx, registrar, ending.member_id, ending.successor_id)
     await register.enter((member, happened))
-    await correct_reversed_ending(tx, member, happened)
+    await publish_reversal_errata(tx, member, happened)
 
 
 async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection) -> None:
     """Record an objection to a termination by the unit or its successor. A registrar must then decide again."""
     register = await lock_register(tx)
-    member = await _member_of(tx, ending_id, objection.member_id)
+    member = await _lock_member_of_ending(tx, ending_id, objection.member_id)
     await register.enter((member, object_to(member, ending_id, objection, register.moment)))
 
 
@@ -172,20 +175,20 @@ async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) ->
     requires it.
     """
     register = await lock_register(tx)
-    member = await _member_of(tx, ending_id)
+    member = await _lock_member_of_ending(tx, ending_id)
     four_eyes = (await rulebook_in_force(tx)).has_four_eyes
     happened = reverse(member, ending_id, reversal, register.moment, has_four_eyes=four_eyes)
     if not happened:
-        await tell_second(tx, "reversal", f"endings/{ending_id}", member)
+        await notify_second_registrar(tx, "reversal", f"endings/{ending_id}", member)
     await register.enter((member, happened))
-    await correct_reversed_ending(tx, member, happened)
+    await publish_reversal_errata(tx, member, happened)
 
 
 async def retract_reversal(tx: Transaction, ending_id: str) -> None:
     """Withdraw or decline a termination's reversal that is pending a second registrar's approval."""
     await lock_register(tx)
-    member = await _member_of(tx, ending_id)
-    take_back_reversal(member, ending_id)
+    member = await _lock_member_of_ending(tx, ending_id)
+    withdraw_reversal(member, ending_id)
     await members.save_members(tx, member)
 
 
@@ -212,6 +215,8 @@ async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulme
     await register.enter((member, happened))
 
 
-async def _member_of(tx: Transaction, ending_id: str, concerned: str | None = None) -> Member:
+async def _lock_member_of_ending(
+    tx: Transaction, ending_id: str, concerned: str | None = None
+) -> Member:
     ending = await store.get_parties(tx, ending_id, concerned)
     return await members.lock_member(tx, ending.member_id)

@@ -9,7 +9,7 @@ from pydantic import Field
 from sqlalchemy import Row
 
 from services.membership.imports import store
-from services.membership.imports.domain.list_problems import explained
+from services.membership.imports.domain.list_problems import explain_problem
 from services.membership.imports.usecases import imports
 from services.membership.imports.usecases.imports import CSV
 from services.membership.imports.usecases.workbooks import XLSX
@@ -26,7 +26,7 @@ from shared.http.problems import InvalidRequest
 from shared.http.route import ServiceRoute
 from shared.http.strict import Day
 from shared.http.views import SubjectOut, View
-from shared.kernel.list_columns import NAMES
+from shared.kernel.list_columns import COLUMN_ALIASES
 from shared.kernel.rulebook import SectorUnknown
 
 router = APIRouter(
@@ -285,7 +285,7 @@ async def import_members(
 @router.get("", summary="List member imports")
 async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportOut]:
     """List the member imports of all registrars, newest first."""
-    return await pager.page(ctx.db, store.ALL, lambda row: _import(row, ctx.url))
+    return await pager.page(ctx.db, store.ALL_IMPORTS, lambda row: _import(row, ctx.url))
 
 
 @router.get("/{import_id}", summary="Get a member import")
@@ -319,8 +319,8 @@ def _import(row: Row[Any], url: str) -> ImportOut:
         object="import",
         url=f"{url}/v1/imports/{row.id}",
         left_out=row.left_out or [],
-        columns={key: name for key, name in row.columns.items() if key in NAMES},
-        extra_columns={key: name for key, name in row.columns.items() if key not in NAMES},
+        columns={key: name for key, name in row.columns.items() if key in COLUMN_ALIASES},
+        extra_columns={key: name for key, name in row.columns.items() if key not in COLUMN_ALIASES},
         requested_by=SubjectOut.of(row.requested_by),
     )
 
@@ -346,5 +346,5 @@ def _row_out(row: Row[Any], names: Mapping[str, str]) -> ImportRowOut:
 
 
 def _reason(problem: str, names: Mapping[str, str]) -> ReasonOut:
-    column, text = explained(problem)
+    column, text = explain_problem(problem)
     return ReasonOut(column=names.get(column or "", column), zh=text.zh, en=text.en)

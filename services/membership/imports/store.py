@@ -26,7 +26,7 @@ IMPORT_ROWS = paginated(
     import_rows.c.line,
 )
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
-ALL = paginated(IMPORTS_WITHOUT_FILE, imports.c.id, descending=True)
+ALL_IMPORTS = paginated(IMPORTS_WITHOUT_FILE, imports.c.id, descending=True)
 """Paginated query for all member imports, newest first, without the uploaded files."""
 
 _OF_IMPORT = import_rows.c.import_id == bindparam("id")
@@ -133,7 +133,7 @@ _BEGIN = (
 
 
 @asynccontextmanager
-async def next_unfinished(database: Database) -> AsyncIterator[ImportJob | None]:
+async def lock_next_import(database: Database) -> AsyncIterator[ImportJob | None]:
     """Lock and yield the next queued or interrupted member import, or yield None if there is none.
 
     Imports with fewer attempts come first. The attempt counter is committed before the import runs, so that the attempt
@@ -229,18 +229,20 @@ _NEXT = (
 
 
 async def next_rows(
-    tx: Transaction, import_id: str, most: int, *, line: int = 0, skip: int = 0
+    tx: Transaction, import_id: str, limit: int, *, line: int = 0, skip: int = 0
 ) -> list[StoredRow]:
     """Return up to ``limit`` validated rows of an import that come after ``line``, skipping the first ``skip`` of
     them.
     """
-    return from_rows(StoredRow, await tx.rows(_NEXT, id=import_id, most=most, line=line, skip=skip))
+    return from_rows(
+        StoredRow, await tx.rows(_NEXT, id=import_id, most=limit, line=line, skip=skip)
+    )
 
 
 _OF_MEMBERS = _ROWS.where(import_rows.c.member_id == any_(bindparam("members")))
 
 
-async def shown_changes(
+async def reported_changes(
     tx: Transaction, import_id: str, member_ids: Sequence[str]
 ) -> dict[str, tuple[ListedChange, ...]]:
     """Return the changes that an import's report shows for the given members, keyed by member id."""
@@ -257,7 +259,7 @@ class JoinedUnit:
     opened_on: date
 
 
-async def joined_by(tx: Transaction, import_id: str) -> list[JoinedUnit]:
+async def units_joined_by_import(tx: Transaction, import_id: str) -> list[JoinedUnit]:
     """Return the names and join dates of the units that became members through an import, in file order."""
     return from_rows(
         JoinedUnit,
@@ -276,7 +278,7 @@ async def joined_by(tx: Transaction, import_id: str) -> list[JoinedUnit]:
     )
 
 
-async def last_change(tx: Transaction) -> int:
+async def latest_register_version(tx: Transaction) -> int:
     """Return the current version of the member register, or 0 if the register has no changes yet."""
     return int(await tx.value("SELECT coalesce(max(version), 0) FROM register_changes"))
 
@@ -297,7 +299,7 @@ _OVERTAKEN = _ROWS.where(
 )
 
 
-async def overtaken_rows(tx: Transaction, import_id: str, since: int) -> list[StoredRow]:
+async def rows_changed_since(tx: Transaction, import_id: str, since: int) -> list[StoredRow]:
     """Return an import's validated rows whose units have changed in the register after version ``since``."""
     return from_rows(StoredRow, await tx.rows(_OVERTAKEN, id=import_id, since=since))
 

@@ -25,18 +25,18 @@ from services.membership.mandates.errors import AllRepresented, ClaimCodeNotVali
 from services.membership.mandates.store import UnrepresentedMember
 from services.membership.members.domain.allowed_actions import may_act
 from services.membership.members.domain.takeover import take_over
-from services.membership.members.usecases import follow_handover, tell_unit
+from services.membership.members.usecases import follow_handover, notify_unit_of_changes
 from services.membership.register.domain.mandate import Appointment, Mandate, Revocation
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.particulars import row_of
+from services.membership.register.domain.particulars import particulars_row_on
 from services.membership.register.errors import MandateUnknown, ParticularsNotValid, Problem
 from services.membership.register.store import members, second_registrar
 from services.membership.register.usecases import (
     LockedRegister,
-    check_no_interest,
+    check_no_conflict_of_interest,
     lock_register,
-    tell_of_codes,
-    tell_second,
+    notify_of_unreleased_codes,
+    notify_second_registrar,
 )
 from shared.contracts.membership import (
     MandateExpiring,
@@ -57,7 +57,7 @@ async def appoint_representative(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     mandate_id = new_id("rep")
-    await tell_unit(tx, member, by, ["representative_appointed"])
+    await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
     happened = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
     await register.enter((member, happened))
     given = mandate_of(member, mandate_id)
@@ -71,7 +71,7 @@ async def remove_representative(
     """End a representative's mandate immediately. Actions already taken under the mandate remain valid."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    await tell_unit(tx, member, by, ["representative_removed"])
+    await notify_unit_of_changes(tx, member, by, ["representative_removed"])
     happened = member.remove(mandate_id, tx.now, subject_of(by))
     await register.enter((member, happened))
     return member, mandate_of(member, mandate_id)
@@ -95,7 +95,7 @@ async def set_reading(
         member, mandate_id, new_id("rep"), subject_of(by), tx.now, reads_all=reads_all
     )
     if happened:
-        await tell_unit(tx, member, by, ["representative_appointed"])
+        await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
         await register.enter((member, happened))
     return member, mandate
 
@@ -112,10 +112,10 @@ async def revoke_representative(
     )
     if not happened:
         path = f"members/{member.id}/representatives/{mandate_id}"
-        await tell_second(tx, "revocation", path, member)
+        await notify_second_registrar(tx, "revocation", path, member)
     elif rulebook.has_four_eyes:
-        await check_no_interest(tx, subject_of(by), member.id)
-    await tell_unit(tx, member, by, ["representative_removed"] if happened else [])
+        await check_no_conflict_of_interest(tx, subject_of(by), member.id)
+    await notify_unit_of_changes(tx, member, by, ["representative_removed"] if happened else [])
     await register.enter((member, happened))
     return member, mandate_of(member, mandate_id)
 
@@ -158,9 +158,9 @@ async def issue_claim_code(
         if not reasons:
             raise ReasonsMissing
         await tx.publish(MemberClaimCodeIssued(member_id=member_id, reasons=reasons))
-    await members.supersede(tx, [member_id])
+    await members.invalidate_claim_codes(tx, [member_id])
     (issued,) = await _issue(tx, _addressees(tx, [member]), registrar, lifetime, reasons)
-    await tell_of_codes(tx, issued[0].batch_id, member)
+    await notify_of_unreleased_codes(tx, issued[0].batch_id, member)
     return issued
 
 
@@ -186,14 +186,14 @@ async def issue_claim_codes(
     if not units:
         raise AllRepresented
     if ends_earlier:
-        await members.supersede(tx, [unit.id for unit in units])
+        await members.invalidate_claim_codes(tx, [unit.id for unit in units])
     addressees = {unit.id: unit.legal_representative for unit in units}
     issued = await _issue(tx, addressees, registrar, lifetime)
-    await tell_of_codes(tx, issued[0][0].batch_id)
+    await notify_of_unreleased_codes(tx, issued[0][0].batch_id)
     return list(zip(units, issued, strict=True))
 
 
-async def name_representatives(
+async def nominate_representatives(
     tx: Transaction,
     register: LockedRegister,
     import_id: str,
@@ -207,7 +207,7 @@ async def name_representatives(
     import. Members that already have a representative are skipped. The batch can be approved after
     ``store.finalize_batch`` has been called.
     """
-    await members.supersede(tx, list(named), only_named=True)
+    await members.invalidate_claim_codes(tx, list(named), only_named=True)
     known = await members.get_members(tx, list(named))
     people = {
         id: who
@@ -238,8 +238,8 @@ async def release_claim_codes(tx: Transaction, batch_id: str, registrar: Subject
     issued_by, released_by = await store.get_batch_officers(tx, batch_id)
     check_release(issued_by, released_by, registrar)
     if (await rulebook_in_force(tx)).has_four_eyes:
-        await check_no_interest(
-            tx, registrar, *await second_registrar.units_of_unreleased(tx, batch_id)
+        await check_no_conflict_of_interest(
+            tx, registrar, *await second_registrar.units_with_unreleased_codes(tx, batch_id)
         )
     await store.release_batch(tx, batch_id, registrar)
     await _appoint_named(tx, register, await store.named_codes(tx, batch_id))
@@ -313,7 +313,9 @@ async def claim_membership(
         offered = claimed.invitation
         accepted = replace(offered, subject=claimer, name=name or offered.name)
         happened = member.appoint(mandate_id, accepted, tx.now, claimed.issued_by)
-        await tell_unit(tx, member, Actor(claimed.issued_by), ["representative_appointed"])
+        await notify_unit_of_changes(
+            tx, member, Actor(claimed.issued_by), ["representative_appointed"]
+        )
     await store.save_codes(tx, claimed)
     await register.enter((member, happened))
     given = mandate_of(member, mandate_id)
@@ -322,7 +324,10 @@ async def claim_membership(
 
 
 def _addressees(tx: Transaction, units: Sequence[Member]) -> dict[str, str]:
-    return {u.id: row_of(tx.today, u.particulars).particulars.legal_representative for u in units}
+    return {
+        u.id: particulars_row_on(tx.today, u.particulars).particulars.legal_representative
+        for u in units
+    }
 
 
 async def _issue(
@@ -372,14 +377,14 @@ async def publish_expiries(tx: Transaction) -> int:
     """Publish events for mandates that will expire soon or have just expired, and return the number of mandates
     checked.
     """
-    due = await store.take_due(tx)
+    due = await store.claim_due_expiries(tx)
     known = await members.get_members(tx, [row.member_id for row in due]) if due else {}
     for row in due:
         member = known[row.member_id]
         mandate = mandate_of(member, row.id)
         if expiry := expiry_of(member, mandate, tx.now):
-            names = row_of(tx.today, member.particulars).particulars
-            news = MandateExpiring(
+            names = particulars_row_on(tx.today, member.particulars).particulars
+            event = MandateExpiring(
                 representative_id=mandate.id,
                 member_id=member.id,
                 name=mandate.name,
@@ -389,5 +394,5 @@ async def publish_expiries(tx: Transaction) -> int:
                 is_over=expiry.is_over,
                 leaves_nobody=expiry.leaves_nobody,
             )
-            await tx.publish(news, MandateExpiryReported(**dict(news)))
+            await tx.publish(event, MandateExpiryReported(**dict(event)))
     return len(due)

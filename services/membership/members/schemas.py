@@ -7,7 +7,11 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import AfterValidator, Field, JsonValue
 from pydantic_core import PydanticCustomError
 
-from services.membership.members.domain.extras import KNOWN, SEEN_BY_UNIT, is_own_name
+from services.membership.members.domain.extras import (
+    BUILTIN_EXTRAS,
+    UNIT_VISIBLE_EXTRAS,
+    is_valid_custom_column,
+)
 from services.membership.register.domain.particulars import check_name, check_phone
 from services.membership.register.domain.period import AccessionBasis, Ending, EndingOutcome
 from services.membership.register.domain.rules import MembershipStatus, checked_identifier
@@ -16,7 +20,7 @@ from shared.contracts.base import SectorKey
 from shared.http.paging import Page
 from shared.http.strict import Body, Day, Email, Flag, Line, Prose
 from shared.http.validation import KNOWN_SECTORS, Rule
-from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, sent, shown
+from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
 from shared.http.withheld import WithheldActions
 
 
@@ -46,13 +50,17 @@ class ExtrasOut(View):
     @classmethod
     def of(cls, texts: Mapping[str, str] | None, *, is_officer: bool) -> Self:
         """Build the response from a unit's extra fields, omitting those that the caller may not see."""
-        seen = {n: text for n, text in (texts or {}).items() if is_officer or n in SEEN_BY_UNIT}
-        others = [ExtraOut(column=n, text=seen[n]) for n in sorted(seen) if n not in KNOWN]
-        return cls(**{name: seen.get(name) for name in KNOWN}, others=others)
+        visible = {
+            n: text for n, text in (texts or {}).items() if is_officer or n in UNIT_VISIBLE_EXTRAS
+        }
+        others = [
+            ExtraOut(column=n, text=visible[n]) for n in sorted(visible) if n not in BUILTIN_EXTRAS
+        ]
+        return cls(**{name: visible.get(name) for name in BUILTIN_EXTRAS}, others=others)
 
 
-def _own(name: str) -> str:
-    if not is_own_name(name):
+def _check_custom_column(name: str) -> str:
+    if not is_valid_custom_column(name):
         raise PydanticCustomError(
             "column_taken", "The register already has this column, or the name is not valid"
         )
@@ -62,11 +70,11 @@ def _own(name: str) -> str:
 class OwnColumn(Body):
     """A custom column defined by the association, with its value for a unit. Omit `text` to delete the value."""
 
-    column: Annotated[Line, AfterValidator(_own)]
+    column: Annotated[Line, AfterValidator(_check_custom_column)]
     text: Prose | None = None
 
 
-def _each_once(others: list[OwnColumn]) -> list[OwnColumn]:
+def _check_unique_columns(others: list[OwnColumn]) -> list[OwnColumn]:
     if len({one.column for one in others}) < len(others):
         raise PydanticCustomError("repeated_item", "Name each column only once")
     return others
@@ -75,7 +83,7 @@ def _each_once(others: list[OwnColumn]) -> list[OwnColumn]:
 class ReplaceExtras(Body):
     """The complete new set of a unit's extra fields, which the association stores outside the member register."""
 
-    model_config = sent(
+    model_config = request_example(
         {
             "contact_person": "王芳",
             "postal_address": "北京市海淀区示例路 1 号，100080",
@@ -89,24 +97,24 @@ class ReplaceExtras(Body):
     postal_address: Prose | None
     function: Prose | None
     remark: Prose | None
-    others: Annotated[list[OwnColumn], Field(max_length=100), AfterValidator(_each_once)] = Field(
-        default_factory=list
-    )
+    others: Annotated[
+        list[OwnColumn], Field(max_length=100), AfterValidator(_check_unique_columns)
+    ] = Field(default_factory=list)
 
     def texts(self) -> dict[str, str | None]:
         """Return the values of all built-in and custom extra fields, keyed by column name."""
-        known = {name: getattr(self, name) for name in KNOWN}
+        known = {name: getattr(self, name) for name in BUILTIN_EXTRAS}
         return known | {one.column: one.text for one in self.others}
 
 
-def _refuse(problems: Iterable[Problem]) -> None:
+def _raise_if_problems(problems: Iterable[Problem]) -> None:
     if found := list(problems):
         raise ParticularsNotValid(found)
 
 
 IDENTIFIER = Rule(lambda text, _: checked_identifier(text, ""))
-NAME = Rule(lambda text, _: _refuse(check_name("", text)))
-PHONE = Rule(lambda text, _: _refuse(check_phone("", text)))
+NAME = Rule(lambda text, _: _raise_if_problems(check_name("", text)))
+PHONE = Rule(lambda text, _: _raise_if_problems(check_phone("", text)))
 
 PERIOD_ID = "per_019a0c5f3b7e7c4d8a21f0e5d6c7b8aa"
 
@@ -297,7 +305,7 @@ class MemberDetailsOut(MembershipRecordOut):
 class MemberOut(View):
     """A current or former member in the register. The public fields do not reveal why a membership ended."""
 
-    model_config = shown(_MEMBER)
+    model_config = response_example(_MEMBER)
 
     id: str
     object: Literal["member"] = "member"
@@ -341,7 +349,9 @@ class ChangeParticulars(Body):
     reasons why the unit is unreachable. The contact person and postal address change immediately and have no history.
     """
 
-    model_config = sent({"legal_name_zh": "北京新名网络科技有限公司", "valid_from": "2026-11-01"})
+    model_config = request_example(
+        {"legal_name_zh": "北京新名网络科技有限公司", "valid_from": "2026-11-01"}
+    )
 
     valid_from: Day | None = None
     legal_name_zh: Annotated[Line, NAME] = Field(default_factory=_absent)
@@ -385,7 +395,7 @@ class MemberHistoryOut(View):
     ended.
     """
 
-    model_config = shown(_HISTORY)
+    model_config = response_example(_HISTORY)
 
     object: Literal["member_history"] = "member_history"
     member_id: str

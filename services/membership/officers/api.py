@@ -11,7 +11,7 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.members.api import CurrentContext
-from services.membership.officers.domain import DECIDERS, address_typed
+from services.membership.officers.domain import DECIDERS, parse_officer_address
 from services.membership.officers.errors import (
     AccountTaken,
     KeptInSettings,
@@ -19,8 +19,8 @@ from services.membership.officers.errors import (
     NoOffice,
     NotAnAddress,
 )
-from services.membership.officers.store import ALL, officer_in, read_officers
-from services.membership.officers.usecases import Office, Staffing, officer_among, report_code
+from services.membership.officers.store import ALL, officer_from_row, read_officers
+from services.membership.officers.usecases import Office, Staffing, find_officer, report_code
 from shared.contracts.membership import CodeUse
 from shared.http.access import SIGNED_IN, role
 from shared.http.approvals import PENDING_APPROVAL
@@ -31,7 +31,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Sub
 from shared.http.throttling import Quota
-from shared.http.views import View, sent
+from shared.http.views import View, request_example
 from shared.kernel.actor import TOKEN_ROLES, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import id_pattern
@@ -81,7 +81,7 @@ class _Person(Body):
 class AppointOfficer(_WithOffice, _Person):
     """A new officer (staff member), or an external person who decides or reviews a single case."""
 
-    model_config = sent(
+    model_config = request_example(
         {"name": "李敏", "account": "li@association.example", "roles": ["registrar"]}
     )
 
@@ -94,7 +94,7 @@ class _OtherPerson(Body):
 class ChangeOfficer(_WithOffice, _OtherPerson):
     """Changes to an officer. Omit the fields that should not change. `roles` and `only_case` are replaced together."""
 
-    model_config = sent({"account": "li.min@association.example"})
+    model_config = request_example({"account": "li.min@association.example"})
 
 
 class OfficerOut(View):
@@ -155,10 +155,12 @@ def _staffing(ctx: CurrentContext) -> Staffing:
 
 
 def _subject(ctx: CurrentContext, account: str) -> Subject:
-    return ctx.issuer.subject(address_typed(account) if ctx.suite.signs_in_by_mail else account)
+    return ctx.issuer.subject(
+        parse_officer_address(account) if ctx.suite.signs_in_by_mail else account
+    )
 
 
-def _listed(ctx: CurrentContext, one: Officer) -> OfficerOut:
+def _officer_view(ctx: CurrentContext, one: Officer) -> OfficerOut:
     can_leave = (one.roles or one.only_case) and not one.has(Role.AUTHORITY)
     actions = ["change", "dismissal"] if can_leave else ["change"]
     present = "for_one_case" if one.only_case and not one.roles else "in_office"
@@ -173,8 +175,8 @@ def _listed(ctx: CurrentContext, one: Officer) -> OfficerOut:
     )
 
 
-def _shown(ctx: CurrentContext, one: Officer) -> OfficerOut:
-    return ctx.versioned(_listed(ctx, one), one.version)
+def _officer_response(ctx: CurrentContext, one: Officer) -> OfficerOut:
+    return ctx.versioned(_officer_view(ctx, one), one.version)
 
 
 class ReportCode(Body):
@@ -182,7 +184,7 @@ class ReportCode(Body):
     knows.
     """
 
-    model_config = sent({"what": "printed"})
+    model_config = request_example({"what": "printed"})
 
     what: CodeUse
     officer_id: Annotated[
@@ -214,7 +216,7 @@ async def report_officer_code(body: ReportCode, ctx: CurrentContext) -> None:
 @router.get("", dependencies=READ, summary="List officers")
 async def list_officers(ctx: CurrentContext, pager: CurrentPager) -> Page[OfficerOut]:
     """Lists the association's officers (staff members), including those who have left."""
-    return await pager.page(ctx.db, ALL, lambda row: _listed(ctx, officer_in(row)))
+    return await pager.page(ctx.db, ALL, lambda row: _officer_view(ctx, officer_from_row(row)))
 
 
 @router.get("/names", dependencies=[Depends(SIGNED_IN)], summary="List the names of officers")
@@ -243,14 +245,14 @@ async def read_own_office(ctx: CurrentContext) -> OfficerOut:
     own = ctx.own_subject
     for one in await read_officers(ctx.db):
         if own.issuer == one.subject.issuer and own.sub in one.accounts:
-            return _shown(ctx, one)
+            return _officer_response(ctx, one)
     raise NotFound
 
 
 @router.get("/{officer_id}", dependencies=READ, summary="Get an officer")
 async def read_officer(officer_id: OfficerId, ctx: CurrentContext) -> OfficerOut:
     """Returns an officer's name, account and roles."""
-    return _shown(ctx, officer_among(await read_officers(ctx.db), officer_id))
+    return _officer_response(ctx, find_officer(await read_officers(ctx.db), officer_id))
 
 
 @router.post(
@@ -277,7 +279,7 @@ async def appoint_officer(body: AppointOfficer, ctx: CurrentContext) -> OfficerO
     If you use your own identity provider, this assigns a name or a case to an account.
     """
     made = await _staffing(ctx).appoint(_subject(ctx, body.account), body.name, body.office())
-    return ctx.created(_shown(ctx, made))
+    return ctx.created(_officer_response(ctx, made))
 
 
 @router.patch(
@@ -297,7 +299,7 @@ async def change_officer(
     account = _subject(ctx, body.account).sub if body.account else None
     office = body.office() if body.model_fields_set & {"roles", "only_case"} else None
     changed = await _staffing(ctx).change(officer_id, body.name, account, office, expected)
-    return _shown(ctx, changed)
+    return _officer_response(ctx, changed)
 
 
 @router.post(
@@ -311,4 +313,4 @@ async def dismiss_officer(officer_id: OfficerId, ctx: CurrentContext) -> Officer
     """Removes an officer from office. Once a second secretary or registrar approves, the officer loses access within
     seconds, even with an unexpired token.
     """
-    return _shown(ctx, await _staffing(ctx).dismiss(officer_id))
+    return _officer_response(ctx, await _staffing(ctx).dismiss(officer_id))

@@ -13,14 +13,14 @@ from shared.kernel.officer import Officer
 ALL = paginated(select(officers), officers.c.id)
 
 
-def officer_in(row: Any) -> Officer:
+def officer_from_row(row: Any) -> Officer:
     """Convert a database row to an ``Officer``."""
     return from_row(Officer, row, roles=None if row.roles is None else frozenset(row.roles))
 
 
 async def read_officers(db: Reader) -> list[Officer]:
     """Return all officers, including those who have left. The list is small enough to load at once."""
-    return [officer_in(row) for row in await db.rows(ALL)]
+    return [officer_from_row(row) for row in await db.rows(ALL)]
 
 
 async def lock_officers(tx: Transaction) -> list[Officer]:

@@ -6,7 +6,12 @@ Changes made by officers need two-person approval. Changes from the server setti
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from services.membership.officers.domain import DECIDERS, check_change, given_roles, parties_to
+from services.membership.officers.domain import (
+    DECIDERS,
+    check_change,
+    excluded_approvers,
+    validate_roles,
+)
 from services.membership.officers.errors import AccountTaken
 from services.membership.officers.store import (
     has_members,
@@ -20,9 +25,9 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.officer import Named, Officer
-from shared.kernel.pending import Change, Question
-from shared.kernel.roles import in_words
+from shared.kernel.officer import Officer, RolesByAddress
+from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.roles import format_roles
 from shared.kernel.text import Text
 from shared.kernel.versions import Expected
 
@@ -61,7 +66,7 @@ class Staffing:
     ) -> Officer:
         """Change an officer's name, account or assignment. Arguments that are None leave the value unchanged."""
         known = await lock_officers(self.tx)
-        before = officer_among(known, officer_id)
+        before = find_officer(known, officer_id)
         expected.check(before.version)
         after = before if office is None else self._given(before, office)
         after = replace(after, name=name or before.name, account=account or before.account)
@@ -74,15 +79,15 @@ class Staffing:
         Roles that come from the association's own identity provider must be removed at that provider.
         """
         known = await lock_officers(self.tx)
-        before = officer_among(known, officer_id)
+        before = find_officer(known, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
         after = replace(before, roles=roles, only_case=None)
         return await self._decide(before, after, known, Text("{}离任", "{} leaves"))
 
     def _given(self, officer: Officer, office: Office) -> Officer:
         roles, only_case = office
-        kept = [Role.AUTHORITY] if self.by_mail and officer.has(Role.AUTHORITY) else []
-        given = given_roles([*roles, *kept], only_case, by_mail=self.by_mail)
+        retained_roles = [Role.AUTHORITY] if self.by_mail and officer.has(Role.AUTHORITY) else []
+        given = validate_roles([*roles, *retained_roles], only_case, by_mail=self.by_mail)
         return replace(officer, roles=given, only_case=only_case)
 
     async def _decide(
@@ -98,18 +103,20 @@ class Staffing:
         check_change(before, after, others, by_mail=self.by_mail)
         if after.differs_from(before) and await has_members(self.tx):
             who = before.name or after.name
-            question = Question(
+            question = ApprovalQuestion(
                 title=Text(title.zh.format(who), title.en.format(who)),
                 changes=_changes(before, after),
                 roles=DECIDERS,
-                parties=parties_to(before, after, others, self.by.subject),
+                parties=excluded_approvers(before, after, others, self.by.subject),
                 slow_if_alone=True,
             )
             await require_approval(self.tx, question)
-        return await _enter(self.tx, before, after, "page")
+        return await _save_and_publish(self.tx, before, after, "page")
 
 
-async def follow_settings(tx: Transaction, named: Named, issuer: Issuer) -> None:
+async def sync_officers_from_settings(
+    tx: Transaction, named: RolesByAddress, issuer: Issuer
+) -> None:
     """Update the officer records with the changes made to ``GONGYUE_OFFICERS`` since it was last read."""
     known = await lock_officers(tx)
     taken = {account for one in known for account in one.accounts}
@@ -120,10 +127,10 @@ async def follow_settings(tx: Transaction, named: Named, issuer: Issuer) -> None
     ]
     changed_in = "settings" if any(one.roles for one in known) else None
     for before in (*new, *known):
-        await _enter(tx, before, before.following(named), changed_in)
+        await _save_and_publish(tx, before, before.following(named), changed_in)
 
 
-def officer_among(known: Sequence[Officer], officer_id: str) -> Officer:
+def find_officer(known: Sequence[Officer], officer_id: str) -> Officer:
     """Return the officer with this id from ``known``. Raises ``NotFound``."""
     for one in known:
         if one.id == officer_id:
@@ -140,7 +147,7 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
         {
             "name": one.name or None,
             "account": one.account if one.name else None,
-            "roles": in_words(one.roles),
+            "roles": format_roles(one.roles),
             "only_case": one.only_case,
         }
         for one in (before, after)
@@ -152,7 +159,7 @@ def _changes(before: Officer, after: Officer) -> tuple[Change, ...]:
     )
 
 
-async def _enter(
+async def _save_and_publish(
     tx: Transaction, before: Officer, after: Officer, changed_in: str | None
 ) -> Officer:
     if before == after:
@@ -191,7 +198,7 @@ async def report_code(
     if own is None:
         raise NotFound
     colleagues = [one for one in in_office if own.roles and one != own]
-    whose = officer_among(colleagues, colleague_id or "") if what == "given" else own
+    whose = find_officer(colleagues, colleague_id or "") if what == "given" else own
     await tx.publish(
         OfficerCodeReported(officer_id=whose.id, name=whose.name, what=what, by_name=own.name)
     )

@@ -8,7 +8,7 @@ from pydantic import Field
 
 from services.membership.bulletins.domain import MovementKind
 from services.membership.members.api import CurrentContext
-from services.membership.overview.store import REPORTED
+from services.membership.overview.store import REPORTED_CHANGES
 from services.membership.register.domain.period import Ending
 from shared.http.access import role
 from shared.http.paging import CurrentPager, Page
@@ -57,7 +57,7 @@ async def list_reported_changes(
     sees_why = ctx.actor.has(Role.REGISTRAR)
     return await pager.page(
         ctx.db,
-        REPORTED,
+        REPORTED_CHANGES,
         lambda row: ReportedChangeOut.from_row(row, ending=row.ending if sees_why else None),
         from_day=from_day,
         to_day=to_day,

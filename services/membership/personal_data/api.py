@@ -9,10 +9,14 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.members.api import READERS, CurrentContext
-from services.membership.personal_data.domain import TERMS, DeletionRequest, RequestStatus
+from services.membership.personal_data.domain import RETENTION_RULES, DeletionRequest, RequestStatus
 from services.membership.personal_data.errors import AlreadyRequested
-from services.membership.personal_data.store import SEEN, get_request, seen_by
-from services.membership.personal_data.usecases import Requesting, find_deletable, findings_of
+from services.membership.personal_data.store import VISIBLE_REQUESTS, get_request, visibility_params
+from services.membership.personal_data.usecases import (
+    DeletionRequestActions,
+    find_deletable,
+    findings_of,
+)
 from services.membership.register.api import REGISTRAR
 from shared.db.rows import from_row
 from shared.http.access import SIGNED_IN, RoleMissing
@@ -23,7 +27,7 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.personal import PlaceOut
 from shared.http.strict import Body, Email, Prose, Sub
-from shared.http.views import View, sent
+from shared.http.views import View, request_example
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -43,7 +47,7 @@ class RequestDeletion(Body):
     is made on behalf of another person.
     """
 
-    model_config = sent({"person_email": "li.min@unit.example"})
+    model_config = request_example({"person_email": "li.min@unit.example"})
 
     person_email: Annotated[
         Email | None,
@@ -65,7 +69,7 @@ class CloseDeletionRequest(Body):
     The reasons are stored permanently, so do not include anyone's name.
     """
 
-    model_config = sent({"reasons": "未能核实该邮箱属于请求人。"})
+    model_config = request_example({"reasons": "未能核实该邮箱属于请求人。"})
 
     reasons: Prose
 
@@ -95,7 +99,7 @@ class DeletionRequestOut(View):
     allowed_actions: Sequence[str]
 
 
-def _shown(
+def _request_out(
     ctx: CurrentContext, request: DeletionRequest, findings: Sequence[Finding] = ()
 ) -> DeletionRequestOut:
     return DeletionRequestOut.from_row(
@@ -110,8 +114,8 @@ def _shown(
     )
 
 
-def _requesting(ctx: CurrentContext) -> Requesting:
-    return Requesting(ctx.tx, ctx.actor, ctx.issuer)
+def _requesting(ctx: CurrentContext) -> DeletionRequestActions:
+    return DeletionRequestActions(ctx.tx, ctx.actor, ctx.issuer)
 
 
 @router.post(
@@ -130,7 +134,7 @@ async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> Deleti
         raise RoleMissing
     else:
         subject = ctx.own_subject
-    return ctx.created(_shown(ctx, await _requesting(ctx).submit(subject, address)))
+    return ctx.created(_request_out(ctx, await _requesting(ctx).submit(subject, address)))
 
 
 @router.get("", dependencies=ANYBODY, summary="List personal data deletion requests")
@@ -140,9 +144,9 @@ async def list_deletion_requests(
     """List your own personal data deletion requests, newest first. Registrars see all requests."""
     return await pager.page(
         ctx.db,
-        SEEN,
-        lambda row: _shown(ctx, from_row(DeletionRequest, row)),
-        **seen_by(ctx.actor),
+        VISIBLE_REQUESTS,
+        lambda row: _request_out(ctx, from_row(DeletionRequest, row)),
+        **visibility_params(ctx.actor),
     )
 
 
@@ -151,9 +155,9 @@ async def list_deletion_requests(
 async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> DeletionRequestOut:
     """Get a personal data deletion request. Only the person concerned and the registrars can read it."""
     request = await get_request(ctx.db, request_id, ctx.actor)
-    looks = request.status is RequestStatus.SUBMITTED and ctx.actor.has(Role.REGISTRAR)
-    findings = await findings_of(ctx.db, request, ctx.issuer) if looks else ()
-    return ctx.once(_shown(ctx, request, findings))
+    is_preview = request.status is RequestStatus.SUBMITTED and ctx.actor.has(Role.REGISTRAR)
+    findings = await findings_of(ctx.db, request, ctx.issuer) if is_preview else ()
+    return ctx.once(_request_out(ctx, request, findings))
 
 
 @router.post(
@@ -168,7 +172,7 @@ async def delete_personal_data(request_id: RequestId, ctx: CurrentContext) -> De
 
     A second registrar must approve, unless there is nothing to delete. The deletion cannot be undone.
     """
-    return _shown(ctx, await _requesting(ctx).delete(request_id))
+    return _request_out(ctx, await _requesting(ctx).delete(request_id))
 
 
 @router.post(
@@ -184,7 +188,7 @@ async def close_deletion_request(
 
     No data is deleted, and the person can submit a new request.
     """
-    return _shown(ctx, await _requesting(ctx).close(request_id, body.reasons))
+    return _request_out(ctx, await _requesting(ctx).close(request_id, body.reasons))
 
 
 retention_router = APIRouter(
@@ -220,6 +224,8 @@ async def count_deletable(ctx: CurrentContext) -> DeletablesOut:
     years.
     """
     held = await find_deletable(ctx.db)
-    counts = Counter((TERMS[one.place.kind], one.over_on.year) for one in held if one.over_on)
+    counts = Counter(
+        (RETENTION_RULES[one.place.kind], one.over_on.year) for one in held if one.over_on
+    )
     items = [DeletableOut(rule=r, year=y, count=n) for (r, y), n in sorted(counts.items())]
     return DeletablesOut(items=items)

@@ -17,13 +17,13 @@ from shared.kernel.terms import working_days_after
 AFTER_EXIT_TERMS = ("inbox.after_exit_term", "violation.after_exit_term")
 """The rulebook keys of the periods during which a former member can still read its inbox or face a violation case."""
 
-PROMISED = (KeptBecause.AFTER_EXIT, KeptBecause.OPEN_MATTER)
+DEFERRED_DELETION_REASONS = (KeptBecause.AFTER_EXIT, KeptBecause.OPEN_MATTER)
 """The temporary reasons for retaining personal data after a deletion request.
 
 Data retained for one of these reasons is deleted automatically once the reason no longer applies.
 """
 
-WHOLE, CONTACT_PART, ENTRUSTED_PART = range(3)
+WHOLE_APPLICATION, CONTACT_PART, ENTRUSTED_PART = range(3)
 """The separately erasable parts of a membership application.
 
 A person who is only mentioned in an application can have their own part deleted, but nothing else.
@@ -31,7 +31,7 @@ A person who is only mentioned in an application can have their own part deleted
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Place:
+class DataLocation:
     """A reference to an erasable piece of personal data, which does not reveal whose data it is.
 
     ``id`` is the id of the application, mandate or invitation. For an application, ``version`` selects the part to
@@ -45,7 +45,7 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Held:
+class HeldData:
     """Personal data that is still stored at one location, with the facts that determine whether it can be deleted.
 
     - ``over_on``: the date on which the data went out of use, or None if it is still in use.
@@ -54,7 +54,7 @@ class Held:
     - ``is_basis``: True for the application through which a current member joined.
     """
 
-    place: Place
+    place: DataLocation
     path: str
     unit_zh: str
     unit_en: str
@@ -85,22 +85,22 @@ class Held:
         )
 
 
-WORKING_DAYS = 15
+RESPONSE_WORKING_DAYS = 15
 """The number of working days within which the registrars must respond to a deletion request."""
 
-UNSEARCHED = (
+UNSEARCHABLE_FINDINGS = (
     Finding(PlaceKind.FREE_TEXT),
     Finding(PlaceKind.SENDER),
     Finding(PlaceKind.UNREAD_MESSAGE, kept_because=KeptBecause.REPAIR),
 )
 """Findings for the storage locations that cannot be searched by account or e-mail address."""
 
-ELSEWHERE = (
+GENERIC_FINDINGS = (
     Finding(PlaceKind.ACCOUNT),
     Finding(PlaceKind.LETTER, kept_because=KeptBecause.DELIVERY),
     Finding(PlaceKind.BACKUP, kept_because=KeptBecause.RECOVERY),
     Finding(PlaceKind.ELSEWHERE, kept_because=KeptBecause.NOT_SHOWN),
-    *UNSEARCHED,
+    *UNSEARCHABLE_FINDINGS,
 )
 """Generic findings that every response to a deletion request lists as retained.
 
@@ -113,9 +113,9 @@ def without_unit(finding: Finding) -> Finding:
     return Finding(finding.kind, kept_because=finding.kept_because)
 
 
-def last_day(asked_on: date, rulebook: Rulebook) -> date:
+def response_deadline(asked_on: date, rulebook: Rulebook) -> date:
     """Return the deadline for responding to a deletion request submitted on ``asked_on``."""
-    return working_days_after(asked_on, WORKING_DAYS, rulebook.countries, rulebook.days)
+    return working_days_after(asked_on, RESPONSE_WORKING_DAYS, rulebook.countries, rulebook.days)
 
 
 class RequestStatus(StrEnum):
@@ -198,7 +198,7 @@ class DeletionRequest:
         self.version += 1
 
 
-TERMS: Mapping[PlaceKind, str] = {
+RETENTION_RULES: Mapping[PlaceKind, str] = {
     PlaceKind.APPLICATION: "keeping.applications",
     PlaceKind.MANDATE: "keeping.representatives",
     PlaceKind.INVITATION: "keeping.representatives",
@@ -206,21 +206,21 @@ TERMS: Mapping[PlaceKind, str] = {
 }
 
 
-def has_terms(rulebook: Rulebook) -> bool:
+def has_retention_periods(rulebook: Rulebook) -> bool:
     """Check whether the rulebook sets a retention period for any kind of personal data in this service."""
-    return any(map(rulebook.retention_term, TERMS.values()))
+    return any(map(rulebook.retention_term, RETENTION_RULES.values()))
 
 
-def is_outdated(held: Held, rulebook: Rulebook, today: date) -> bool:
+def is_past_retention(held: HeldData, rulebook: Rulebook, today: date) -> bool:
     """Check whether the data's retention period has expired. The period starts when the data goes out of use."""
-    term = rulebook.retention_term(TERMS[held.place.kind])
+    term = rulebook.retention_term(RETENTION_RULES[held.place.kind])
     return term is not None and held.over_on is not None and term.last_day(held.over_on) < today
 
 
-def is_outdated_after_grace(held: Held, rulebooks: Sequence[Rulebook], today: date) -> bool:
+def is_past_retention_and_grace(held: HeldData, rulebooks: Sequence[Rulebook], today: date) -> bool:
     """Check whether the data's retention period has expired under every one of ``rulebooks``.
 
     Callers pass all rulebook versions that were in force during the grace period (``GRACE``), so that a new or
     shortened retention period does not delete anything immediately.
     """
-    return all(is_outdated(held, rulebook, today) for rulebook in rulebooks)
+    return all(is_past_retention(held, rulebook, today) for rulebook in rulebooks)

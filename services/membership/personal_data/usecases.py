@@ -8,74 +8,74 @@ from dataclasses import dataclass, replace
 
 from services.membership.personal_data import store
 from services.membership.personal_data.domain import (
-    ELSEWHERE,
+    DEFERRED_DELETION_REASONS,
     ENTRUSTED_PART,
-    PROMISED,
+    GENERIC_FINDINGS,
     REQUEST,
-    UNSEARCHED,
+    UNSEARCHABLE_FINDINGS,
+    DataLocation,
     DeletionRequest,
-    Held,
-    Place,
+    HeldData,
     RequestAction,
-    has_terms,
-    is_outdated_after_grace,
-    last_day,
+    has_retention_periods,
+    is_past_retention_and_grace,
+    response_deadline,
     without_unit,
 )
 from services.membership.personal_data.errors import AlreadyRequested
 from services.membership.personal_data.store import (
-    find_held,
-    find_record,
+    find_held_data,
+    find_permanent_data,
     get_request,
     list_deletions,
-    note_deletions,
+    lock_running_requests,
     open_requests,
-    running_requests,
+    record_deletions,
     save_request,
 )
 from services.membership.register.usecases import lock_register
 from shared.contracts.membership import DataDeleted, DeletionAnswered, DeletionRequested
-from shared.db.erasing import empty_events
+from shared.db.erasing import redact_events
 from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force, rulebooks_since
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
-from shared.kernel.pending import Change, Question
-from shared.kernel.personal import GRACE, Finding, ListedDeletion, PlaceKind
+from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.personal import RETENTION_GRACE_PERIOD, Finding, ListedDeletion, PlaceKind
 from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
-PLACES_IN_AN_EVENT = 500
+MAX_LOCATIONS_PER_EVENT = 500
 
 
-async def find_deletable(db: Reader) -> list[Held]:
+async def find_deletable(db: Reader) -> list[HeldData]:
     """Return all stored personal data that does not have to be retained."""
     rulebook, today = await rulebook_in_force(db), await db.read_today()
-    held = await find_held(db)
+    held = await find_held_data(db)
     return [one for one in held if one.finding(rulebook, today).kept_because is None]
 
 
-async def delete_places(tx: Transaction, places: Sequence[Place]) -> None:
+async def erase_locations(tx: Transaction, places: Sequence[DataLocation]) -> None:
     """Erase the personal data at the given locations, without checking whether it must be retained.
 
     Locations that are already erased or do not exist are harmless.
     """
     await lock_register(tx)
-    for start in range(0, len(places), PLACES_IN_AN_EVENT):
-        await _delete(tx, places[start : start + PLACES_IN_AN_EVENT])
+    for start in range(0, len(places), MAX_LOCATIONS_PER_EVENT):
+        await _delete(tx, places[start : start + MAX_LOCATIONS_PER_EVENT])
 
 
-async def _delete(tx: Transaction, places: Sequence[Place]) -> None:
+async def _delete(tx: Transaction, places: Sequence[DataLocation]) -> None:
     ids = {kind: sorted({p.id for p in places if p.kind is kind}) for kind in PlaceKind}
     contacts = [place for place in places if place.kind is PlaceKind.CONTACT]
     applications = [place for place in places if place.kind is PlaceKind.APPLICATION]
-    values, last = await store.empty_contacts(tx, contacts)
-    values |= await store.empty_applications(tx, applications)
-    values |= await store.empty_mandates(tx, ids[PlaceKind.MANDATE])
-    values |= await store.empty_invitations(tx, ids[PlaceKind.INVITATION])
-    await store.empty_copies(tx, [place.id for place in places], values)
-    await store.note_deletions(tx, places)
+    values, last = await store.erase_contacts(tx, contacts)
+    values |= await store.erase_applications(tx, applications)
+    values |= await store.erase_mandate_names(tx, ids[PlaceKind.MANDATE])
+    values |= await store.erase_invitations(tx, ids[PlaceKind.INVITATION])
+    await store.erase_copies(tx, [place.id for place in places], values)
+    await store.record_deletions(tx, places)
     deleted = DataDeleted(
         deletion_id=new_id("del"),
         application_ids=sorted({p.id for p in applications if p.version != ENTRUSTED_PART}),
@@ -84,7 +84,7 @@ async def _delete(tx: Transaction, places: Sequence[Place]) -> None:
         last_contacts=sorted(last),
         returning_members=await store.members_applied_for(tx, applications),
     )
-    await empty_events(tx, deleted)
+    await redact_events(tx, deleted)
     await tx.publish(deleted)
 
 
@@ -93,12 +93,12 @@ async def delete_as_promised(tx: Transaction) -> int:
 
     These deletions were requested earlier by the people concerned. Returns the number of locations erased.
     """
-    promised = set(await store.list_deletions(tx, waiting=True))
-    if not promised:
+    deferred = set(await store.list_deletions(tx, waiting=True))
+    if not deferred:
         return 0
     await lock_register(tx)
-    due = [held.place for held in await find_deletable(tx) if held.place in promised]
-    await delete_places(tx, due)
+    due = [held.place for held in await find_deletable(tx) if held.place in deferred]
+    await erase_locations(tx, due)
     return len(due)
 
 
@@ -110,8 +110,8 @@ async def find_personal(db: Reader, subject: Subject | None, address: str | None
     places = await _places(db, [(subject, address)])
     return [
         *places.values(),
-        *await find_record(db, subject, address),
-        *UNSEARCHED,
+        *await find_permanent_data(db, subject, address),
+        *UNSEARCHABLE_FINDINGS,
     ]
 
 
@@ -121,12 +121,16 @@ async def findings_of(db: Reader, request: DeletionRequest, issuer: Issuer) -> l
     The person's audit log entries are not listed individually, but covered by a single generic finding.
     """
     identities = request.identities(issuer)
-    record = [one for identity in identities for one in await find_record(db, *identity)]
+    record = [one for identity in identities for one in await find_permanent_data(db, *identity)]
     places = await _places(db, identities)
-    return [*places.values(), *(one for one in record if one.kind is not PlaceKind.ACT), *ELSEWHERE]
+    return [
+        *places.values(),
+        *(one for one in record if one.kind is not PlaceKind.ACT),
+        *GENERIC_FINDINGS,
+    ]
 
 
-async def _answer_to(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
+async def _response_findings(db: Reader, request: DeletionRequest, issuer: Issuer) -> list[Finding]:
     """Return the findings to store as the response to a deletion request.
 
     Anyone can claim any e-mail address. If the person submitted the request, findings that match only the claimed
@@ -140,30 +144,30 @@ async def _answer_to(db: Reader, request: DeletionRequest, issuer: Issuer) -> li
     return [*others.values(), *own]
 
 
-async def _places(db: Reader, identities: Iterable[Identity]) -> dict[Place, Finding]:
+async def _places(db: Reader, identities: Iterable[Identity]) -> dict[DataLocation, Finding]:
     rulebook, today = await rulebook_in_force(db), await db.read_today()
     return {
         held.place: held.finding(rulebook, today)
         for identity in identities
-        for held in await find_held(db, *identity)
+        for held in await find_held_data(db, *identity)
     }
 
 
-async def move_requests(tx: Transaction) -> None:
+async def postpone_request_deadlines(tx: Transaction) -> None:
     """Recalculate the deadlines of open deletion requests after the calendar of non-working days has changed.
 
     A deadline is never moved to an earlier date.
     """
     rulebook = await rulebook_in_force(tx)
-    for request in await running_requests(tx):
-        due_on = last_day(civil_day(request.created_at, tx.zone), rulebook)
+    for request in await lock_running_requests(tx):
+        due_on = response_deadline(civil_day(request.created_at, tx.zone), rulebook)
         if due_on > request.due_on:
             request.due_on, request.version = due_on, request.version + 1
             await save_request(tx, request)
 
 
 @dataclass(frozen=True, slots=True)
-class Requesting:
+class DeletionRequestActions:
     """The operations on personal data deletion requests, performed by the caller ``by``."""
 
     tx: Transaction
@@ -188,7 +192,7 @@ class Requesting:
             subject=subject,
             address=address and address.lower(),
             created_at=tx.now,
-            due_on=last_day(tx.today, rulebook),
+            due_on=response_deadline(tx.today, rulebook),
         )
         await save_request(tx, request)
         await tx.publish(DeletionRequested(request_id=request.id, due_on=request.due_on))
@@ -204,13 +208,13 @@ class Requesting:
         request = await get_request(tx, request_id, self.by)
         REQUEST.after(request.status, RequestAction.DELETION)
         found = await _places(tx, request.identities(self.issuer))
-        findings = await _answer_to(tx, request, self.issuer)
+        findings = await _response_findings(tx, request, self.issuer)
         now = [place for place in found if found[place].kept_because is None]
-        later = [place for place in found if found[place].kept_because in PROMISED]
+        later = [place for place in found if found[place].kept_because in DEFERRED_DELETION_REASONS]
         if now or later:
-            await require_approval(tx, _question(request, [found[p] for p in now + later]))
-        await delete_places(tx, now)
-        await store.note_deletions(tx, later, waiting=True)
+            await require_approval(tx, _approval_summary(request, [found[p] for p in now + later]))
+        await erase_locations(tx, now)
+        await store.record_deletions(tx, later, waiting=True)
         return await self._end(request, RequestAction.DELETION, findings)
 
     async def close(self, request_id: str, reasons: str) -> DeletionRequest:
@@ -225,20 +229,20 @@ class Requesting:
         named = {request.address, request.subject and request.subject.sub}
         request.end(action, self.tx.now, findings)
         await save_request(self.tx, request)
-        await store.empty_answers(self.tx, [request.id], {one for one in named if one})
+        await store.erase_stored_responses(self.tx, [request.id], {one for one in named if one})
         email = request.subject and self.issuer.address_of(request.subject)
         if email and request.subject != self.by.subject:
             await self.tx.publish(DeletionAnswered(request_id=request.id, email=email))
         return request
 
 
-def _question(request: DeletionRequest, findings: list[Finding]) -> Question:
+def _approval_summary(request: DeletionRequest, findings: list[Finding]) -> ApprovalQuestion:
     """Build the summary of a deletion that a second registrar is asked to approve.
 
     The summary is stored permanently, so it lists only the locations of the data and does not name the person.
     """
     number = short_id(request.id)
-    return Question(
+    return ApprovalQuestion(
         title=Text(f"删除个人信息（请求{number}）", f"Delete personal data (request {number})"),
         changes=tuple(
             Change(f"place.{one.kind}", Text(one.unit_zh or "", one.unit_en or ""), None)
@@ -253,14 +257,14 @@ async def delete_outdated(tx: Transaction) -> int:
 
     Data that must still be retained for another reason is skipped. Later runs of the timer erase the remaining batches.
     """
-    rulebooks = await rulebooks_since(tx, tx.now - GRACE)
-    if not all(map(has_terms, rulebooks)):
+    rulebooks = await rulebooks_since(tx, tx.now - RETENTION_GRACE_PERIOD)
+    if not all(map(has_retention_periods, rulebooks)):
         return 0  # Nothing can have expired, so avoid locking the register.
     await lock_register(tx)  # Prevent the data from coming back into use during the deletion.
     held = await find_deletable(tx)
-    outdated = (one for one in held if is_outdated_after_grace(one, rulebooks, tx.today))
-    due = [one.place for one in outdated][:PLACES_IN_AN_EVENT]
-    await delete_places(tx, due)
+    outdated = (one for one in held if is_past_retention_and_grace(one, rulebooks, tx.today))
+    due = [one.place for one in outdated][:MAX_LOCATIONS_PER_EVENT]
+    await erase_locations(tx, due)
     return len(due)
 
 
@@ -278,11 +282,11 @@ async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) ->
     missing = {_place_of(one) for one in others if not one.is_promised}
     missing -= set(await list_deletions(tx))
     missing |= {_place_of(one) for one in matching if not one.is_promised}
-    await delete_places(tx, sorted(missing))
-    promised = [_place_of(one) for one in (*others, *matching) if one.is_promised]
-    await note_deletions(tx, promised, waiting=True)
+    await erase_locations(tx, sorted(missing))
+    deferred = [_place_of(one) for one in (*others, *matching) if one.is_promised]
+    await record_deletions(tx, deferred, waiting=True)
     return len(missing)
 
 
-def _place_of(listed: ListedDeletion) -> Place:
-    return Place(listed.kind, listed.id, listed.version)
+def _place_of(listed: ListedDeletion) -> DataLocation:
+    return DataLocation(listed.kind, listed.id, listed.version)

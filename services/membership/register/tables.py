@@ -29,7 +29,7 @@ from services.membership.register.domain.period import (
     Reversal,
 )
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
-from shared.db.searching import searched
+from shared.db.searching import search_column
 from shared.kernel.actor import Subject
 from shared.kernel.chain import EMPTY_HEAD
 
@@ -38,7 +38,7 @@ metadata = new_metadata()
 NAMES = ("legal_name_zh", "legal_name_en")
 
 
-def names_in(table: Table) -> list[Any]:
+def name_expressions(table: Table) -> list[Any]:
     """Build the SQL expressions that extract the Chinese and the English name from the table's ``searched_names``.
 
     They use literals, because bound parameters would prevent PostgreSQL from using the indexes on these expressions.
@@ -49,7 +49,7 @@ def names_in(table: Table) -> list[Any]:
 
 def index_names(table: Table) -> list[Index]:
     """Create hash indexes on the table's normalized Chinese and English names."""
-    names = enumerate(names_in(table), start=1)
+    names = enumerate(name_expressions(table), start=1)
     return [Index(f"ix_{table.name}_name_{n}", name, postgresql_using="hash") for n, name in names]
 
 
@@ -147,8 +147,8 @@ particulars = Table(
     Column("email_refused", Boolean, nullable=False, server_default=text("false")),
     Column("is_pending", Boolean, nullable=False, server_default=text("false")),
     Column("by_registrar", Boolean, nullable=False, server_default=text("false")),
-    searched("searched_names", *NAMES),
-    searched("searched_contacts", "legal_representative", "contact_email", "contact_phone"),
+    search_column("searched_names", *NAMES),
+    search_column("searched_contacts", "legal_representative", "contact_email", "contact_phone"),
     comment="valid_until: the day from which the next row is valid; null for the latest row",
 )
 index_names(particulars)
@@ -171,7 +171,7 @@ mandates = Table(
     Column("took_over_at", Instant),
     Column("reads_all", Boolean, nullable=False, server_default=text("false")),
     Column("announced_at", Instant),  # when the last expiry notice was sent
-    searched("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
+    search_column("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)
 Index("ix_mandates_subject", mandates.c.subject)

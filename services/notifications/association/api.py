@@ -6,7 +6,7 @@ from fastapi import APIRouter, Depends, Path, Query, Response
 from pydantic import Field
 
 from services.notifications.association import store, usecases
-from services.notifications.association.domain import MOST_BYTES, media_type_of
+from services.notifications.association.domain import MAX_UPLOAD_BYTES, media_type_of
 from services.notifications.association.errors import SealRefused
 from services.notifications.context import CurrentContext
 from shared.http.access import PUBLIC_ACCESS, role
@@ -15,14 +15,14 @@ from shared.http.declarations import declares
 from shared.http.files import FILE, FILE_BODY
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Moment
-from shared.http.views import URL, View, sent, shown
+from shared.http.views import URL, View, request_example, response_example
 from shared.kernel.actor import Role
 from shared.kernel.association import Association
 from shared.kernel.errors import NotFound
 
 SECRETARY = role(Role.SECRETARY)
-FOR_EVER = "public, max-age=31536000, immutable"
-ANY_FILE = BodyRule(MOST_BYTES, media_types=(), spooled=True)
+CACHE_FOREVER = "public, max-age=31536000, immutable"
+ANY_FILE = BodyRule(MAX_UPLOAD_BYTES, media_types=(), spooled=True)
 """Body rule for seal uploads. It accepts files far above the seal's size limit, so that an oversized photo gets the
 specific error that explains how to fix it.
 """
@@ -43,7 +43,7 @@ router = APIRouter(
 class NameAssociation(Body):
     """The association's names and contact details. Omitted fields are cleared."""
 
-    model_config = sent(EXAMPLE)
+    model_config = request_example(EXAMPLE)
 
     name_zh: Line
     name_en: Line | None = None
@@ -59,7 +59,7 @@ class AssociationOut(View):
     null.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {
             "object": "association",
             "url": f"{URL}/association",
@@ -108,7 +108,9 @@ async def name_association(body: NameAssociation, ctx: CurrentContext) -> Associ
     """Replaces the association's names and contact details. The seal (logo) is not changed, and documents that were
     already issued keep the previous name.
     """
-    return AssociationOut.of(await usecases.change(ctx.tx, **body.model_dump()), ctx.url)
+    return AssociationOut.of(
+        await usecases.update_association(ctx.tx, **body.model_dump()), ctx.url
+    )
 
 
 @router.put(
@@ -136,7 +138,7 @@ async def remove_seal(ctx: CurrentContext) -> None:
     """Removes the seal (logo) from the association's profile. The image remains available at its URL, because documents
     that were already issued show it.
     """
-    await usecases.change(ctx.tx, seal_sha256=None)
+    await usecases.update_association(ctx.tx, seal_sha256=None)
 
 
 @router.get(
@@ -159,5 +161,5 @@ async def read_seal(
 ) -> Response:
     """Returns a seal (logo) image by its hash. The response never changes, so it can be cached indefinitely."""
     seal = await store.get_seal(ctx.db, sha256)
-    headers = {"Cache-Control": FOR_EVER, "ETag": f'"{sha256}"'}
+    headers = {"Cache-Control": CACHE_FOREVER, "ETag": f'"{sha256}"'}
     return Response(seal, media_type=media_type_of(seal), headers=headers)

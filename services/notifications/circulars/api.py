@@ -7,7 +7,7 @@ from fastapi import APIRouter, Depends, Query, Request, Response
 from pydantic import Field
 from sqlalchemy import Row
 
-from services.notifications.association.domain import MOST_BYTES
+from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.domain.blocking import check_not_blocked
 from services.notifications.circulars.domain.circular import Circular, CircularCategory
 from services.notifications.circulars.domain.lifecycle import CircularAction, CircularStatus
@@ -24,7 +24,7 @@ from services.notifications.circulars.errors import (
     TooManyDocuments,
 )
 from services.notifications.circulars.schemas.circulars import (
-    MOST_NAMED,
+    MAX_NAMED_ADDRESSEES,
     CircularOut,
     CorrectCircular,
     DraftCircular,
@@ -37,7 +37,7 @@ from services.notifications.circulars.store.circulars import documents_of, was_r
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases import blocking, circulars
 from services.notifications.context import NotificationsContext
-from services.notifications.notices.store.searching import sought
+from services.notifications.notices.store.searching import search_parameters
 from shared.contracts.base import MemberId
 from shared.db.rows import from_row
 from shared.http.access import Access, role
@@ -50,7 +50,7 @@ from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Line, Prose
-from shared.http.views import View, sent, shown
+from shared.http.views import View, request_example, response_example
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
@@ -95,7 +95,7 @@ WRITERS = role(Role.SECRETARY)
 
 router = APIRouter(
     prefix="/v1/circulars",
-    dependencies=[Depends(BodyRule(LARGE_BODY_BYTES, items=MOST_NAMED))],
+    dependencies=[Depends(BodyRule(LARGE_BODY_BYTES, items=MAX_NAMED_ADDRESSEES))],
     route_class=ServiceRoute,
 )
 
@@ -151,13 +151,15 @@ async def list_circulars(
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
     wanted = {"status": status, "category": category, "to_named": to_named, "q": q, "unit": unit}
-    filters = reach.seen_by(ctx.actor) | {k: value for k, value in wanted.items() if value}
+    filters = reach.visibility_filters(ctx.actor) | {
+        k: value for k, value in wanted.items() if value
+    }
     return await pager.page(
         ctx.db,
-        reach.circulars_shown(frozenset(filters)),
+        reach.select_circulars(frozenset(filters)),
         ctx.listed_circular,
         **filters,
-        **sought(q),
+        **search_parameters(q),
     )
 
 
@@ -343,7 +345,7 @@ DocumentId = Annotated[str, id_path("doc")]
 class CircularDocumentOut(View):
     """A file attached to a circular."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "id": "doc_01a11a86bd51787f8a130c383dc0b2e5",
             "object": "circular_document",
@@ -368,7 +370,10 @@ class CircularDocumentsOut(View):
 
 @documents_router.post(
     "",
-    dependencies=[Depends(WRITERS), Depends(BodyRule(MOST_BYTES, media_types=(), spooled=True))],
+    dependencies=[
+        Depends(WRITERS),
+        Depends(BodyRule(MAX_UPLOAD_BYTES, media_types=(), spooled=True)),
+    ],
     status_code=201,
     openapi_extra=FILE_BODY,
     summary="Attach a file to a draft circular",
@@ -448,7 +453,7 @@ blocking_router = APIRouter(
 class BlockContent(Body):
     """The reasons for blocking (permanently erasing) a circular's text or file."""
 
-    model_config = sent({"reasons": "误附了含有个人信息的名单。"})
+    model_config = request_example({"reasons": "误附了含有个人信息的名单。"})
 
     reasons: Annotated[
         Prose, Field(description="Shown to all addressees. Do not quote the blocked content.")

@@ -25,7 +25,7 @@ from services.notifications.delivery.schemas.endpoints import (
 from services.notifications.delivery.schemas.event_types import EventTypeOut
 from services.notifications.delivery.store import delivery_log, recovery
 from services.notifications.delivery.usecases import deliveries, endpoints
-from services.notifications.delivery.usecases.endpoints import Issued, enable_address
+from services.notifications.delivery.usecases.endpoints import IssuedSecret, enable_address
 from services.notifications.endpoints import store as endpoints_store
 from services.notifications.endpoints.domain.endpoint import Endpoint
 from services.notifications.endpoints.domain.target import TargetRules
@@ -47,7 +47,7 @@ from shared.http.bodies import BodyRule
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.etags import IfMatch
-from shared.http.paging import DEFAULT_LIMIT, MOST, CurrentPager, Page
+from shared.http.paging import DEFAULT_LIMIT, MAX_PAGE_SIZE, CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.throttling import Quota
 from shared.http.views import MEMBER_ID
@@ -68,7 +68,7 @@ class EndpointsContext(NotificationsContext):
         """Build the response for a webhook endpoint, without its secret, and set the ETag."""
         return self.versioned(EndpointOut.of(endpoint, self.url), endpoint.version)
 
-    def issued(self, issued: Issued) -> IssuedSecretOut:
+    def issued(self, issued: IssuedSecret) -> IssuedSecretOut:
         """Build the response for a webhook endpoint with its new secret, and set the ETag and
         ``Cache-Control: no-store``.
         """
@@ -268,10 +268,10 @@ async def confirm_endpoint(
     )
 
 
-BOUNCE_BYTES = 1024 * 1024
-FIRST = f"whm_{'0' * ID_DIGITS}"
+MAX_BOUNCE_BYTES = 1024 * 1024
+MIN_MESSAGE_ID = f"whm_{'0' * ID_DIGITS}"
 
-WATCHERS = role(Role.OPERATOR, Role.SECRETARY, Role.REGISTRAR)
+DELIVERY_MONITORS = role(Role.OPERATOR, Role.SECRETARY, Role.REGISTRAR)
 """Access rule for the staff who monitor deliveries.
 
 The secretary sends notices, the registrar asks members for a new address, and the operator fixes the mail server.
@@ -327,7 +327,7 @@ async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> De
     A webhook that is waiting for a retry is sent immediately, unless it is an ownership check.
     """
     (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
-    await recovery.deliver_again(ctx.tx, delivery_id, row.endpoint_id)
+    await recovery.redeliver_now(ctx.tx, delivery_id, row.endpoint_id)
     (row, *_) = await delivery_log.get_attempts(ctx.tx, delivery_id, ctx.own_member)
     return DeliveryOut.of(row, ctx.url)
 
@@ -340,8 +340,8 @@ async def list_events(
     after: Annotated[
         str,
         Query(pattern=id_pattern("whm"), description="The `next` value of the previous response."),
-    ] = FIRST,
-    limit: Annotated[int, Query(ge=1, le=MOST)] = DEFAULT_LIMIT,
+    ] = MIN_MESSAGE_ID,
+    limit: Annotated[int, Query(ge=1, le=MAX_PAGE_SIZE)] = DEFAULT_LIMIT,
 ) -> EventsOut:
     """Return the webhook payloads of all events that concern your unit, oldest first. Poll this instead of receiving
     webhooks.
@@ -356,7 +356,7 @@ async def list_events(
         member_id=ctx.own_member,
         subject=ctx.own_subject,
         after=after,
-        before=await recovery.newest_complete(ctx.db),
+        before=await recovery.committed_id_bound(ctx.db),
         limit=limit,
     )
     messages = [from_row(Message, row) for row in rows]
@@ -365,7 +365,7 @@ async def list_events(
 
 @deliveries_router.get(
     "/receivers",
-    dependencies=[Depends(WATCHERS)],
+    dependencies=[Depends(DELIVERY_MONITORS)],
     summary="List delivery statistics for all endpoints",
 )
 async def list_receivers(
@@ -382,7 +382,7 @@ async def list_receivers(
 
 @deliveries_router.get(
     "/receivers/{endpoint_id}",
-    dependencies=[Depends(WATCHERS)],
+    dependencies=[Depends(DELIVERY_MONITORS)],
     summary="Get delivery statistics for an endpoint",
 )
 async def read_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
@@ -392,7 +392,7 @@ async def read_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -
 
 @deliveries_router.post(
     "/receivers/{endpoint_id}/enabling",
-    dependencies=[Depends(WATCHERS)],
+    dependencies=[Depends(DELIVERY_MONITORS)],
     summary="Re-enable a disabled contact e-mail address",
 )
 @declares(NotAllowedNow)
@@ -408,7 +408,10 @@ async def enable_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext)
 
 @deliveries_router.post(
     "/receivers/bounces",
-    dependencies=[Depends(role(Role.OPERATOR)), Depends(BodyRule(BOUNCE_BYTES, media_types=()))],
+    dependencies=[
+        Depends(role(Role.OPERATOR)),
+        Depends(BodyRule(MAX_BOUNCE_BYTES, media_types=())),
+    ],
     status_code=204,
     summary="Report a bounced e-mail",
 )
@@ -419,7 +422,7 @@ async def take_bounce(ctx: CurrentEndpointsContext, request: Request) -> None:
     Addresses that do not exist are disabled, and the registrars are notified. Bounces for other reasons are logged and
     counted in the `mail_refused` metric.
     """
-    await deliveries.take_bounce(ctx.tx, await request.body())
+    await deliveries.process_bounce(ctx.tx, await request.body())
 
 
 @deliveries_router.get(

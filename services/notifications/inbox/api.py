@@ -7,7 +7,7 @@ from typing import Annotated, Any
 from fastapi import APIRouter, Depends, Path, Query, Request, Response
 from sqlalchemy import Row
 
-from services.notifications.association.domain import MOST_BYTES
+from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.api import DocumentId
 from services.notifications.circulars.domain.blocking import check_not_blocked
 from services.notifications.circulars.errors import (
@@ -47,14 +47,14 @@ from services.notifications.inbox.store import HEADINGS
 from services.notifications.mail.schemas import OfficerEmailOut, WriteTo
 from services.notifications.mail.store import officer_emails
 from services.notifications.mail.usecases import unsubscription
-from services.notifications.mail.usecases.officer_emails import WITH_INBOX, write_to
+from services.notifications.mail.usecases.officer_emails import ROLES_WITH_INBOX, subscribe_officer
 from services.notifications.notices.domain.log_entry import original_of
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED, NoticeCategory
 from services.notifications.notices.errors import NoAcknowledgementAsked
 from services.notifications.notices.schemas import deadline_out
 from services.notifications.notices.store import muting, notices
 from services.notifications.notices.store.notices import reading_from
-from services.notifications.notices.store.searching import sought
+from services.notifications.notices.store.searching import search_parameters
 from services.notifications.notices.wording import OPEN_TYPES
 from shared.db.rows import from_row
 from shared.db.transaction import Reader
@@ -70,36 +70,36 @@ from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
 
-CACHED_HEADINGS = 2_000
+MAX_CACHED_HEADINGS = 2_000
 
-_kept: dict[str, HeadingOut] = {}
+_heading_cache: dict[str, HeadingOut] = {}
 
 
-async def with_headings(db: Reader, rows: Sequence[Row[Any]], public_url: str) -> list[HeadingOut]:
+async def load_headings(db: Reader, rows: Sequence[Row[Any]], public_url: str) -> list[HeadingOut]:
     """Convert rows of the ``inbox_ids`` query to inbox list items (notices without their bodies).
 
     The part of each item that is the same for all readers is cached in memory, and loaded only if it is missing.
     """
-    known = {row.id: _kept[row.id] for row in rows if row.id in _kept}
+    known = {row.id: _heading_cache[row.id] for row in rows if row.id in _heading_cache}
     missing = [row.id for row in rows if row.id not in known]
     if missing:
         read = await db.rows(HEADINGS, ids=missing)
         found = {row.id: HeadingOut.issued(row, public_url) for row in read}
-        if len(_kept) + len(found) > CACHED_HEADINGS:
-            _kept.clear()
-        _kept.update(islice(found.items(), CACHED_HEADINGS))
+        if len(_heading_cache) + len(found) > MAX_CACHED_HEADINGS:
+            _heading_cache.clear()
+        _heading_cache.update(islice(found.items(), MAX_CACHED_HEADINGS))
         known |= found
     return [known[row.id].as_read(row, reading_from(row)) for row in rows]
 
 
 READERS = Access(
-    roles=WITH_INBOX,
+    roles=ROLES_WITH_INBOX,
     scope=Scope.CIRCULARS,
     partly=(Scope.VOTE, Scope.CASES),
     former=True,
     earlier=True,
 )
-BY_ROLE = Access(roles=WITH_INBOX)
+BY_ROLE = Access(roles=ROLES_WITH_INBOX)
 ADDRESSEES = Access(scope=Scope.CIRCULARS, former=True)
 MEMBERS = Access(scope=Scope.CIRCULARS, seen_by=ADDRESSEES)
 
@@ -146,16 +146,18 @@ async def list_inbox(
         "wanted": category is None and not ctx.actor.roles,
         "q": q,
     }
-    filters = reach.whose(ctx.actor) | {name for name, value in wanted.items() if value}
+    filters = reach.inbox_access_filters(ctx.actor) | {
+        name for name, value in wanted.items() if value
+    }
     page = await pager.page(
         ctx.db,
         store.inbox_ids(filters),
         lambda row: row,
-        **reach.reader(ctx.actor),
+        **reach.inbox_parameters(ctx.actor),
         category=category,
-        **sought(q),
+        **search_parameters(q),
     )
-    items = await with_headings(ctx.db, page.items, ctx.url)
+    items = await load_headings(ctx.db, page.items, ctx.url)
     return Page(items=items, next_cursor=page.next_cursor)
 
 
@@ -174,8 +176,8 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     acknowledge any notices.
     """
     await ctx.tx.run(
-        store.all_read(reach.whose(ctx.actor)),
-        **{**reach.reader(ctx.actor), "subject": ctx.own_subject},
+        store.mark_all_read_statement(reach.inbox_access_filters(ctx.actor)),
+        **{**reach.inbox_parameters(ctx.actor), "subject": ctx.own_subject},
     )
     return await count_inbox(ctx)
 
@@ -222,7 +224,7 @@ async def set_officer_email(body: WriteTo, ctx: CurrentContext) -> OfficerEmailO
     changes to their roles. With an external identity provider, it covers the roles that you have when you make this
     call.
     """
-    await write_to(ctx.tx, ctx.actor, body.email)
+    await subscribe_officer(ctx.tx, ctx.actor, body.email)
     return await read_officer_email(ctx)
 
 
@@ -234,7 +236,7 @@ async def set_officer_email(body: WriteTo, ctx: CurrentContext) -> OfficerEmailO
 )
 async def end_officer_email(ctx: CurrentContext) -> None:
     """Unsubscribes you, as an officer, from the e-mail about unread notices. Notices still arrive in your inbox."""
-    await officer_emails.end_address(ctx.tx, ctx.own_subject)
+    await officer_emails.unsubscribe_officer(ctx.tx, ctx.own_subject)
 
 
 @router.post(
@@ -285,7 +287,7 @@ async def mark_notice_read(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOu
     """Marks a notice as read: for the whole unit, or only for you if you are an officer. Repeating the request has no
     effect.
     """
-    return await _marked(ctx, notice_id, acknowledged=False)
+    return await _mark_and_respond(ctx, notice_id, acknowledged=False)
 
 
 @router.post(
@@ -297,12 +299,12 @@ async def acknowledge_notice(notice_id: NoticeId, ctx: CurrentContext) -> Notice
 
     A notice can be acknowledged after its deadline, but not after the unit has left.
     """
-    return await _marked(ctx, notice_id, acknowledged=True)
+    return await _mark_and_respond(ctx, notice_id, acknowledged=True)
 
 
 SECRETARY = role(Role.SECRETARY)
 UNIT_OR_SECRETARY = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, former=True)
-A_FILE = BodyRule(MOST_BYTES, media_types=(), spooled=True)
+FILE_UPLOAD = BodyRule(MAX_UPLOAD_BYTES, media_types=(), spooled=True)
 
 replies_router = APIRouter(prefix="/v1", tags=["Reply slips"], route_class=ServiceRoute)
 
@@ -323,13 +325,13 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     The reply can be replaced until the deadline, and a first reply is accepted even after it. Only the unit and the
     secretary can read the reply.
     """
-    await replies.reply(ctx.tx, notice_id, await body.validated(), ctx.actor)
+    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor)
     return NoticeOut.of(await reach.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
 
 
 @replies_router.post(
     "/inbox/{notice_id}/reply/files",
-    dependencies=[Depends(MEMBERS), Depends(A_FILE)],
+    dependencies=[Depends(MEMBERS), Depends(FILE_UPLOAD)],
     status_code=201,
     openapi_extra=FILE_BODY,
     summary="Upload a file for your reply to a notice",
@@ -373,7 +375,10 @@ async def list_replies(notice_id: NoticeId, ctx: CurrentContext, pager: CurrentP
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
     page = await pager.page(
-        ctx.db, addressees.with_replies(notice.audience), UnitReplyOut.from_row, id=notice_id
+        ctx.db,
+        addressees.addressees_with_replies(notice.audience),
+        UnitReplyOut.from_row,
+        id=notice_id,
     )
     return RepliesOut.from_row(
         notice,
@@ -397,12 +402,12 @@ async def enter_reply(
     """Records a reply that a unit gave by telephone or letter, even after the deadline. It replaces any earlier reply
     and is visible to the unit.
     """
-    await replies.reply(ctx.tx, notice_id, await body.validated(), ctx.actor, member_id)
+    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor, member_id)
 
 
 @replies_router.post(
     "/notices/{notice_id}/replies/{member_id}/files",
-    dependencies=[Depends(SECRETARY), Depends(A_FILE)],
+    dependencies=[Depends(SECRETARY), Depends(FILE_UPLOAD)],
     status_code=201,
     openapi_extra=FILE_BODY,
     summary="Upload a reply file on behalf of a unit",
@@ -459,7 +464,7 @@ async def list_notices(
         lambda row: IssuedNoticeOut.of(row, ctx.url),
         kinds=OPEN_TYPES,
         **filters,
-        **sought(q),
+        **search_parameters(q),
     )
 
 
@@ -491,7 +496,9 @@ async def list_addressees(
     return AddresseesOut.page(notice, page, ctx.url)
 
 
-async def _marked(ctx: CurrentContext, notice_id: str, *, acknowledged: bool) -> NoticeOut:
+async def _mark_and_respond(
+    ctx: CurrentContext, notice_id: str, *, acknowledged: bool
+) -> NoticeOut:
     row = await reach.get_notice(ctx.tx, notice_id, ctx.actor)
     notice = from_row(ReceivedNotice, row)
     marked = await usecases.mark_notice(ctx.tx, notice, ctx.actor, acknowledged=acknowledged)

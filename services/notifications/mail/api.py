@@ -11,12 +11,20 @@ from jinja2 import Environment, FileSystemLoader
 from pydantic import Field
 
 from services.notifications.context import CurrentContext
-from services.notifications.mail.store.mailbox import count_waiting, find_fault, note_fault
-from services.notifications.mail.usecases.unsubscription import Ended, end, ended_by
+from services.notifications.mail.store.mailbox import (
+    count_unsent_emails,
+    find_mailbox_failure,
+    record_mailbox_status,
+)
+from services.notifications.mail.usecases.unsubscription import (
+    UnsubscribeTarget,
+    apply_unsubscription,
+    parse_unsubscribe_token,
+)
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Choice
-from shared.http.views import View, sent, shown
+from shared.http.views import View, request_example, response_example
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
 
@@ -34,7 +42,7 @@ router = APIRouter(
 )
 _templates = Environment(loader=FileSystemLoader(TEMPLATES), autoescape=True, trim_blocks=True)
 
-UNKNOWN: dict[int | str, dict[str, Any]] = {
+INVALID_LINK_RESPONSES: dict[int | str, dict[str, Any]] = {
     404: {
         "description": "An HTML page saying that the link is invalid.",
         "content": {"text/html": {"schema": {"type": "string"}}},
@@ -48,34 +56,34 @@ Token = Annotated[str, InPath(max_length=200)]
     "/{token}",
     summary="Show the unsubscribe page",
     response_class=HTMLResponse,
-    responses=UNKNOWN,
+    responses=INVALID_LINK_RESPONSES,
 )
 async def read_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
     """Returns an HTML page that names the kind of e-mail to unsubscribe from and has a confirmation button.
 
     Opening the page changes nothing, because automated link scanners open links too.
     """
-    return _page_about(token, ended_by(ctx.keyring, token), is_done=False)
+    return _render_page(token, parse_unsubscribe_token(ctx.keyring, token), is_done=False)
 
 
 @router.post(
     "/{token}/confirmation",
     summary="Submit the form on the unsubscribe page",
     response_class=HTMLResponse,
-    responses=UNKNOWN,
+    responses=INVALID_LINK_RESPONSES,
 )
 async def confirm_unsubscription(token: Token, ctx: CurrentContext) -> HTMLResponse:
     """Unsubscribes the recipient. The button on the unsubscribe page calls this operation.
 
     Returns an HTML confirmation page, even if the recipient has already unsubscribed.
     """
-    ended = ended_by(ctx.keyring, token)
+    ended = parse_unsubscribe_token(ctx.keyring, token)
     if ended is not None:
-        await end(ctx.tx, ended)
-    return _page_about(token, ended, is_done=True)
+        await apply_unsubscription(ctx.tx, ended)
+    return _render_page(token, ended, is_done=True)
 
 
-def _page_about(token: str, ended: Ended | None, *, is_done: bool) -> HTMLResponse:
+def _render_page(token: str, ended: UnsubscribeTarget | None, *, is_done: bool) -> HTMLResponse:
     template = _templates.get_template("unsubscription.html")
     page = template.render(token=token, ended=ended and ended.what, is_done=is_done)
     return HTMLResponse(page, 200 if ended else 404, HEADERS)
@@ -92,7 +100,7 @@ class MailboxOut(View):
     The fields other than `is_refusing` are set only for officers, and only while `is_refusing` is true.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {
             "is_refusing": True,
             "fault": "limit",
@@ -122,7 +130,7 @@ class MailboxOut(View):
 class ReportMailbox(Body):
     """The result of an attempt to send an e-mail. Omit `fault` if the mail server accepted the e-mail."""
 
-    model_config = sent({"fault": "limit"})
+    model_config = request_example({"fault": "limit"})
 
     fault: Choice[MailboxFault] | None = None
 
@@ -135,10 +143,10 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
 
     The rejection of a single recipient does not count. The status clears automatically when sending works again.
     """
-    known = await find_fault(ctx.db)
+    known = await find_mailbox_failure(ctx.db)
     if known is None or not ctx.actor.roles:
         return MailboxOut(is_refusing=known is not None)
-    waiting = await count_waiting(ctx.db)
+    waiting = await count_unsent_emails(ctx.db)
     return MailboxOut(
         is_refusing=True,
         fault=known.fault,
@@ -160,4 +168,4 @@ async def report_mailbox(body: ReportMailbox, ctx: CurrentContext) -> None:
     The built-in sign-in service calls this operation, because it sends sign-in codes itself and may run as a separate
     process. A reported `fault` raises the mailbox alarm but does not pause outgoing e-mail.
     """
-    await note_fault(ctx.tx, body.fault)
+    await record_mailbox_status(ctx.tx, body.fault)

@@ -5,13 +5,13 @@ from typing import Annotated, Any, Literal, Self
 from pydantic import Field
 
 from shared.http.strict import Body, Email
-from shared.http.views import View, sent, shown
+from shared.http.views import View, request_example, response_example
 
 
 class WriteTo(Body):
     """The address at which an officer wants to receive the morning e-mail about unread notices."""
 
-    model_config = sent({"email": "li@association.example"})
+    model_config = request_example({"email": "li@association.example"})
 
     email: Email
 
@@ -19,7 +19,7 @@ class WriteTo(Body):
 class OfficerEmailOut(View):
     """The address at which an officer receives a morning e-mail when there are new unread notices."""
 
-    model_config = shown(
+    model_config = response_example(
         {"object": "officer_email", "email": "li@association.example", "refusal": None}
     )
 

@@ -23,7 +23,7 @@ from services.notifications.notices.domain.notice import (
 )
 from services.notifications.notices.domain.reply_slip import Question
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
-from shared.db.searching import searched
+from shared.db.searching import search_column
 from shared.kernel.actor import Role
 
 metadata = new_metadata()
@@ -58,7 +58,7 @@ notices = Table(
     Column("issued_at", Instant, nullable=False),
     Column("acknowledge_by", ValueJson(Deadline)),
     Column("questions", ValueJson(tuple[Question, ...])),
-    searched("searched_title", "title ->> 'zh'", "title ->> 'en'"),
+    search_column("searched_title", "title ->> 'zh'", "title ->> 'en'"),
     CheckConstraint("(audience = 'sector') = (sector IS NOT NULL)", name="sector_named"),
     CheckConstraint("(audience = 'role') = (role IS NOT NULL)", name="role_named"),
     comment="One row for each notice, shared by all addressees.",

@@ -9,9 +9,9 @@ from email.utils import parseaddr
 from services.notifications.circulars.domain.circular import next_reminder
 from services.notifications.circulars.store import circulars, reach
 from services.notifications.circulars.store.blocking import notice_about
-from services.notifications.circulars.usecases.circulars import ask_to_acknowledge
+from services.notifications.circulars.usecases.circulars import publish_reminders
 from services.notifications.mail.store import emails, last_contacts
-from services.notifications.mail.usecases.email_queue import tell_of_unreached
+from services.notifications.mail.usecases.email_queue import report_unreachable_former_members
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.store.notices import names_of
 from services.notifications.notices.wording import (
@@ -21,7 +21,7 @@ from services.notifications.notices.wording import (
     email_parts,
 )
 from services.notifications.overview import store
-from services.notifications.overview.store import circulars_ending_on, set_last_day
+from services.notifications.overview.store import circulars_ending_on, set_acknowledgement_deadline
 from services.notifications.petitions import store as petitions
 from shared.contracts.amendments import DaysEntered
 from shared.contracts.base import Event
@@ -33,8 +33,8 @@ from shared.contracts.notifications import (
     PetitionCorrected,
     PetitionersListed,
 )
-from shared.db.erasing import empty_events
-from shared.db.pending import move_pending
+from shared.db.erasing import redact_events
+from shared.db.pending import postpone_pending
 from shared.db.personal import former_among, publish_if_new
 from shared.db.rulebooks import rulebook_in_force, save_days_off
 from shared.db.transaction import Transaction
@@ -42,18 +42,20 @@ from shared.kernel.actor import Issuer
 from shared.kernel.ids import ID_DIGITS, new_id
 
 
-async def with_successors(tx: Transaction, event: Event, news: Announcement) -> Announcement:
+async def with_successors(
+    tx: Transaction, event: Event, announcement: Announcement
+) -> Announcement:
     """Add the successors of the petitioning unit (after a merger) to the audience of a notice about a petition.
 
     Other notices are returned unchanged. Events from the cases service already name the successors.
     """
     if not isinstance(event, PetitionAdvanced | PetitionCorrected):
-        return news
+        return announcement
     units = (event.member_id, *await petitions.successors_in(tx, event.petition_id))
-    return replace(news, audience=replace(news.audience, member_ids=units))
+    return replace(announcement, audience=replace(announcement.audience, member_ids=units))
 
 
-async def write_after_exit(
+async def email_former_members(
     tx: Transaction, event: Event, issuer: Issuer | None, sender: str
 ) -> None:
     """E-mail the notice about ``event`` to the last contact address of each former member that it concerns.
@@ -61,7 +63,7 @@ async def write_after_exit(
     The e-mail includes the answer to a petition, because the unit may have no one left who can sign in. For a case, it
     includes only the title.
     """
-    units = await last_contacts.left_among(tx, await _concerned(tx, event))
+    units = await last_contacts.former_member_ids(tx, await _concerned(tx, event))
     if not units:
         return
     notice = await notice_about(tx, event.aggregate_id, event.type, tx.event_id)
@@ -73,12 +75,14 @@ async def write_after_exit(
     names = await names_of(tx, units)
     due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
     addresses = await last_contacts.addresses_for(tx, notice.id, units, issuer)
-    await tell_of_unreached(tx, [unit for unit in units if unit not in addresses])
+    await report_unreachable_former_members(tx, [unit for unit in units if unit not in addresses])
     for unit, address in addresses.items():
-        if address and not await emails.has_last_email(tx, notice.id, unit, address):
+        if address and not await emails.has_former_member_email(tx, notice.id, unit, address):
             texts = email_parts(AFTER_EXIT_EMAIL, tx.zone, fields | names[unit])
-            whose = {"member_id": unit, "notice_id": notice.id}
-            await emails.add_email(tx, new_id("ltr"), address, texts, notice.link, due_at, **whose)
+            columns = {"member_id": unit, "notice_id": notice.id}
+            await emails.add_email(
+                tx, new_id("ltr"), address, texts, notice.link, due_at, **columns
+            )
 
 
 async def _concerned(tx: Transaction, event: Event) -> list[str]:
@@ -98,15 +102,15 @@ async def follow_days(tx: Transaction, event: DaysEntered) -> None:
     rulebook = await rulebook_in_force(tx)
     for id in await circulars_ending_on(tx, list(moves)):
         circular = await circulars.lock_circular(tx, id)
-        awaited = await reach.get_awaited(tx, id)
-        last_day = moves[awaited.due_on]
-        await set_last_day(tx, awaited.notice_id, last_day)
+        awaited = await reach.get_awaited_acknowledgement(tx, id)
+        due_on = moves[awaited.due_on]
+        await set_acknowledgement_deadline(tx, awaited.notice_id, due_on)
         # None means no reminders, for example for a blocked circular.
         if circular.remind_on is not None:
-            circular.remind_on = next_reminder(last_day, tx.today, rulebook)
+            circular.remind_on = next_reminder(due_on, tx.today, rulebook)
             await circulars.save_circular(tx, circular)
-            await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, id))
-    await move_pending(tx, NotificationsActAdvanced, moves)
+            await publish_reminders(tx, circular, await reach.get_awaited_acknowledgement(tx, id))
+    await postpone_pending(tx, NotificationsActAdvanced, moves)
 
 
 LIST_ID = f"fup_{'0' * ID_DIGITS}"
@@ -117,11 +121,11 @@ async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
 
     The hashes of notices remain in the public log.
     """
-    await store.empty_names_of_returns(tx, event.returning_members)
-    await empty_events(tx, event)
+    await store.redact_rejoining_applicants(tx, event.returning_members)
+    await redact_events(tx, event)
     await store.delete_contacts(tx, event.last_contacts)
-    await store.empty_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
-    await store.empty_texts(tx, event.application_ids, event.representative_ids)
+    await store.erase_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
+    await store.erase_personal_texts(tx, event.application_ids, event.representative_ids)
 
 
 async def list_petitioners(tx: Transaction) -> int:

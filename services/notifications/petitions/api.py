@@ -18,7 +18,7 @@ from services.notifications.petitions.schemas import (
     SubmitPetition,
 )
 from shared.db.rows import from_row
-from shared.db.searching import words_of
+from shared.db.searching import split_search_terms
 from shared.http.access import Access, role
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
@@ -51,7 +51,7 @@ router = APIRouter(
 PetitionId = Annotated[str, id_path("pet")]
 
 
-def _seen_by(ctx: PetitionsContext) -> dict[str, Any]:
+def _visibility_filter(ctx: PetitionsContext) -> dict[str, Any]:
     return {} if ctx.is_secretary else {"reader": ctx.own_member}
 
 
@@ -82,11 +82,11 @@ async def list_petitions(
 
     Secretaries see all petitions. A unit sees its own petitions and those of the units that have merged into it.
     """
-    wanted = {"status": status, "words": words_of(q)}
-    filters = _seen_by(ctx) | {name: value for name, value in wanted.items() if value}
+    wanted = {"status": status, "words": split_search_terms(q)}
+    filters = _visibility_filter(ctx) | {name: value for name, value in wanted.items() if value}
     return await pager.page(
         ctx.db,
-        store.petitions_shown(frozenset(filters)),
+        store.select_petitions(frozenset(filters)),
         lambda row: ctx.petition(from_row(Petition, row)),
         **filters,
     )
@@ -95,7 +95,7 @@ async def list_petitions(
 @router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="Get a petition")
 async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -> PetitionOut:
     """Returns a petition with every step that the association has taken on it."""
-    return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_seen_by(ctx)))
+    return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_visibility_filter(ctx)))
 
 
 @router.post(
@@ -115,7 +115,7 @@ async def forward_petitions(body: ForwardPetitions, ctx: CurrentPetitionsContext
         department=body.department,
         receipt=body.receipt,
     )
-    return await _taken(body.petitions, step, ctx)
+    return await _record_step(body.petitions, step, ctx)
 
 
 @router.post("/answer", dependencies=[Depends(SECRETARY)], summary="Answer petitions")
@@ -126,7 +126,7 @@ async def answer_petitions(body: AnswerPetitions, ctx: CurrentPetitionsContext) 
     Correcting an answer later requires the approval of a second secretary.
     """
     step = Step(kind=StepKind.ANSWER, at=ctx.tx.now, by=ctx.own_subject, text=body.text)
-    return await _taken(body.petitions, step, ctx)
+    return await _record_step(body.petitions, step, ctx)
 
 
 @router.post(
@@ -147,6 +147,6 @@ async def correct_answer(
     return ctx.petition(await usecases.correct_answer(ctx.tx, petition_id, step))
 
 
-async def _taken(ids: Sequence[str], step: Step, ctx: PetitionsContext) -> PetitionsOut:
-    taken = await usecases.take_step(ctx.tx, ids, step)
+async def _record_step(ids: Sequence[str], step: Step, ctx: PetitionsContext) -> PetitionsOut:
+    taken = await usecases.record_petition_step(ctx.tx, ids, step)
     return PetitionsOut(items=[ctx.petition(one) for one in taken])

@@ -11,7 +11,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, member_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.pending import Change, Question
+from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.text import Text
 
 
@@ -25,15 +25,15 @@ async def submit_petition(tx: Transaction, actor: Actor, title: str, text: str) 
     return petition
 
 
-async def take_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Petition]:
+async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) -> list[Petition]:
     """Record the same forwarding or answer for several petitions atomically, and notify each member.
 
     Raise ``PetitionsUnknown`` if any of the ids does not exist.
     """
     known = await store.lock_petitions(tx, ids)
-    unknown = [place for place, id in enumerate(ids) if id not in known]
+    unknown = [index for index, id in enumerate(ids) if id not in known]
     if unknown:
-        raise PetitionsUnknown(pointers=[f"/petitions/{place}" for place in unknown])
+        raise PetitionsUnknown(pointers=[f"/petitions/{index}" for index in unknown])
     taken = [known[id] for id in ids]
     for petition in taken:
         petition.take(step)
@@ -61,7 +61,7 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Pet
     await store.save_petitions(tx, petition)
     title, unit = petition.title, petition.member_id
     await tx.publish(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
-    question = Question(
+    question = ApprovalQuestion(
         title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),
         changes=(Change("answer", petition.steps[-2].text, answer.text),),
         roles=frozenset({Role.SECRETARY}),

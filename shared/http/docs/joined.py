@@ -8,7 +8,14 @@ support.
 from collections.abc import Mapping
 from functools import partial
 
-from shared.http.docs.json_schema import NULL, SCHEMAS, Schema, changed, name_in, used_by
+from shared.http.docs.json_schema import (
+    NULL,
+    SCHEMAS,
+    Schema,
+    ref_name,
+    referenced_schemas,
+    transform_objects,
+)
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
@@ -17,26 +24,28 @@ Later releases may add fields, enum values and error codes. Response schemas the
 `x-extensible-enum`. For Go, run openapi-generator with `-p disallowAdditionalPropertiesIfNotPresent=false`."""
 
 
-def joined(documents: Mapping[str, Schema], title: str) -> Schema:
+def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
     """Merge the services' OpenAPI ``documents``, keyed by service name, into one document."""
-    parts = _with_unique_names({name: _plain(one) for name, one in documents.items()})
+    parts = _with_unique_names(
+        {name: _simplify_for_generators(one) for name, one in documents.items()}
+    )
     schemas = {name: one for part in parts for name, one in _schemas(part).items()}
     paths = {path: item for part in parts for path, item in part["paths"].items()}
     webhooks = {type_: item for part in parts for type_, item in part.get("webhooks", {}).items()}
     operations = [operation for item in paths.values() for operation in item.values()]
     for operation in operations:
-        _for_programs(operation)
+        _use_single_response_type(operation)
     for type_, item in webhooks.items():
         item["post"]["operationId"] = f"receive_{type_.replace('.', '_')}"
-    for name in used_by([operation["responses"] for operation in operations], schemas):
-        schemas[name] = changed(schemas[name], _open)
+    for name in referenced_schemas([operation["responses"] for operation in operations], schemas):
+        schemas[name] = transform_objects(schemas[name], _make_extensible)
     tags = dict.fromkeys(tag for operation in operations for tag in operation.get("tags", ()))
-    used = {name: schemas[name] for name in sorted(used_by(paths, schemas))}
+    used = {name: schemas[name] for name in sorted(referenced_schemas(paths, schemas))}
     return parts[0] | {
         "info": parts[0]["info"] | {"title": title, "description": DESCRIPTION},
         "tags": [{"name": tag} for tag in tags],
         "paths": paths,
-        "webhooks": changed(webhooks, _open),
+        "webhooks": transform_objects(webhooks, _make_extensible),
         "components": parts[0].get("components", {}) | {"schemas": used},
     }
 
@@ -56,38 +65,38 @@ def _with_unique_names(documents: Mapping[str, Schema]) -> list[Schema]:
     renamed = {}
     for service, document in documents.items():
         names = {name: f"{service.title()}{name}" for name in clashing}
-        renamed[service] = changed(document, partial(_referring_to, names))
+        renamed[service] = transform_objects(document, partial(_rename_ref, names))
         schemas = {names.get(name, name): one for name, one in _schemas(renamed[service]).items()}
         renamed[service]["components"]["schemas"] = schemas
     return _with_unique_names(renamed)  # schemas that refer to renamed ones may now clash too
 
 
-def _referring_to(names: Mapping[str, str], schema: Schema) -> Schema:
-    name = name_in(schema)
+def _rename_ref(names: Mapping[str, str], schema: Schema) -> Schema:
+    name = ref_name(schema)
     return schema | {"$ref": SCHEMAS + names[name]} if name in names else schema
 
 
-def _plain(document: Schema) -> Schema:
+def _simplify_for_generators(document: Schema) -> Schema:
     """Return a copy of an OpenAPI document without the constructs that make generated clients fail to compile."""
     enums = {name: schema for name, schema in _schemas(document).items() if "enum" in schema}
 
     def plain(schema: Schema) -> Schema:
         # Inline named enums: in Go, all their values would become constants in one package.
-        if name_in(schema) in enums:
-            schema = enums[name_in(schema)] | schema
+        if ref_name(schema) in enums:
+            schema = enums[ref_name(schema)] | schema
             del schema["$ref"]
         schema.pop("title", None)  # would become a class name, and can clash with Java's `Level`
         if schema.get("type") == "integer" and "exclusiveMaximum" in schema:
             schema["maximum"] = int(schema.pop("exclusiveMaximum")) - 1  # 2**31 needs 33 bits
         if schema.get("in") == "path" and "anyOf" in schema["schema"]:
             schema["schema"] = {"type": "string"}
-        return _without_choice(schema) if "anyOf" in schema else schema
+        return _collapse_any_of(schema) if "anyOf" in schema else schema
 
-    copy: Schema = changed(document, plain)
+    copy: Schema = transform_objects(document, plain)
     return copy
 
 
-def _without_choice(schema: Schema) -> Schema:
+def _collapse_any_of(schema: Schema) -> Schema:
     """Collapse an ``anyOf`` of several array schemas, or of several string schemas, into a single schema.
 
     Code generators can distinguish alternatives only by their type.
@@ -108,7 +117,7 @@ def _without_choice(schema: Schema) -> Schema:
     return schema | one
 
 
-def _open(schema: Schema) -> Schema:
+def _make_extensible(schema: Schema) -> Schema:
     """Make a response schema forward-compatible by allowing unknown fields and enum values."""
     if schema.get("additionalProperties") is False:
         del schema["additionalProperties"]
@@ -120,7 +129,7 @@ def _open(schema: Schema) -> Schema:
     return schema
 
 
-def _for_programs(operation: Schema) -> None:
+def _use_single_response_type(operation: Schema) -> None:
     """Reduce each response of an operation to one type, so that generated clients have a single return type.
 
     Otherwise a client would have to check whether it received JSON or a spreadsheet.

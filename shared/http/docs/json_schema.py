@@ -8,22 +8,22 @@ Schema = dict[str, Any]
 SCHEMAS = "#/components/schemas/"
 NULL = {"type": "null"}
 
-_VALUES = {"example", "examples", "default", "const", "enum"}
+_DATA_KEYWORDS = {"example", "examples", "default", "const", "enum"}
 """JSON Schema keywords whose values are literal data, and must not be traversed as schemas."""
 
 
-def changed(part: Any, change: Callable[[Schema], Schema]) -> Any:
+def transform_objects(part: Any, change: Callable[[Schema], Schema]) -> Any:
     """Return a copy of the JSON value ``part`` with ``change`` applied to every object, innermost first."""
     if isinstance(part, list):
-        return [changed(one, change) for one in part]
+        return [transform_objects(one, change) for one in part]
     if not isinstance(part, dict):
         return part
     copy = {}
     for word, value in part.items():
         if word in ("properties", "responses"):  # keys here are names, even `default`
-            copy[word] = {name: changed(one, change) for name, one in value.items()}
+            copy[word] = {name: transform_objects(one, change) for name, one in value.items()}
         else:
-            copy[word] = value if word in _VALUES else changed(value, change)
+            copy[word] = value if word in _DATA_KEYWORDS else transform_objects(value, change)
     return change(copy)
 
 
@@ -35,19 +35,19 @@ def objects_in(part: Any) -> list[Schema]:
         found.append(one)
         return one
 
-    changed(part, note)
+    transform_objects(part, note)
     return found
 
 
-def name_in(schema: Schema) -> str:
+def ref_name(schema: Schema) -> str:
     """Return the schema name that the ``$ref`` of ``schema`` points to, or an empty string if it has no ``$ref``."""
     return str(schema.get("$ref", "")).removeprefix(SCHEMAS)
 
 
-def used_by(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
+def referenced_schemas(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
     """Return the names of the ``schemas`` that ``part`` references, directly or transitively."""
     names: set[str] = set()
-    while new := {name_in(one) for one in objects_in(part)} - names - {""}:
+    while new := {ref_name(one) for one in objects_in(part)} - names - {""}:
         names |= new
         part = [schemas[name] for name in new]
     return names
@@ -58,7 +58,7 @@ def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> A
 
     This is needed because FastAPI strips all nulls from the OpenAPI document.
     """
-    forms = [form for form in _forms(schema, schemas) if form != NULL]
+    forms = [form for form in _alternatives(schema, schemas) if form != NULL]
     if isinstance(example, list):
         items = {"anyOf": [form.get("items", {}) for form in forms]}
         return [with_nulls(one, items, schemas) for one in example]
@@ -70,16 +70,16 @@ def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> A
         fields = form.get("properties", {})
         if example.keys() <= fields.keys():
             absent = (name for name in form.get("required", ()) if name not in example)
-            nulls = {name: None for name in absent if NULL in _forms(fields[name], schemas)}
+            nulls = {name: None for name in absent if NULL in _alternatives(fields[name], schemas)}
             return {n: with_nulls(v, fields[n], schemas) for n, v in example.items()} | nulls
     return example
 
 
-def _forms(schema: Schema, schemas: Mapping[str, Schema]) -> Iterator[Schema]:
-    if name := name_in(schema):
-        yield from _forms(schemas[name], schemas)
+def _alternatives(schema: Schema, schemas: Mapping[str, Schema]) -> Iterator[Schema]:
+    if name := ref_name(schema):
+        yield from _alternatives(schemas[name], schemas)
     elif choices := schema.get("anyOf") or schema.get("oneOf"):
         for choice in choices:
-            yield from _forms(choice, schemas)
+            yield from _alternatives(choice, schemas)
     else:
         yield schema

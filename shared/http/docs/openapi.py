@@ -113,7 +113,7 @@ _ANY_PROBLEM = {
 }
 
 
-def describe(app: FastAPI) -> None:
+def extend_openapi(app: FastAPI) -> None:
     """Make ``app`` add the common parts to its OpenAPI document, which is generated on first use."""
     generate = app.openapi
 

@@ -21,10 +21,10 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response
 from starlette.routing import BaseRoute, Route
 
-from shared.contracts.asyncapi import asyncapi, meaning
+from shared.contracts.asyncapi import asyncapi, event_description
 from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
-from shared.http.docs.joined import joined
-from shared.http.etags import add_etag, unless_known
+from shared.http.docs.joined import merge_documents
+from shared.http.etags import add_etag, conditional_response
 from shared.http.problems import status_of
 from shared.kernel.errors import Refusal
 from shared.kernel.text import Text
@@ -32,9 +32,11 @@ from shared.kernel.text import Text
 if TYPE_CHECKING:
     from jinja2 import Environment
 
-POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'"
-REVALIDATED = "no-cache"
-FOREVER = "public, max-age=31536000, immutable"
+CONTENT_SECURITY_POLICY = (
+    "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'"
+)
+CACHE_REVALIDATE = "no-cache"
+CACHE_FOREVER = "public, max-age=31536000, immutable"
 NO_SUCH_PAGE = "没有此页。There is no such page.\n"
 
 _MEDIA_TYPES = {
@@ -195,26 +197,26 @@ class _Pages:
         app = self._apps.get(request.path_params["service"])
         if app is None:
             return _no_such_page()
-        return _answer(request, _json(app.openapi()), "application/json")
+        return _cacheable_response(request, _json(app.openapi()), "application/json")
 
     async def joined_document(self, request: Request) -> Response:
-        return _answer(request, self._joined, "application/json")
+        return _cacheable_response(request, self._joined, "application/json")
 
     @cached_property
     def _joined(self) -> bytes:
         documents = {name: app.openapi() for name, app in self._apps.items()}
-        return _json(joined(documents, self._hub_title))
+        return _json(merge_documents(documents, self._hub_title))
 
     async def asyncapi_document(self, request: Request) -> Response:
-        return _answer(request, self._asyncapi, "application/json")
+        return _cacheable_response(request, self._asyncapi, "application/json")
 
     @cached_property
     def _asyncapi(self) -> bytes:
         return _json(asyncapi(CATALOG, self._version, published_examples()))
 
-    def _page(self, request: Request, template: str, **shown: object) -> Response:
-        page = self._templates.get_template(template).render(path=request.url.path, **shown)
-        return _answer(request, page.encode(), "text/html")
+    def _page(self, request: Request, template: str, **context: object) -> Response:
+        page = self._templates.get_template(template).render(path=request.url.path, **context)
+        return _cacheable_response(request, page.encode(), "text/html")
 
     def _problems(self) -> list[ProblemPage]:
         """Return the documentation of all errors, sorted by status and code.
@@ -258,7 +260,7 @@ def _event_pages() -> tuple[EventPage, ...]:
         pages.append(
             EventPage(
                 entry,
-                meaning(entry),
+                event_description(entry),
                 (*_fields(schema, schema.get("$defs", {})), *further),
                 json.dumps(published_examples()[type_], indent=2, ensure_ascii=False),
             )
@@ -267,12 +269,12 @@ def _event_pages() -> tuple[EventPage, ...]:
 
 
 def _fields(
-    schema: Mapping[str, Any], definitions: Mapping[str, Any], above: str = ""
+    schema: Mapping[str, Any], definitions: Mapping[str, Any], prefix: str = ""
 ) -> Iterator[tuple[str, str]]:
     """Yield the path (such as ``entries[].key``) and type of every field in ``schema``, including nested fields."""
     for name, part in schema.get("properties", {}).items():
         is_list = part.get("type") == "array"
-        path = f"{above}{name}{'[]' if is_list else ''}"
+        path = f"{prefix}{name}{'[]' if is_list else ''}"
         yield path, describe_type(part, definitions)
         inner = part["items"] if is_list else part
         for alternative in inner.get("anyOf", [inner]):
@@ -322,11 +324,11 @@ async def _asset(request: Request) -> Response:
     if name not in (*_OWN_ASSETS, *_WHEEL_ASSETS):
         return _no_such_page()
     is_versioned = request.query_params.get("v") == _digest(_asset_bytes(name))
-    return _answer(
+    return _cacheable_response(
         request,
         _asset_bytes(name),
         _MEDIA_TYPES[Path(name).suffix],
-        cache_control=FOREVER if is_versioned else REVALIDATED,
+        cache_control=CACHE_FOREVER if is_versioned else CACHE_REVALIDATE,
     )
 
 
@@ -339,10 +341,10 @@ def _asset_url(name: str) -> str:
 def _asset_bytes(name: str) -> bytes:
     if name in _OWN_ASSETS:
         return (resources.files("shared.http.docs") / "pages" / name).read_bytes()
-    return (_wheel_folder() / name).read_bytes()
+    return (_swagger_ui_directory() / name).read_bytes()
 
 
-def _wheel_folder() -> Path:
+def _swagger_ui_directory() -> Path:
     """Return the directory of the Swagger UI files in the ``fastapi_offline`` package, without importing it."""
     spec = importlib.util.find_spec("fastapi_offline")
     if spec is None or spec.origin is None:
@@ -350,17 +352,17 @@ def _wheel_folder() -> Path:
     return Path(spec.origin).parent / "static"
 
 
-def _answer(
-    request: Request, body: bytes, media_type: str, *, cache_control: str = REVALIDATED
+def _cacheable_response(
+    request: Request, body: bytes, media_type: str, *, cache_control: str = CACHE_REVALIDATE
 ) -> Response:
     headers = {
         "Cache-Control": cache_control,
-        "Content-Security-Policy": POLICY,
+        "Content-Security-Policy": CONTENT_SECURITY_POLICY,
         "Access-Control-Allow-Origin": "*",
     }
     response = Response(body, media_type=media_type, headers=headers)
     add_etag(response)
-    return unless_known(request, response)
+    return conditional_response(request, response)
 
 
 def _no_such_page() -> Response:

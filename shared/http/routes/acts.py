@@ -7,7 +7,7 @@ from typing import Annotated, Any, Literal
 from fastapi import APIRouter, Depends, Query
 from sqlalchemy import Row
 
-from shared.db.acts import ACTS, OF_UNIT
+from shared.db.acts import ACTS, ACTS_OF_UNIT
 from shared.http.access import Access, role
 from shared.http.dependencies import CurrentReader, id_path
 from shared.http.paging import CurrentPager, Page
@@ -73,7 +73,7 @@ def acts_router(service: str, *readers: Role) -> APIRouter:
         """Lists the changes made by the member's representatives, newest first. Changes that officers made concerning
         the member are not included.
         """
-        return await pager.page(db, OF_UNIT, _act, member_id=member_id)
+        return await pager.page(db, ACTS_OF_UNIT, _act, member_id=member_id)
 
     return router
 

@@ -11,7 +11,7 @@ from typing import Annotated, Any, Literal
 from fastapi import APIRouter, Depends, Path, Query, Request
 from pydantic import AwareDatetime, Field, StringConstraints
 
-from shared.db.calendars import end_calendar, open_calendar, owner_of
+from shared.db.calendars import create_calendar_feed, find_calendar_owner, revoke_calendar_feed
 from shared.db.mandates import Represented
 from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access
@@ -19,25 +19,25 @@ from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, PublicUrl
 from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
-from shared.http.views import BasisOut, View, sent, shown
+from shared.http.views import BasisOut, View, request_example, response_example
 from shared.http.withheld import WithheldActions, WithheldOut
 from shared.kernel.actor import TOKEN_ROLES, Actor, Former, Scope
-from shared.kernel.agenda import LONG_AGO, Due, Span
+from shared.kernel.agenda import LONG_AGO, AgendaQuery, Due
 from shared.kernel.errors import NotFound
 from shared.kernel.terms import civil_day, end_of
 
 DAYS = 90
-DEFAULT_LIMIT, MOST = 100, 500
-RANDOM = r"^[A-Za-z0-9_-]{43}$"
+DEFAULT_LIMIT, MAX_AGENDA_ITEMS = 100, 500
+CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"
 
-Coming = Callable[[Reader, Actor, Span], Awaitable[Sequence[Due]]]
+DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
 """A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``Span``."""
 
 Limit = Annotated[
     int,
     Query(
         ge=1,
-        le=MOST,
+        le=MAX_AGENDA_ITEMS,
         description="The maximum number of items. It is exceeded if further items have the same deadline as the last one.",
     ),
 ]
@@ -63,9 +63,9 @@ Overdue = Annotated[
 class OpenCalendar(Body):
     """The secret for a calendar feed URL: 32 random bytes in URL-safe base64, without padding."""
 
-    model_config = sent({"secret": "n4bQgYhMfWWaL-qgxVrQFaO_TxsrC4Is0V1sFbDwCgg"})
+    model_config = request_example({"secret": "n4bQgYhMfWWaL-qgxVrQFaO_TxsrC4Is0V1sFbDwCgg"})
 
-    secret: Annotated[str, StringConstraints(pattern=RANDOM)]
+    secret: Annotated[str, StringConstraints(pattern=CALENDAR_SECRET_PATTERN)]
 
 
 class DueOut(BasisOut):
@@ -109,7 +109,7 @@ class DueOut(BasisOut):
 class AgendaOut(View):
     """All deadlines up to `until`, earliest first."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "object": "agenda",
             "until": "2027-01-14T16:00:00Z",
@@ -142,7 +142,7 @@ class AgendaOut(View):
     items: list[DueOut]
 
 
-def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
+def agenda_router(service: str, allowed: Access, find_deadlines: DeadlineFinder) -> APIRouter:
     """Build a service's agenda and calendar feed routes, for the callers that ``allowed`` accepts."""
     router = APIRouter(
         prefix=f"/v1/{service}-agenda", tags=["See what falls due"], route_class=ServiceRoute
@@ -170,14 +170,16 @@ def agenda_router(service: str, allowed: Access, coming: Coming) -> APIRouter:
         action.
         """
         until = await _end_of_day(db, days)
-        span = Span(until, limit, after or LONG_AGO, mine, about, overdue)
-        return _agenda(span, await coming(db, actor, span), public_url, db)
+        span = AgendaQuery(until, limit, after or LONG_AGO, mine, about, overdue)
+        return _agenda(span, await find_deadlines(db, actor, span), public_url, db)
 
-    _add_calendar(router, service, allowed, coming)
+    _add_calendar(router, service, allowed, find_deadlines)
     return router
 
 
-def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Coming) -> None:
+def _add_calendar(
+    router: APIRouter, service: str, allowed: Access, find_deadlines: DeadlineFinder
+) -> None:
     # An officer's calendar URL stays the same when their roles change, so every service must accept all roles here.
     owners = replace(allowed, roles=TOKEN_ROLES)
     own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(owners)]}
@@ -195,14 +197,14 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         """Creates a feed of your deadlines that calendar clients can read at `calendar/{secret}` without a token. Your
         previous secret stops working.
         """
-        await open_calendar(tx, actor, body.secret)
+        await create_calendar_feed(tx, actor, body.secret)
 
     @router.delete(
         "/calendar", name=f"end_{service}_calendar", summary="Delete your calendar feed", **own
     )
     async def end_own_calendar(tx: CurrentTransaction, actor: CurrentActor) -> None:
         """Deletes your calendar feed. Its secret stops working."""
-        await end_calendar(tx, actor)
+        await revoke_calendar_feed(tx, actor)
 
     @router.get(
         "/calendar/{secret}",
@@ -212,11 +214,11 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
     )
     @declares(NotFound)
     async def read_calendar(
-        secret: Annotated[str, Path(pattern=RANDOM)],
+        secret: Annotated[str, Path(pattern=CALENDAR_SECRET_PATTERN)],
         request: Request,
         db: CurrentReader,
         public_url: PublicUrl,
-        limit: Limit = MOST,
+        limit: Limit = MAX_AGENDA_ITEMS,
         after: After = None,
     ) -> AgendaOut:
         """Returns the deadlines that apply to the feed's owner personally, as a representative or through their current
@@ -227,8 +229,8 @@ def _add_calendar(router: APIRouter, service: str, allowed: Access, coming: Comi
         represented = request.app.state.service.represented
         owner, mine = await _owner(db, secret, allowed, represented)
         until = await _end_of_day(db, DAYS)
-        span = Span(until, limit, after or LONG_AGO, mine)
-        found = await coming(db, owner, span)
+        span = AgendaQuery(until, limit, after or LONG_AGO, mine)
+        found = await find_deadlines(db, owner, span)
         return _agenda(span, found, public_url, db, with_titles=False)
 
 
@@ -239,7 +241,7 @@ async def _owner(
 
     Raises NotFound if the secret is unknown, or if the owner no longer represents the member.
     """
-    owner, is_officer = await owner_of(db, secret) or (None, False)
+    owner, is_officer = await find_calendar_owner(db, secret) or (None, False)
     if owner is None or owner.subject is None:
         raise NotFound
     if owner.member_id is not None:
@@ -254,7 +256,7 @@ async def _end_of_day(db: Reader, days: int) -> datetime:
 
 
 def _agenda(
-    span: Span, found: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
+    span: AgendaQuery, found: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
 ) -> AgendaOut:
     wanted, until = span.first_of(found)
     items = [

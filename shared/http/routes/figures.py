@@ -8,13 +8,13 @@ from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Header, Query, Response
 
-from shared.db.figures import Figures, counted
+from shared.db.figures import Figures, select_figures
 from shared.http.access import role
 from shared.http.dependencies import CurrentReader
 from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, CSV_RESPONSE, as_csv
 from shared.http.strict import Day
-from shared.http.views import View, shown
+from shared.http.views import View, response_example
 from shared.kernel.actor import Role
 from shared.kernel.headers import prefers
 from shared.kernel.terms import end_of, start_of
@@ -32,7 +32,7 @@ class FigureOut(View):
 class FiguresOut(View):
     """A service's statistics for a period."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "object": "figures",
             "from_day": "2026-01-01",
@@ -53,7 +53,7 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
         prefix=f"/v1/{service}-figures", tags=["See what happened"], route_class=ServiceRoute
     )
     allowed = role(Role.SECRETARY, Role.AUTHORITY, *readers)
-    COUNTS = counted(figures)  # noqa: N806 - a constant statement, built once
+    COUNTS = select_figures(figures)  # noqa: N806 - a constant statement, built once
 
     @router.get(
         "",

@@ -119,7 +119,7 @@ def operations_router(service: str) -> APIRouter:
         A `dead` or `refused` event becomes `pending` again. An event that is waiting for a retry after a failure
         becomes due at once.
         """
-        return await _settle(tx, actor, event_id, "pending")
+        return await _set_event_status(tx, actor, event_id, "pending")
 
     @router.post("/incoming-events/{event_id}/discarding", summary="Discard a stuck incoming event")
     async def discard_incoming_event(
@@ -128,7 +128,7 @@ def operations_router(service: str) -> APIRouter:
         """Skips an event that is `dead`, `refused` or waiting for a retry, so that later events of the same aggregate
         can be processed.
         """
-        return await _settle(tx, actor, event_id, "discarded")
+        return await _set_event_status(tx, actor, event_id, "discarded")
 
     @router.get("/outgoing-events", summary="List unpublished outgoing events")
     async def list_outgoing_events(
@@ -142,7 +142,9 @@ def operations_router(service: str) -> APIRouter:
     return router
 
 
-async def _settle(tx: Transaction, actor: Actor, event_id: str, status: str) -> IncomingEventOut:
+async def _set_event_status(
+    tx: Transaction, actor: Actor, event_id: str, status: str
+) -> IncomingEventOut:
     row = await tx.row(
         """
         WITH settled AS (

@@ -12,17 +12,17 @@ from shared.db.mandates import Represented
 from shared.db.rows import from_row
 from shared.db.transaction import Reader, Transaction
 from shared.http.access import Access, role
-from shared.http.approvals import PendingActOut, check_action, run_pending, shown_act
+from shared.http.approvals import PendingActOut, check_action, pending_act_view, run_pending
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
 from shared.http.etags import IfMatch, set_version
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.routes.agenda import Coming, agenda_router
+from shared.http.routes.agenda import DeadlineFinder, agenda_router
 from shared.http.strict import Body, Prose
-from shared.http.views import sent
+from shared.http.views import request_example
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import AgendaQuery, Due
 from shared.kernel.headers import JSON, media_type_in
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.pending import (
@@ -49,22 +49,22 @@ About = Annotated[
 class DeclineAct(Body):
     """The reasons for declining a pending request. They are shown to the officer who submitted it."""
 
-    model_config = sent({"reasons": "申请人未提供营业执照。"})
+    model_config = request_example({"reasons": "申请人未提供营业执照。"})
 
     reasons: Prose
 
 
 def agenda_with_acts(
-    service: str, allowed: Access, coming: Coming, represented: Represented
+    service: str, allowed: Access, find_deadlines: DeadlineFinder, represented: Represented
 ) -> APIRouter:
     """Build agenda routes that also list the requests pending approval.
 
     Officers who can approve requests, but whom ``allowed`` does not accept, see only those requests.
     """
 
-    async def with_acts(db: Reader, actor: Actor, span: Span) -> list[Due]:
+    async def with_acts(db: Reader, actor: Actor, span: AgendaQuery) -> list[Due]:
         is_allowed = not actor.roles or allowed.persons or actor.has(*allowed.roles)
-        found = [*await coming(db, actor, span)] if is_allowed else []
+        found = [*await find_deadlines(db, actor, span)] if is_allowed else []
         if actor.roles and span.about is None:
             found += await pending.pending_due(db, actor, service, represented)
         return found
@@ -99,18 +99,20 @@ def pending_router(service: str) -> APIRouter:
         about: About = None,
     ) -> Page[PendingActOut]:
         """Lists the requests that you submitted or that your roles can approve, newest first."""
-        statement = pending.WAITING if waiting else pending.SEEN
+        statement = pending.WAITING if waiting else pending.VISIBLE_ACTS
         found: Page[Any] = await pager.page(
             db,
             statement,
             lambda row: (from_row(PendingAct, row), row.now),
-            **pending.seen_by(actor, about),
+            **pending.visibility_params(actor, about),
         )
         represented = request.app.state.service.represented
-        own = await pending.members_of(db, represented, actor, (a for a, _ in found.items))
-        orphaned = await pending.with_dismissed_author(db, (a for a, _ in found.items))
+        own = await pending.members_represented_by(
+            db, represented, actor, (a for a, _ in found.items)
+        )
+        orphaned = await pending.ids_with_dismissed_author(db, (a for a, _ in found.items))
         items = [
-            shown_act(request, act, own, now, author_dismissed=act.id in orphaned)
+            pending_act_view(request, act, own, now, author_dismissed=act.id in orphaned)
             for act, now in found.items
         ]
         return Page(items=items, next_cursor=found.next_cursor)
@@ -129,9 +131,9 @@ def pending_router(service: str) -> APIRouter:
         """
         actor, represented = request.state.actor, request.app.state.service.represented
         act, now = await pending.get_pending(db, act_id, actor)
-        own = await pending.members_of(db, represented, actor, [act])
-        is_orphaned = bool(await pending.with_dismissed_author(db, [act]))
-        shown = shown_act(request, act, own, now, author_dismissed=is_orphaned)
+        own = await pending.members_represented_by(db, represented, actor, [act])
+        is_orphaned = bool(await pending.ids_with_dismissed_author(db, [act]))
+        shown = pending_act_view(request, act, own, now, author_dismissed=is_orphaned)
         stored = await pending.find_request(db, act) if actor.roles else None
         if stored and stored.body and media_type_in(stored.headers.get("content-type")) == JSON:
             shown.entered = json.loads(stored.body)
@@ -160,8 +162,12 @@ def _add_decisions(router: APIRouter, service: str) -> None:
         """
         act, _ = await pending.get_pending(tx, act_id, request.state.actor)
         expected.check(act.version)
-        answer = await run_pending(request, tx, act)
-        return answer if answer.status_code >= 400 else shown_act(request, act, set(), tx.now)
+        approval_response = await run_pending(request, tx, act)
+        return (
+            approval_response
+            if approval_response.status_code >= 400
+            else pending_act_view(request, act, set(), tx.now)
+        )
 
     @router.post(
         "/{act_id}/declining",
@@ -174,7 +180,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
         act_id: ActId, body: DeclineAct, request: Request, tx: CurrentTransaction
     ) -> PendingActOut:
         """Declines the request, so that it never takes effect. The same request can be submitted again."""
-        return await _end(request, tx, act_id, PendingAction.DECLINING, body.reasons)
+        return await _close_pending_act(request, tx, act_id, PendingAction.DECLINING, body.reasons)
 
     @router.post(
         "/{act_id}/retraction",
@@ -185,10 +191,10 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @declares(NotAllowedNow, NotYourAct)
     async def retract(act_id: ActId, request: Request, tx: CurrentTransaction) -> PendingActOut:
         """Withdraws a request that is pending approval. Only the officer who submitted it can do this."""
-        return await _end(request, tx, act_id, PendingAction.RETRACTION, None)
+        return await _close_pending_act(request, tx, act_id, PendingAction.RETRACTION, None)
 
 
-async def _end(
+async def _close_pending_act(
     request: Request, tx: Transaction, act_id: str, action: PendingAction, reasons: str | None
 ) -> PendingActOut:
     act, _ = await pending.get_pending(tx, act_id, request.state.actor)
@@ -196,5 +202,5 @@ async def _end(
     act.settle(action, request.state.actor, tx.now)
     act.reasons = reasons
     await pending.save_pending(tx, act)
-    await pending.tell_of(tx, request.app.state.service.pending_event, act)
-    return shown_act(request, act, set(), tx.now)
+    await pending.publish_pending_status(tx, request.app.state.service.pending_event, act)
+    return pending_act_view(request, act, set(), tx.now)

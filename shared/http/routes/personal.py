@@ -11,11 +11,11 @@ from shared.db.transaction import Reader
 from shared.http.access import SIGNED_IN
 from shared.http.context import RequestContext
 from shared.http.route import ServiceRoute
-from shared.http.views import MEMBER_ID, URL, View, shown
+from shared.http.views import MEMBER_ID, URL, View, response_example
 from shared.kernel.actor import Subject
-from shared.kernel.personal import EXPLAINED, Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import RETENTION_EXPLANATIONS, Finding, KeptBecause, PlaceKind
 
-Find = Callable[[Reader, Subject | None, str | None], Awaitable[Sequence[Finding]]]
+PersonalDataFinder = Callable[[Reader, Subject | None, str | None], Awaitable[Sequence[Finding]]]
 """A function that finds the personal data stored for an account or an e-mail address."""
 
 
@@ -43,7 +43,7 @@ class PlaceOut(View):
     @classmethod
     def of(cls, finding: Finding, url: str) -> "PlaceOut":
         """Build the response model from a ``Finding``. ``url`` is the public base URL."""
-        why = EXPLAINED[finding.kept_because] if finding.kept_because else None
+        why = RETENTION_EXPLANATIONS[finding.kept_because] if finding.kept_because else None
         return cls(
             place=finding.kind,
             about_url=finding.path and f"{url}/v1/{finding.path}",
@@ -59,7 +59,7 @@ class PlaceOut(View):
 class PersonalDataOut(View):
     """The personal data that one service stores about you."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "object": "personal_data",
             "places": [
@@ -81,7 +81,7 @@ class PersonalDataOut(View):
     places: list[PlaceOut]
 
 
-def personal_router(service: str, find: Find) -> APIRouter:
+def personal_router(service: str, find: PersonalDataFinder) -> APIRouter:
     """Build the route that returns the personal data that ``service`` stores about the caller."""
     router = APIRouter(
         prefix=f"/v1/{service}-personal-data", tags=["Personal data"], route_class=ServiceRoute

@@ -26,7 +26,7 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-TakeIn = Callable[[Transaction, Sequence[bytes]], Awaitable[object]]
+MessageIngester = Callable[[Transaction, Sequence[bytes]], Awaitable[object]]
 """A function that stores broker messages in the event inbox, or quarantines them as poison messages."""
 
 MessageId = Annotated[str, Path(pattern="^[0-9a-f]{64}$", examples=["0" * 64])]
@@ -44,13 +44,13 @@ class PoisonMessageOut(View):
     received_at: datetime
 
 
-_PUT_ASIDE = select(poison_messages).where(poison_messages.c.tries.is_(None))
+_QUARANTINED = select(poison_messages).where(poison_messages.c.tries.is_(None))
 _LISTED = paginated(
-    _PUT_ASIDE, poison_messages.c.received_at, poison_messages.c.sha256, descending=True
+    _QUARANTINED, poison_messages.c.received_at, poison_messages.c.sha256, descending=True
 )
 _BY_ID = poison_messages.c.sha256 == bindparam("id")
-_ONE = _PUT_ASIDE.where(_BY_ID)
-_TAKE_OUT = (
+_ONE = _QUARANTINED.where(_BY_ID)
+_DELETE_ONE = (
     delete(poison_messages)
     .where(_BY_ID, poison_messages.c.tries.is_(None))
     .returning(poison_messages)
@@ -58,7 +58,7 @@ _TAKE_OUT = (
 
 
 @cache
-def poison_router(service: str, take_in: TakeIn) -> APIRouter:
+def poison_router(service: str, take_in: MessageIngester) -> APIRouter:
     """Build the operator routes for a service's poison messages (quarantined broker messages)."""
     router = APIRouter(
         prefix=f"/operations/{service}/poison-messages",
@@ -74,7 +74,7 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
         """Lists the broker messages that were quarantined because they are not valid events or crashed the process that
         read them, newest first.
         """
-        return await pager.page(db, _LISTED, _put_aside)
+        return await pager.page(db, _LISTED, _quarantined_view)
 
     @router.post("/{message_id}/retry", summary="Retry a poison message")
     async def retry_poison_message(
@@ -83,7 +83,7 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
         """Tries again to store the quarantined message as an incoming event. If that fails, its status remains
         `put_aside`.
         """
-        row = await _taken_out(tx, message_id)
+        row = await _pop_message(tx, message_id)
         try:
             async with tx.savepoint():
                 await take_in(tx, [row.body])
@@ -91,30 +91,30 @@ def poison_router(service: str, take_in: TakeIn) -> APIRouter:
             await tx.add(poison_messages, row._asdict())
         is_back = await tx.row(_ONE, id=message_id) is not None
         log.warning("poison_message_retried", id=message_id, by=str(actor.subject))
-        return _shown(row, "put_aside" if is_back else "retried")
+        return _message_view(row, "put_aside" if is_back else "retried")
 
     @router.post("/{message_id}/discarding", summary="Discard a poison message")
     async def discard_poison_message(
         message_id: MessageId, tx: CurrentTransaction, actor: CurrentActor
     ) -> PoisonMessageOut:
         """Deletes the quarantined message."""
-        row = await _taken_out(tx, message_id)
+        row = await _pop_message(tx, message_id)
         log.warning("poison_message_discarded", id=message_id, by=str(actor.subject))
-        return _shown(row, "discarded")
+        return _message_view(row, "discarded")
 
     return router
 
 
-async def _taken_out(tx: Transaction, message_id: str) -> Row[Any]:
-    row: Row[Any] | None = await tx.row(_TAKE_OUT, id=message_id)
+async def _pop_message(tx: Transaction, message_id: str) -> Row[Any]:
+    row: Row[Any] | None = await tx.row(_DELETE_ONE, id=message_id)
     if row is None:
         raise NotFound
     return row
 
 
-def _put_aside(row: Row[Any]) -> PoisonMessageOut:
-    return _shown(row, "put_aside")
+def _quarantined_view(row: Row[Any]) -> PoisonMessageOut:
+    return _message_view(row, "put_aside")
 
 
-def _shown(row: Row[Any], status: str) -> PoisonMessageOut:
+def _message_view(row: Row[Any], status: str) -> PoisonMessageOut:
     return PoisonMessageOut.from_row(row, id=row.sha256, object="poison_message", status=status)

@@ -9,16 +9,16 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from shared.kernel.headers import media_type_in
 
-SMALL = 64 * 1024
+MAX_KEEP_ALIVE_BODY_BYTES = 64 * 1024
 """Largest request body, in bytes, for which the connection stays reusable after an early response."""
 
-MOST_BYTES = 24 * 1024 * 1024
-MOST_SECONDS = 10
+MAX_DRAIN_BYTES = 24 * 1024 * 1024
+MAX_DRAIN_SECONDS = 10
 """Limits on the bytes read and the time spent draining a body after an early response. No route accepts a larger
 body.
 """
 
-AMBIGUOUS = PlainTextResponse("Invalid HTTP request received.", 400)
+AMBIGUOUS_LENGTH_RESPONSE = PlainTextResponse("Invalid HTTP request received.", 400)
 """The response to a request with both ``Content-Length`` and ``Transfer-Encoding``.
 
 It is the same as the server's own response to other invalid HTTP requests.
@@ -46,10 +46,14 @@ class Framing:
             return
         # With both headers, a proxy may disagree on where the body ends, which allows request smuggling (RFC 9112,
         # 6.1).
-        app = AMBIGUOUS if is_chunked and "content-length" in headers else self._app
-        exchange = _Exchange(receive, send, is_small=not is_chunked and length <= SMALL)
+        app = AMBIGUOUS_LENGTH_RESPONSE if is_chunked and "content-length" in headers else self._app
+        exchange = _Exchange(
+            receive, send, is_small=not is_chunked and length <= MAX_KEEP_ALIVE_BODY_BYTES
+        )
         await app(
-            {**scope, "headers": list(map(_plain, headers.raw))}, exchange.receive, exchange.send
+            {**scope, "headers": list(map(_normalize_content_type, headers.raw))},
+            exchange.receive,
+            exchange.send,
         )
         await exchange.finish()
 
@@ -66,7 +70,7 @@ def _with_lists_joined(headers: Headers) -> list[tuple[bytes, bytes]]:
     return joined.raw
 
 
-def _plain(header: tuple[bytes, bytes]) -> tuple[bytes, bytes]:
+def _normalize_content_type(header: tuple[bytes, bytes]) -> tuple[bytes, bytes]:
     """Lowercase the media type in a ``Content-Type`` header, and return other headers unchanged.
 
     Starlette finds no fields in a form whose media type has both uppercase letters and parameters.
@@ -112,7 +116,7 @@ class _Exchange:
             return
         size = 0
         with suppress(TimeoutError):
-            async with asyncio.timeout(MOST_SECONDS):
-                while not self._has_arrived and size < MOST_BYTES:
+            async with asyncio.timeout(MAX_DRAIN_SECONDS):
+                while not self._has_arrived and size < MAX_DRAIN_BYTES:
                     size += len((await self.receive()).get("body", b""))
         await self._send({"type": "http.response.body"})

@@ -54,8 +54,8 @@ def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
     A failing background task is ignored if the process also serves the API, so that a working API is not taken out of
     service.
     """
-    asked = state.keys() - {"parts"} if app.state.background.is_beside_api else state.keys()
-    return all(state[name] == "ok" for name in asked)
+    checks = state.keys() - {"parts"} if app.state.background.is_beside_api else state.keys()
+    return all(state[name] == "ok" for name in checks)
 
 
 def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:

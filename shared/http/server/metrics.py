@@ -28,7 +28,7 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-FOLDER = "PROMETHEUS_MULTIPROC_DIR"
+MULTIPROCESS_DIR_VARIABLE = "PROMETHEUS_MULTIPROC_DIR"
 """The environment variable with the directory for the workers' metric files. prometheus_client reads it on import."""
 
 
@@ -37,7 +37,7 @@ Gauges = Mapping[str, tuple[str, Executable]]
 
 DEADLINES_MISSED = "Deadlines of the association that have passed without the required action"
 
-_MEANING = {
+_GAUGE_HELP = {
     "outgoing_waiting": "Events in the outbox that are not published yet",
     "outgoing_oldest_seconds": "Age of the oldest unpublished event in the outbox",
     "outgoing_unroutable": "Unpublished events for which the broker had no queue at the last attempt",
@@ -59,7 +59,7 @@ class Metrics:
         self._service = service
         self._database = database
         self._own = own or {}
-        self._meanings = _MEANING | {name: meaning for name, (meaning, _) in self._own.items()}
+        self._meanings = _GAUGE_HELP | {name: meaning for name, (meaning, _) in self._own.items()}
         self._counters = CollectorRegistry()
         self._requests = Histogram(
             "http_request_seconds",
@@ -137,9 +137,9 @@ class Metrics:
         return _text([*self._counters.collect(), *gauges])
 
 
-def count_together(folder: str) -> None:
+def enable_multiprocess_metrics(folder: str) -> None:
     """Enable Prometheus multiprocess mode for the workers that this process starts. ``folder`` must be empty."""
-    os.environ[FOLDER] = folder  # noqa: TID251 - the only way to configure prometheus_client
+    os.environ[MULTIPROCESS_DIR_VARIABLE] = folder  # noqa: TID251 - the only way to configure prometheus_client
 
 
 def process_exposition() -> bytes:
@@ -155,7 +155,7 @@ def _files_of_workers() -> list[str]:
     """Return the paths of all workers' metric files, including those of exited workers. Empty in single-process
     mode.
     """
-    folder = os.environ.get(FOLDER)  # noqa: TID251 - see enable_multiprocess_metrics()
+    folder = os.environ.get(MULTIPROCESS_DIR_VARIABLE)  # noqa: TID251 - see enable_multiprocess_metrics()
     return [str(file) for file in Path(folder).glob("*.db")] if folder else []
 
 

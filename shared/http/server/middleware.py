@@ -14,13 +14,13 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from shared.http.access import MEMBER_HEADER
 from shared.http.access_log import AccessLogEntry
-from shared.http.etags import FOR_EVERYONE, name_encoding
+from shared.http.etags import CACHE_PUBLIC, mark_gzip_etag
 from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
 from shared.http.server.metrics import Metrics
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
-from shared.logs import get_logger, origin
+from shared.logs import get_logger, request_context
 from shared.settings import SuiteSettings
 from shared.tracing import end_span, start_span
 
@@ -119,13 +119,13 @@ class RecordingMiddleware:
                 has_begun = True
                 record.status = message["status"]
                 extra = [*_SECURITY_HEADERS]
-                is_for_everyone = (b"cache-control", FOR_EVERYONE.encode()) in message["headers"]
+                is_for_everyone = (b"cache-control", CACHE_PUBLIC.encode()) in message["headers"]
                 if not record.unrecorded and not is_for_everyone:
                     extra.append((b"x-request-id", current.encode()))
-                message["headers"] = [*name_encoding(message["headers"]), *extra]
+                message["headers"] = [*mark_gzip_etag(message["headers"]), *extra]
             await send(message)
 
-        with origin(current, trace_to_pass):
+        with request_context(current, trace_to_pass):
             try:
                 if _is_too_large(scope["headers"]):
                     await self._problem(scope, HeadersTooLarge())(scope, receive, sending)
@@ -145,10 +145,10 @@ class RecordingMiddleware:
                     name, status = f"{scope['method']} {record.route}", record.status
                     end_span(span, name, {"http.response.status_code": status})
 
-    def _allowing(self, asked: Headers) -> ASGIApp:
+    def _allowing(self, request_headers: Headers) -> ASGIApp:
         """Return the response to a CORS preflight request. A rejection names the setting that allows origins."""
-        if self._cors.is_allowed_origin(asked.get("origin", "")):
-            return self._cors.preflight_response(asked)
+        if self._cors.is_allowed_origin(request_headers.get("origin", "")):
+            return self._cors.preflight_response(request_headers)
         return PlainTextResponse(_ORIGIN_REFUSED, 400)
 
     def _problem(self, scope: Scope, refusal: Refusal) -> ASGIApp:

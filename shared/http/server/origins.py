@@ -1,14 +1,14 @@
 """Startup warnings about configured origins that can never match a browser's ``Origin`` header."""
 
 from shared.logs import get_logger
-from shared.origins import malformed_in
+from shared.origins import malformed_origins
 
 log = get_logger(__name__)
 
 
 def warn_of_malformed_origins(name: str, setting: str) -> None:
     """Log a warning for each malformed origin in the setting ``name``, whose value is ``setting``."""
-    for entry in malformed_in(setting):
+    for entry in malformed_origins(setting):
         log.warning(
             "origin_never_matches",
             setting=name,

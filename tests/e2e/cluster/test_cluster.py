@@ -90,7 +90,7 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Servers]:
         yield servers
 
 
-async def test_a_replica_takes_over_with_all_that_was_confirmed(servers: Servers) -> None:
+async def test_failover_to_the_replica_loses_no_confirmed_write(servers: Servers) -> None:
     servers.on("suite", "python -m deploy.cli migrate")
     servers.on("db1", PASSWORD + ADMIT)
     servers.compose("run --rm -T --user 999 db2 sh -eu", PASSWORD + COPY)
@@ -111,7 +111,7 @@ async def test_a_replica_takes_over_with_all_that_was_confirmed(servers: Servers
     assert servers.stored("db2") >= confirmed
 
 
-async def test_queues_outlive_the_node_that_had_them(servers: Servers) -> None:
+async def test_queues_survive_the_loss_of_their_original_node(servers: Servers) -> None:
     servers.on("suite", "python -m deploy.cli topology")
     for node in ("mq2", "mq3"):
         servers.on(node, JOIN)

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from dotenv import dotenv_values
 
-from tests.support.losses import counted, losses
+from tests.support.losses import delivery_summary, find_losses
 
 ROOT = Path(__file__).parents[3]
 PROJECT = "gongyue-proof"
@@ -26,7 +26,7 @@ DOWN_SECONDS = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Break:
+class Outage:
     """Containers to kill when the demonstration prints a line that contains ``at``. They are restarted after a
     pause.
     """
@@ -36,8 +36,8 @@ class Break:
 
 
 BREAKS = (
-    Break("existing members", ["rabbitmq", "membership-worker", "notifications-worker"]),
-    Break("was sent to all", ["notifications-api", "membership-api"]),
+    Outage("existing members", ["rabbitmq", "membership-worker", "notifications-worker"]),
+    Outage("was sent to all", ["notifications-api", "membership-api"]),
 )
 
 
@@ -110,13 +110,13 @@ def prove(deployment: Deployment) -> None:
     """
     started = time.monotonic()
     deployment.compose("up", "--detach", "--build")
-    tell(f"up after {time.monotonic() - started:.0f} s")
-    see_health(deployment, {"migrate": "exited 0", "topology": "exited 0"})
-    play_and_break(deployment)
-    see_health(
+    print_progress(f"up after {time.monotonic() - started:.0f} s")
+    wait_until_healthy(deployment, {"migrate": "exited 0", "topology": "exited 0"})
+    run_demo_with_outages(deployment)
+    wait_until_healthy(
         deployment, dict.fromkeys(("migrate", "topology", "demo"), "exited 0"), within_seconds=120
     )
-    see_that_nothing_is_lost(deployment)
+    check_no_data_lost(deployment)
 
 
 def take_down(deployment: Deployment) -> None:
@@ -129,10 +129,10 @@ def take_down(deployment: Deployment) -> None:
     ]
     if left:
         raise NotProved(f"not removed: {left}")
-    tell("removed all containers, networks and volumes")
+    print_progress("removed all containers, networks and volumes")
 
 
-def see_health(
+def wait_until_healthy(
     deployment: Deployment, jobs: Mapping[str, str], *, within_seconds: float = 0
 ) -> None:
     """Wait until all services are healthy and all ``jobs`` have the given states. Raise ``NotProved`` on timeout."""
@@ -145,38 +145,38 @@ def see_health(
         if time.monotonic() > until:
             raise NotProved(f"not healthy: {wrong}")
         time.sleep(2)
-    tell(", ".join(f"{name} {state}" for name, state in states.items()))
+    print_progress(", ".join(f"{name} {state}" for name, state in states.items()))
 
 
-def play_and_break(deployment: Deployment) -> None:
+def run_demo_with_outages(deployment: Deployment) -> None:
     """Follow the demonstration's output and kill containers as planned in ``BREAKS``."""
     left = list(BREAKS)
     for line in deployment.scenario():
-        tell(f"  {line}")
+        print_progress(f"  {line}")
         if left and left[0].at in line:
             for name in left[0].killed:
                 deployment.kill(name)
-            tell(f"killed {', '.join(left[0].killed)}")
+            print_progress(f"killed {', '.join(left[0].killed)}")
             time.sleep(DOWN_SECONDS)
             for name in left.pop(0).killed:
                 deployment.start(name)
-            tell("restarted them")
+            print_progress("restarted them")
     ended = deployment.states()["demo"]
     if ended != "exited 0" or left:
         raise NotProved(f"the demonstration {ended}; containers not killed: {left}")
 
 
-def see_that_nothing_is_lost(deployment: Deployment, *, within_seconds: float = 60) -> None:
+def check_no_data_lost(deployment: Deployment, *, within_seconds: float = 60) -> None:
     """Wait until all events are handled and all webhooks are delivered. Raise ``NotProved`` on timeout."""
     until = time.monotonic() + within_seconds
-    while lost := losses(deployment.rows):
+    while lost := find_losses(deployment.rows):
         if time.monotonic() > until:
             raise NotProved("; ".join(lost))
         time.sleep(2)
-    tell(counted(deployment.rows))
+    print_progress(delivery_summary(deployment.rows))
 
 
-def tell(line: str) -> None:
+def print_progress(line: str) -> None:
     """Print a line with the time."""
     sys.stdout.write(f"{time.strftime('%H:%M:%S')} {line}\n")
     sys.stdout.flush()

@@ -5,7 +5,7 @@ from random import Random
 
 from deploy.demo.member_list import invented_identifier
 from tests.e2e.pages.visitor import Visitor
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 
 A_PROPOSAL = {
     "changes.0.texts.zh": "新的条文。",
@@ -31,7 +31,7 @@ async def found_the_convention(they: Visitor) -> None:
     """The secretary imports the text, its initiating unit signs it, and it comes into force (Art. 26, 31)."""
     await they.become("secretary")
     await they.open("/convention")
-    text = an_import()
+    text = convention_import_body()
     published = {f"title.{language}": words for language, words in text["title"].items()}
     await they.do("Import the published text", {**published, "text": text["text"]})
     await they.do("Import now", {**SUPPORT, "awaits_founding": True})

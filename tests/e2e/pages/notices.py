@@ -9,9 +9,9 @@ from openpyxl import load_workbook
 
 from tests.e2e.pages.convention import agree_as
 from tests.e2e.pages.visitor import Visitor
-from tests.support.association_requests import picture
+from tests.support.association_requests import png_image
 from tests.support.ports import free_port
-from tests.support.receiving import confirming, receiving
+from tests.support.receiving import echo_challenge, running_receiver
 
 A_CIRCULAR: Mapping[str, str | bool] = {
     "category": "Policy",
@@ -29,9 +29,9 @@ async def name_the_association(they: Visitor) -> None:
     names = {"name_zh": "云川市互联网行业协会", "name_en": "Yunchuan Internet Association"}
     await they.do("Save the name", {**names, "icp_number": "京ICP备00000000号"})
     assert names["name_en"] in await they.page.title()
-    await they.attach("Upload a seal", "seal.png", "image/png", picture())
+    await they.attach("Upload a seal", "seal.png", "image/png", png_image())
     await they.do("Remove the seal")
-    await they.attach("Upload a seal", "seal.png", "image/png", picture(120))
+    await they.attach("Upload a seal", "seal.png", "image/png", png_image(120))
 
 
 async def send_a_circular(they: Visitor) -> None:
@@ -121,7 +121,7 @@ async def choose_what_to_receive(they: Visitor) -> None:
 
 async def connect_a_system(they: Visitor) -> None:
     """A member registers a webhook, tests it, and gets a delivery again."""
-    async with receiving(confirming) as receiver:
+    async with running_receiver(echo_challenge) as receiver:
         await they.become("member-c")
         await they.open("/webhook-endpoints")
         await they.do("Add a webhook", {"target_url": receiver.url("system")})

@@ -3,7 +3,7 @@
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.e2e.pages.visitor import Visitor
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 
 A_HOUSE_RULE = {
     "reasons.zh": "原期限过短。",
@@ -20,7 +20,7 @@ async def find_no_second_officer(they: Visitor) -> None:
 
     async def name_a_lawyer() -> None:
         lawyer = {"name": "王律师", "account": "dev:lawyer-2", "only_case": new_id("cas")}
-        secretary = Reader(they.suite, "dev:secretary", Role.SECRETARY)
+        secretary = PortalClient(they.suite, "dev:secretary", Role.SECRETARY)
         await they.open(page_of(await secretary.api.post("/v1/officers", lawyer, 202)))
 
     for enter in (change_a_rule, name_a_lawyer):

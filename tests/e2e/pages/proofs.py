@@ -11,7 +11,7 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.cases import file_a_dispute
 from tests.e2e.pages.notices import A_CIRCULAR
 from tests.e2e.pages.visitor import Visitor
-from tests.support.postgres import TestPostgres, connected
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.topologies import Suite
 
 PROOF, ORIGINAL = "Download the proof", "Download the original"
@@ -27,7 +27,7 @@ async def save(they: Visitor, link: str, folder: Path) -> None:
 
 async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:
     """Sign a checkpoint of the public log now. Otherwise it takes a minute, and the timer looks only twice in it."""
-    async with connected(postgres.server.url("notifications", "notifications")) as connection:
+    async with raw_connection(postgres.server.url("notifications", "notifications")) as connection:
         await connection.execute("UPDATE log_state SET signed_at = '-infinity'")
     operator = Caller(suite.http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
     await operator.post("/v1/test-clock", {"seconds": 1})  # runs all timers

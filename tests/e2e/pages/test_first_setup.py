@@ -10,7 +10,7 @@ from deploy.demo.member_list import invented_member_list
 from tests.e2e.pages.notices import A_CIRCULAR
 from tests.e2e.pages.test_sign_in_by_mail import A_WISH, Guest, guests
 from tests.e2e.pages.visitor import DESK, PHONE
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 
@@ -51,7 +51,7 @@ async def set_up_the_office(they: Guest) -> None:
     await they.follow("secretary@unit.example")
     await they.do("Change the entry", {"name": "林晓"})
     await take_step(they, "secretary", "Import the text")
-    text = an_import()
+    text = convention_import_body()
     titles = {f"title.{language}": words for language, words in text["title"].items()}
     await they.do("Check the text", {**titles, "text": text["text"]})
     await they.do("Import now")

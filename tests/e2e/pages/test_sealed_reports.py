@@ -8,7 +8,7 @@ from typing import Any
 
 from playwright.async_api import expect
 
-from deploy.oversight import make_key, public_half
+from deploy.oversight import generate_key, public_key_hex
 from services.cases.sealing import Sealer, new_code
 from tests.support.browser import chromium
 
@@ -30,7 +30,7 @@ def a_report(sealer: Sealer, code: str, **content: Any) -> dict[str, Any]:
 async def test_the_authority_opens_and_answers_reports_offline(tmp_path: Path) -> None:
     """Also with an attachment, a text that looks like HTML, and a report for another key."""
     key, code = tmp_path / "authority.pem", new_code()
-    sealer, text = Sealer(public_half(make_key(key)), ""), "秘书处<b>未回避</b>。\n第二行。"
+    sealer, text = Sealer(public_key_hex(generate_key(key)), ""), "秘书处<b>未回避</b>。\n第二行。"
     minutes = {"name": "会议记录.txt", "content": base64.b64encode(b"minutes").decode()}
     reports = tmp_path / "reports.json"
     listed = [

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.releases import release_of
+from tests.support.releases import extract_release
 
 
 @pytest.fixture(scope="session")
 def code_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Path]:
     """A function that returns the folder with the code of a released commit."""
-    return cache(lambda commit: release_of(commit, tmp_path_factory.mktemp(commit) / "code"))
+    return cache(lambda commit: extract_release(commit, tmp_path_factory.mktemp(commit) / "code"))

@@ -13,7 +13,7 @@ from deploy.issuer import DevelopmentIssuer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
 from tests.support.suite import SUITE
-from tests.support.topologies import ByPath, ServiceProcess, served_keys
+from tests.support.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 
 NO_BROKER = "amqp://127.0.0.1:1/"
 
@@ -65,7 +65,7 @@ async def serving_release(
     """
     own = {"GONGYUE_ISSUER": OWN_ISSUER, "GONGYUE_PUBLIC_URL": SUITE.public_url}
     parts = ("--parts", "api,relay,consumer,timers" if broker else "api")
-    async with served_keys(issuer) as keys, AsyncExitStack() as stack:
+    async with serving_jwks(issuer) as keys, AsyncExitStack() as stack:
         processes, ports = [], {}
         for service in services:
             log = code / f"{service.name}.log"
@@ -78,5 +78,7 @@ async def serving_release(
             ports |= dict.fromkeys([*service.paths, service.name], process.port)
         await asyncio.gather(*(process.start() for process in processes))
         yield await stack.enter_async_context(
-            httpx.AsyncClient(transport=ByPath(ports), base_url=SUITE.public_url, timeout=60)
+            httpx.AsyncClient(
+                transport=PathRoutingTransport(ports), base_url=SUITE.public_url, timeout=60
+            )
         )

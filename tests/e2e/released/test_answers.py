@@ -18,9 +18,9 @@ from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained
 from tests.e2e.released.programs import gongyue, serving_release
 from tests.e2e.released.reading import JSON, get_routes, headers_by_role, read_all
-from tests.integration.deploy.backups.test_released_backups import reopened
+from tests.integration.deploy.backups.test_released_backups import restored_services
 from tests.released.surface import FOLDER
-from tests.support.postgres import TestPostgres, connected
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.releases import RELEASED
 from tests.support.world import running_world
 
@@ -43,7 +43,7 @@ async def rewind_clocks(restored: Sequence[Service], backup: Path) -> None:
         made_at = datetime(*archive.getinfo("revisions.json").date_time, tzinfo=UTC)
     age = None
     for service in restored:
-        async with connected(service.settings.database_url.get_secret_value()) as db:
+        async with raw_connection(service.settings.database_url.get_secret_value()) as db:
             age = age or await db.fetchval("SELECT now()") - made_at - timedelta(minutes=1)
             await db.execute("UPDATE test_clock SET advance = advance - $1::interval", age)
 
@@ -56,7 +56,7 @@ async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of
     other_keys = [] if commit == RELEASED[0] else ["--other-keys"]
     (status, output), ours = await asyncio.gather(
         gongyue(code, theirs, "restore", backup, *other_keys),
-        asyncio.to_thread(reopened, postgres, backup),
+        asyncio.to_thread(restored_services, postgres, backup),
     )
     assert status == 0, output
     await rewind_clocks([*theirs, *ours], backup)

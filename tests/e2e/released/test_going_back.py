@@ -9,7 +9,7 @@ import pytest
 from deploy.backups.archive import backup
 from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
-from deploy.trial.suite import stored
+from deploy.trial.suite import open_data_folder
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.e2e.released.differences import unexplained
@@ -18,14 +18,14 @@ from tests.e2e.released.reading import headers_by_role, read_all
 from tests.e2e.test_rollback import UNSETTLED
 from tests.integration.deploy.backups.test_released_backups import (
     NO_WEBHOOKS,
-    Saved,
-    go_on,
-    lost_from,
-    reopened,
+    BackupContents,
+    restored_services,
+    tables_with_lost_data,
+    write_to_each_service,
 )
 from tests.integration.membership.office import Unit, an_application
 from tests.support.eventually import eventually
-from tests.support.example import copy_example, remove_server
+from tests.support.example import copy_example, remove_postgres_files
 from tests.support.releases import RELEASED
 from tests.support.topology import fresh_topology
 from tests.support.world import World, running_world
@@ -41,13 +41,13 @@ CIRCULAR = {
 
 
 @pytest.fixture(scope="module")
-def example(tmp_path_factory) -> Path:
+def example_backup(tmp_path_factory) -> Path:
     """A backup of the example association, made with the current code."""
     folder = tmp_path_factory.mktemp("going_back")
     copy_example(folder / "data", tmp_path_factory)
-    with stored(folder / "data") as services:
+    with open_data_folder(folder / "data") as services:
         asyncio.run(backup(folder / "today.zip", services))
-    remove_server(folder / "data")
+    remove_postgres_files(folder / "data")
     return folder / "today.zip"
 
 
@@ -91,30 +91,30 @@ async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str)
 
 
 @pytest.mark.parametrize("commit", RELEASED)
-async def test_the_example_association_goes_back_and_upgrades_again(
-    commit, example, code_of, postgres, rabbit, tmp_path
+async def test_the_example_association_survives_a_downgrade_and_upgrade(
+    commit, example_backup, code_of, postgres, rabbit, tmp_path
 ):
     code, file = code_of(commit), tmp_path / f"made_by_{commit}.zip"
-    services = await asyncio.to_thread(reopened, postgres, example)
+    services = await asyncio.to_thread(restored_services, postgres, example_backup)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
-    member = Saved(example).unit_with_webhooks()
+    member = BackupContents(example_backup).unit_with_webhooks()
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
         await eventually(
             lambda: has_sent_all_events(today)
         )  # as docs/operations/containers.md requires
     await fresh_topology(rabbit.url, [service.name for service in services])
     async with serving_release(code, services, issuer, rabbit.url) as release:
-        reads = read_all(release, commit, headers_by_role(issuer, example))
+        reads = read_all(release, commit, headers_by_role(issuer, example_backup))
         failed = [read.route async for read in reads if read.response.is_server_error]
         written = await write(release, issuer, member)
     assert unexplained("going_back", commit, failed) == []
     status, output = await gongyue(code, services, "backup", file)
     assert status == 0, output
 
-    for service in await asyncio.to_thread(reopened, postgres, file):
-        assert await lost_from(file, service) == [], service.name
+    for service in await asyncio.to_thread(restored_services, postgres, file):
+        assert await tables_with_lost_data(file, service) == [], service.name
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
         unit = today.caller(f"dev:{member}", member=member)
         for path in written:
             await unit.get(path)
-        await go_on(today, unit)
+        await write_to_each_service(today, unit)

@@ -17,7 +17,7 @@ from shared.kernel.actor import Role
 from tests.e2e.released.differences import known, unexplained
 from tests.e2e.released.programs import python_in
 from tests.e2e.test_tour import commands, in_shell, with_strict_curl
-from tests.support.example import copy_example, remove_server, running
+from tests.support.example import copy_example, remove_postgres_files, running
 from tests.support.releases import RELEASED
 from tests.support.topologies import clone_databases
 
@@ -87,7 +87,7 @@ processes.
 
 
 @pytest.fixture
-async def today(postgres, tmp_path) -> AsyncIterator[EmbeddedSuite]:
+async def current_suite(postgres, tmp_path) -> AsyncIterator[EmbeddedSuite]:
     """The current suite, without data. Its keys are in ``tmp_path``."""
     await asyncio.to_thread(clone_databases, postgres)
     keys = tmp_path / "keys"
@@ -112,18 +112,18 @@ def member_list(count: int) -> str:
 
 
 @pytest.mark.parametrize("commit", RELEASED)
-async def test_the_demo_of_a_release_plays_to_its_end(commit, code_of, today, tmp_path):
+async def test_the_demo_of_a_release_runs_to_completion(commit, code_of, current_suite, tmp_path):
     file = tmp_path / "members.csv"
     file.write_text(member_list(30), encoding="utf-8")
     status, output = await python_in(
         code_of(commit),
-        *("-c", DEMO, "demo", "--url", today.url, "--data", tmp_path, "--list", file),
-        CLOCK=f"{today.url}/v1/test-clock",
-        OPERATOR=today.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]),
+        *("-c", DEMO, "demo", "--url", current_suite.url, "--data", tmp_path, "--list", file),
+        CLOCK=f"{current_suite.url}/v1/test-clock",
+        OPERATOR=current_suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]),
     )
     assert status == 0, output[-3000:]
     assert "Every event between the services was published and handled" in output
-    assert await members_of(today) > 0, "today's suite did not answer"
+    assert await members_of(current_suite) > 0, "today's suite did not answer"
 
 
 @pytest.mark.parametrize("commit", RELEASED[1:])  # the first release has no tour
@@ -141,14 +141,14 @@ def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_fact
             printed = in_shell(tmp_path, f"trap 'kill $(jobs -p); wait' EXIT\n{script}")
             joined = today.get("/v1/members?q=北京示例网络科技").json()["items"]
     finally:
-        remove_server(tmp_path / ".gongyue")
+        remove_postgres_files(tmp_path / ".gongyue")
     assert "adopted" in printed
     assert len(joined) == 1, "today's suite did not answer"
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("module", SCENARIOS)
-async def test_the_scenarios_of_a_release_pass(module, code_of, today, tmp_path):
+async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, tmp_path):
     commit = "1e62f0d"
     code = Path(await asyncio.to_thread(shutil.copytree, code_of(commit), tmp_path / "code"))
     conftest = code / "tests/e2e/cases/conftest.py"
@@ -164,7 +164,7 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, today, tmp_path)
             "--tb=short",
         ),
         *("-m", "not rabbit"),  # these variants start processes of the release
-        URL=today.url,
+        URL=current_suite.url,
         KEY=str(tmp_path / "keys" / "issuer.json"),
     )
     cases = ElementTree.parse(report).findall(".//testcase")
@@ -175,4 +175,4 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, today, tmp_path)
     ]
     assert unexplained("scenarios", commit, problems) == [], output[-6000:]
     assert len(problems) == sum(one.startswith(f"{module} ") for one in known("scenarios", commit))
-    assert await members_of(today) > 0, "today's suite did not answer"
+    assert await members_of(current_suite) > 0, "today's suite did not answer"

@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator
 
 import pytest_asyncio
 
-from tests.support.association import with_convention
+from tests.support.association import ensure_convention
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded
 
@@ -13,5 +13,5 @@ from tests.support.topologies import Suite, embedded
 async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """All services in one process, with an imported convention."""
     async with embedded(postgres) as suite:
-        await with_convention(suite)
+        await ensure_convention(suite)
         yield suite

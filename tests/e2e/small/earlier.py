@@ -19,7 +19,7 @@ from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.releases import release_of
+from tests.support.releases import extract_release
 
 CSV = {"Content-Type": "text/csv"}
 COMMAND = (sys.executable, "-m", "deploy.cli")
@@ -39,7 +39,7 @@ async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:
 
     The backup in ``tests/released`` is unsuitable, because it comes from a demo whose clock was advanced.
     """
-    code = release_of("1e62f0d", folder)
+    code = extract_release("1e62f0d", folder)
     data, file, port = folder / "data", folder / "1e62f0d.zip", str(free_port())
     process = await asyncio.create_subprocess_exec(
         *COMMAND,
@@ -82,7 +82,7 @@ async def backup_of_release(folder: Path, members: int) -> tuple[Path, dict]:
     return file, register
 
 
-async def through_another_deployment(file: Path, postgres: TestPostgres) -> Path:
+async def container_deployment_backup(file: Path, postgres: TestPostgres) -> Path:
     """Restore a small server's backup on another PostgreSQL server and back it up again, as a container deployment
     does.
 

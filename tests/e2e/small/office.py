@@ -13,9 +13,9 @@ from pyotp import TOTP
 from deploy.demo.caller import Caller
 from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT
-from tests.e2e.small.published import Published
+from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare import backup_place
-from tests.support.bare.backup_place import BackupPlace
+from tests.support.bare.backup_place import SftpServer
 from tests.support.bare.server import HOST, BareServer
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
@@ -48,7 +48,9 @@ class Office:
     ``untried`` holds the page's commands that have not been run yet. ``sheet`` is the printed backup password.
     """
 
-    def __init__(self, page: str, server: BareServer, mails: Mailbox, published: Published) -> None:
+    def __init__(
+        self, page: str, server: BareServer, mails: Mailbox, published: ReleaseRepository
+    ) -> None:
         self.server, self.mails = server, mails
         self._commands, self._published = commands_in(page), published
         self.untried = set(self._commands)
@@ -73,9 +75,9 @@ class Office:
             for words, answer in dialogue:
                 new = ""
                 while not re.search(r"(^|\n)(\[.*\] )?> $", new[-200:]):
-                    letter = process.stdout.read(1)
-                    assert letter, f"no question with {words!r} after:\n{screen}{new}"
-                    new += letter
+                    character = process.stdout.read(1)
+                    assert character, f"no question with {words!r} after:\n{screen}{new}"
+                    new += character
                 screen += new
                 assert words in new, screen
                 if answer is not None:
@@ -169,7 +171,7 @@ class Office:
 
 @asynccontextmanager
 async def new_office(
-    page: str, published: Published, release: str, place: BackupPlace
+    page: str, published: ReleaseRepository, release: str, place: SftpServer
 ) -> AsyncIterator[Office]:
     """Yield an ``Office`` on a new server that has run the first two commands of ``page`` and cloned ``release``."""
 

@@ -15,7 +15,7 @@ LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
 NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n'
 
 
-class Published:
+class ReleaseRepository:
     """A Git repository with three consecutive releases, whose commits are in ``commits`` by name.
 
     - ``first``: the first commit that has the installer.

@@ -14,7 +14,7 @@ from pyotp import TOTP
 from deploy.demo.caller import Caller, if_match
 from deploy.demo.member_list import invented_member_list
 from tests.architecture.source_code import ROOT
-from tests.e2e.small.earlier import CSV, backup_of_release, through_another_deployment
+from tests.e2e.small.earlier import CSV, backup_of_release, container_deployment_backup
 from tests.e2e.small.office import (
     LI,
     MAIL_PASSWORD,
@@ -25,8 +25,8 @@ from tests.e2e.small.office import (
     new_office,
     zone_at_noon,
 )
-from tests.e2e.small.published import Published
-from tests.support.bare.backup_place import BackupPlace
+from tests.e2e.small.published import ReleaseRepository
+from tests.support.bare.backup_place import SftpServer
 from tests.support.bare.server import HOST
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
@@ -34,7 +34,7 @@ from tests.support.postgres import TestPostgres
 ENGLISH, CHINESE = "small-server.md", "small-server.zh-CN.md"
 MEMBERS = 300
 NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gongyue-morning"
-AGREES = ("Go on?", "yes")
+CONFIRM = ("Go on?", "yes")
 A_DELETION = "INSERT INTO deletions SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
 
 
@@ -44,36 +44,38 @@ def test_both_pages_have_the_same_commands():
 
 
 @pytest.mark.timeout(2400)
-async def test_an_office_installs_a_server_loses_it_and_goes_on_with_another(
+async def test_install_operate_and_restore_on_a_new_server_as_documented(
     tmp_path: Path, postgres: TestPostgres
 ):
-    published = Published(tmp_path / "published")
-    with BackupPlace(tmp_path / "place") as place:
+    published = ReleaseRepository(tmp_path / "published")
+    with SftpServer(tmp_path / "place") as place:
         async with new_office(ENGLISH, published, "today", place) as office:
             await install_with_mistakes(office)
             officer, app = await office.sign_in(LI)
             await kill_during_an_import(office, officer)
             await kill_during_a_circular(office, officer)
-            await change_every_answer(office, place)
+            await change_every_setting(office, place)
             await miss_a_backup(office, place)
-            saved = kept_by(office, tmp_path)
-            await lose_caddy(office)
+            saved = copy_latest_backup(office, tmp_path)
+            await kill_and_stop_caddy(office)
             await refuse_a_replaced_backup(office, place, saved.read_bytes())
-            await get_a_release_that_is_never_ready(office)
+            await upgrade_to_a_broken_release(office)
             await office.types("journalctl")
             register, sheet, untried = await state_of(office), office.sheet, office.untried
         async with new_office(CHINESE, published, "first", place) as office:
             office.server.put("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
             assert "完成。" in await office.types("/install", first_answers(office))
             await restore_a_backup_of_1e62f0d(office, tmp_path)
-            await upgrade_and_go_back(office)
+            await upgrade_and_roll_back(office)
             await restore_the_lost_server(office, sheet, register, app)
-            await come_from_containers(office, await through_another_deployment(saved, postgres))
+            await migrate_from_containers(
+                office, await container_deployment_backup(saved, postgres)
+            )
             assert await state_of(office) == register
             assert untried & office.untried == set()
 
 
-def in_membership(sql: str) -> str:
+def membership_psql_command(sql: str) -> str:
     return f"sudo -u postgres -i psql -At gongyue_membership -c {quote(sql)}"
 
 
@@ -82,7 +84,7 @@ async def state_of(office: Office) -> tuple[int, str]:
     return register["members_count"], register["register_head"]
 
 
-def kept_by(office: Office, folder: Path) -> Path:
+def copy_latest_backup(office: Office, folder: Path) -> Path:
     """Copy the latest backup from the server's own disk to ``folder`` and return the copy's path."""
     last = max((office.server.root / "var/backups/gongyue").glob("*.zip"))
     (folder / last.name).write_bytes(last.read_bytes())
@@ -135,7 +137,7 @@ async def kill_during_an_import(office: Office, officer: Caller) -> None:
         job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
         await eventually(written)
         await asyncio.to_thread(stopping.communicate, "\n")
-    count = in_membership("SELECT count(*) FROM members")
+    count = membership_psql_command("SELECT count(*) FROM members")
     assert 0 < int(await office.run(count)) < MEMBERS
     await office.kill()
     await eventually(is_done, within=120)
@@ -166,7 +168,7 @@ async def kill_during_a_circular(office: Office, officer: Caller) -> None:
     assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
 
 
-async def change_every_answer(office: Office, place: BackupPlace) -> None:
+async def change_every_setting(office: Office, place: SftpServer) -> None:
     await office.types("change address", [("host name", "")])
     await office.types("change mail", [*office.mail_account(MAIL_PASSWORD), *office.number()])
     officers = f"{LI} secretary registrar operator， {WANG} mediator"
@@ -184,7 +186,7 @@ async def change_every_answer(office: Office, place: BackupPlace) -> None:
     await office.types("change upgrades", [("at night", "yes")])
 
 
-async def miss_a_backup(office: Office, place: BackupPlace) -> None:
+async def miss_a_backup(office: Office, place: SftpServer) -> None:
     timers = await office.run("systemctl list-timers --no-legend 'gongyue-*'")
     assert sorted(re.findall(r"gongyue-(\w+)\.service", timers)) == ["morning", "night"]
     place.on = False
@@ -202,7 +204,7 @@ async def miss_a_backup(office: Office, place: BackupPlace) -> None:
     assert "All is well" in await office.types("server check")
 
 
-async def lose_caddy(office: Office) -> None:
+async def kill_and_stop_caddy(office: Office) -> None:
     await office.run("sudo systemctl kill --signal KILL caddy")
     await office.is_up()
     assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
@@ -212,10 +214,10 @@ async def lose_caddy(office: Office) -> None:
     await office.is_up()
 
 
-async def refuse_a_replaced_backup(office: Office, place: BackupPlace, plain: bytes) -> None:
+async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: bytes) -> None:
     real = max(place.files.glob("gongyue/*.zip.age"))
     other = real.with_name("gongyue-2020-01-01-000000-aaaaaa.zip.age")
-    chosen = ("Which one", lambda screen: listed(screen, "another")[0])
+    chosen = ("Which one", lambda screen: backup_numbers(screen, "another")[0])
     other.write_bytes(plain)
     other.chmod(0o644)
     assert "is not encrypted" in await office.types("server restore", [chosen], status=1)
@@ -225,21 +227,23 @@ async def refuse_a_replaced_backup(office: Office, place: BackupPlace, plain: by
     other.unlink()
 
 
-async def get_a_release_that_is_never_ready(office: Office) -> None:
+async def upgrade_to_a_broken_release(office: Office) -> None:
     await office.publish("broken")
     await office.run(NIGHT, status=1)
-    told = office.mails.to(LI)[-1]
-    assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", told.get_content())
+    email = office.mails.to(LI)[-1]
+    assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", email.get_content())
     await office.run(MORNING, status=1)
     assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
     assert "no earlier release" in await office.types("server back$", status=1)
-    await office.run(in_membership(A_DELETION))
+    await office.run(membership_psql_command(A_DELETION))
     await office.types("server backup")  # Backs up databases that the broken release has migrated.
-    await office.types("server restore", [("Which one", lambda s: listed(s, "this")[-1]), AGREES])
+    await office.types(
+        "server restore", [("Which one", lambda s: backup_numbers(s, "this")[-1]), CONFIRM]
+    )
     assert (await office.runs(), (await state_of(office))[0]) == ("today", MEMBERS)
 
 
-def listed(screen: str, which: str) -> list[str]:
+def backup_numbers(screen: str, which: str) -> list[str]:
     """Return the menu numbers of the backups of ``which`` server: "this" or "another"."""
     return re.findall(rf"^ *(\d+) .* {which} server$", screen, re.MULTILINE)
 
@@ -248,16 +252,16 @@ async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
     file, register = await backup_of_release(folder / "released", members=3)
     office.server.put("/srv/old.zip", file.read_bytes())
     restore = "sudo gongyue-server restore /srv/old.zip"
-    assert "--other-keys" in await office.run(restore, [AGREES], status=1)
-    await office.run(f"{restore} --other-keys", [AGREES])
+    assert "--other-keys" in await office.run(restore, [CONFIRM], status=1)
+    await office.run(f"{restore} --other-keys", [CONFIRM])
     assert await state_of(office) == (3, register["register_head"])
     office.server.put("/srv/old.zip", (ROOT / "tests/released/1e62f0d.zip").read_bytes())
-    assert "TEST_CLOCK" in await office.run(f"{restore} --other-keys", [AGREES], status=1)
+    assert "TEST_CLOCK" in await office.run(f"{restore} --other-keys", [CONFIRM], status=1)
     await office.is_up()
     assert await state_of(office) == (3, register["register_head"])
 
 
-async def upgrade_and_go_back(office: Office) -> None:
+async def upgrade_and_roll_back(office: Office) -> None:
     await office.publish("today")
     await office.run(NIGHT)
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
@@ -271,20 +275,22 @@ async def upgrade_and_go_back(office: Office) -> None:
 
 
 async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
-    slip = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
+    mistyped = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
     await office.types(
         "server restore",
         [
             # The backup from before the broken release.
-            ("Which one", lambda s: listed(s, "another")[-2]),
+            ("Which one", lambda s: backup_numbers(s, "another")[-2]),
             ("from your sheet", office.sheet),
-            ("password of other backups", slip),
+            ("password of other backups", mistyped),
             ("typing mistake", sheet.lower()),
-            AGREES,
+            CONFIRM,
         ],
     )
     assert await state_of(office) == register
-    emptied = in_membership("SELECT count(*) FROM particulars WHERE length(contact_email) = 0")
+    emptied = membership_psql_command(
+        "SELECT count(*) FROM particulars WHERE length(contact_email) = 0"
+    )
     assert int(await office.run(emptied)) == 1, "only the list in the place knows this deletion"
     assert "FORMER_MARKS" in await office.run("sudo grep -o FORMER_MARKS /etc/gongyue/server")
     await asyncio.to_thread(office.server.reboot)
@@ -296,9 +302,9 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
     await office.sign_in(LI)
 
 
-async def come_from_containers(office: Office, folder: Path) -> None:
+async def migrate_from_containers(office: Office, folder: Path) -> None:
     manual = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):
         office.server.put(f"/home/office/{name}", (folder / name).read_bytes())
-    await office.run(command, [AGREES])
+    await office.run(command, [CONFIRM])

@@ -10,7 +10,7 @@ from tests.support.eventually import eventually
 MINUTES, AMENDMENT = "理事会会议纪要", "修改第一条"
 
 
-async def august_one_leaves_by_mistake_and_one_for_good(they: People) -> None:
+async def august_one_withdrawal_is_reversed_and_one_is_final(they: People) -> None:
     await they.wait_until(8, 16)
     await they.go("chen", "所代表的单位", UNITS["chen"])
     await they.do("退出公约")
@@ -26,7 +26,7 @@ async def august_one_leaves_by_mistake_and_one_for_good(they: People) -> None:
     await they.reads("100 家成员单位")
 
 
-async def september_the_mailbox_refuses_for_a_day(they: People) -> None:
+async def september_email_fails_for_a_day(they: People) -> None:
     today = they.working_day(9, 1)
     await they.wait_until(9, today.day)
     await they.become(LIN)
@@ -63,7 +63,7 @@ async def september_the_mailbox_refuses_for_a_day(they: People) -> None:
     await they.reads("等待处理", never="发不出邮件")
 
 
-async def october_and_november_an_amendment_finds_too_few_votes(they: People) -> None:
+async def october_and_november_an_amendment_is_rejected(they: People) -> None:
     await they.wait_until(10, 9)
     await they.go(LIN, "公约文本", "提议修改")
     change = {"changes.0.texts.zh": "新的条文。", "title.zh": AMENDMENT, "reasons.zh": "更清楚。"}

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from tests.e2e.year.people import People, written
+from tests.e2e.year.people import People, format_date
 
 HOLIDAYS = (("元旦", 1, 1, 1), ("清明节", 4, 4, 6), ("劳动节", 5, 1, 5), ("国庆节", 10, 1, 7))
 
@@ -19,5 +19,5 @@ async def paste_the_notice(they: People, year: int) -> date:
     await they.reads(f"还不知道{year}年的放假调休安排")
     notice = "\n".join(lines) + f"10月{saturday.day}日（周六）上班。"
     await they.do("保存日期", {"days_off": notice})
-    await they.reads(written(saturday))
+    await they.reads(format_date(saturday))
     return saturday

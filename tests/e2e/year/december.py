@@ -4,7 +4,7 @@ from playwright.async_api import expect
 
 from tests.e2e.year.days_off import paste_the_notice
 from tests.e2e.year.member_list import ROWS, UNITS
-from tests.e2e.year.people import LIN, WANG, People, written
+from tests.e2e.year.people import LIN, WANG, People, format_date
 from tests.e2e.year.spring import NEW_NAME, NEWCOMER
 
 
@@ -17,12 +17,12 @@ async def december_the_secretary_is_reminded_of_next_year(they: People) -> None:
     saturday = await paste_the_notice(they, year)
     await they.agrees(WANG, "休息日")
     await they.go("chen", "休息日")
-    await they.reads(f"{year}年10月7日", written(saturday), never="还不知道")
+    await they.reads(f"{year}年10月7日", format_date(saturday), never="还不知道")
     await they.go(LIN, "首页")
     await they.reads("目前没有需要您处理的事项")
 
 
-async def december_the_year_comes_out_whole(they: People) -> None:
+async def december_report_and_member_export_are_complete(they: People) -> None:
     await they.wait_until(12, 31)
     await they.go(LIN, "工作数据")
     report = await they.opens_workbook(f"下载{they.year}年至今的报告")
@@ -34,18 +34,20 @@ async def december_the_year_comes_out_whole(they: People) -> None:
     await they.go(WANG, "成员")
     (rows,) = (await they.opens_workbook("工作簿")).values()
     register = {row["中文名称"]: {**row, "单位名称": row["中文名称"]} for row in rows}
-    kept = {row["单位名称"]: row for row in ROWS}
-    kept[NEW_NAME] = {
-        **kept.pop(UNITS["liu"]),
+    expected = {row["单位名称"]: row for row in ROWS}
+    expected[NEW_NAME] = {
+        **expected.pop(UNITS["liu"]),
         "单位名称": NEW_NAME,
         "通讯地址": "云川市滨江大道8号",
     }
-    del kept[UNITS["yang"]]
-    assert register.keys() == {*kept, NEWCOMER}
-    assert [name for name, row in kept.items() if not row.items() <= register[name].items()] == []
+    del expected[UNITS["yang"]]
+    assert register.keys() == {*expected, NEWCOMER}
+    assert [
+        name for name, row in expected.items() if not row.items() <= register[name].items()
+    ] == []
 
 
-async def december_help_tells_a_successor_what_to_do(they: People) -> None:
+async def december_help_explains_the_year_end_tasks(they: People) -> None:
     await they.go(LIN, "休息日")
     async with they.page.context.expect_page() as window:
         await they.in_header("帮助").click()

@@ -22,7 +22,7 @@ from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.phone import Phone
+from tests.support.phone import AuthenticatorApp
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.topologies import Suite, embedded
 
@@ -39,7 +39,7 @@ def address_of(who: str) -> str:
     return f"{who}@unit.example"
 
 
-def written(day: date) -> str:
+def format_date(day: date) -> str:
     """Format a date as the Chinese pages do."""
     return f"{day.year}年{day.month}月{day.day}日"
 
@@ -57,7 +57,7 @@ class People(Visitor):
 
     def __init__(self, browser: Browser, suite: Suite) -> None:
         super().__init__(browser, suite)
-        self.phones: dict[str, Phone] = {}
+        self.phones: dict[str, AuthenticatorApp] = {}
         self.printed: list[str] = []
         self.days_off: set[date] = set()
 
@@ -84,7 +84,7 @@ class People(Visitor):
         await self.enter("验证码", next(one[:9] for one in reversed(titles) if "验证码" in one))
         if hint in (LIN, WANG, ZHAO):
             if hint not in self.phones:
-                self.phones[hint] = Phone(await self.page.locator("code").inner_text())
+                self.phones[hint] = AuthenticatorApp(await self.page.locator("code").inner_text())
             await self.enter("六位数字", await self.phones[hint].number())
         await expect(self.in_header("退出")).to_be_visible()
 

@@ -1,7 +1,7 @@
 """April to July: a unit joins, another is renamed, and a dispute gets a new mediator and a postponed deadline."""
 
 from tests.e2e.year.member_list import UNITS
-from tests.e2e.year.people import LIN, WANG, ZHAO, People, address_of, written
+from tests.e2e.year.people import LIN, WANG, ZHAO, People, address_of, format_date
 
 NEWCOMER, NEW_NAME = "云川新芽软件有限公司", "云川星河智能科技有限公司"
 DISPUTE = "对方未经许可抓取数据。"
@@ -22,7 +22,7 @@ async def april_a_unit_joins(they: People) -> None:
     await they.do("申请加入公约", application)
     await they.go(ZHAO, "首页", NEWCOMER)
     # The 30-day deadline falls on Labour Day.
-    await they.reads(written(they.working_day(5, 1)), never="5月1日")
+    await they.reads(format_date(they.working_day(5, 1)), never="5月1日")
     await they.do("批准")
     await they.go("sun", "首页", "签署加入书")
     await they.do("签署加入书")
@@ -41,7 +41,7 @@ async def may_a_unit_is_renamed(they: People) -> None:
 
 async def june_a_mediator_is_ill(they: People) -> None:
     await they.wait_until(6, 1)
-    last_day = written(they.working_day(6, 1, plus=60))
+    last_day = format_date(they.working_day(6, 1, plus=60))
     await they.go("chen", "争议")
     await they.do("提出争议", {"parties": NEW_NAME, "text": DISPUTE})
     await they.do("申请或同意调解")
@@ -66,14 +66,14 @@ async def july_a_holiday_is_announced_late(they: People) -> None:
     await they.wait_until(7, 12)
     holiday = they.working_day(6, 1, plus=60)
     they.days_off.add(holiday)
-    moved = written(they.working_day(holiday.month, holiday.day))
+    moved = format_date(they.working_day(holiday.month, holiday.day))
     await they.go(LIN, "休息日")
     await they.do("保存日期", {"days_off": f"{holiday.month}月{holiday.day}日"})
     await they.agrees(ZHAO, "休息日")
     await they.go("chen", "收件箱")
     await they.reads("休息日有变更", f"期限截至{moved}")
     await they.go(ZHAO, "首页")
-    await they.reads(moved, never=written(holiday))
+    await they.reads(moved, never=format_date(holiday))
 
     await they.follow("调解")
     await they.do("提出方案", {"text": "停止抓取，各担费用。"})

@@ -16,7 +16,7 @@ MEETING = "关于召开理事会的通知"
 SLIP = "是否参加：参加/不参加\n参加人数：数字\n盖章件：文件\n每人\n姓名"
 
 
-async def january_the_office_moves_in(they: People) -> None:
+async def january_the_office_sets_up_the_system(they: People) -> None:
     await they.wait_until(1, 2)
     await they.go(LIN, "首页", "填写协会名称")
     await they.do("保存名称", {"name_zh": ASSOCIATION, "telephone": "0571-88001234"})
@@ -52,7 +52,7 @@ async def january_the_office_moves_in(they: People) -> None:
         await they.agrees(WANG, "休息日")
 
 
-async def january_the_list_goes_in(they: People) -> None:
+async def january_members_are_imported(they: People) -> None:
     await they.wait_until(1, 12)
     await they.go(WANG, "首页", "导入成员名单")
     await they.reads("只需要单位名称和统一社会信用代码")

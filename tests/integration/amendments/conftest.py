@@ -9,8 +9,8 @@ from services.amendments.settings import AmendmentsSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.amendments.office import Office
-from tests.support.convention import an_import
-from tests.support.office import migrated
+from tests.support.convention import convention_import_body
+from tests.support.office import migrated_service
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
 
@@ -18,7 +18,7 @@ from tests.support.suite import running
 @pytest.fixture
 async def service(postgres: TestPostgres) -> Service:
     """The amendments service with a new, migrated database."""
-    return await migrated(postgres, amendments, AmendmentsSettings)
+    return await migrated_service(postgres, amendments, AmendmentsSettings)
 
 
 @pytest.fixture
@@ -33,5 +33,5 @@ async def empty(service: Service) -> AsyncIterator[Office]:
 @pytest.fixture
 async def office(empty: Office) -> Office:
     """The API with a convention in force: 31 sample articles and the reference rulebook."""
-    await empty.secretary.post("/v1/convention/imports", an_import(), expect=201)
+    await empty.secretary.post("/v1/convention/imports", convention_import_body(), expect=201)
     return empty

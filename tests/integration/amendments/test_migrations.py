@@ -5,13 +5,13 @@ import asyncio
 from shared.db.migrations import downgrade, upgrade
 from shared.service import Service
 from tests.integration.amendments.office import Office
-from tests.support.migrations import steps
+from tests.support.migrations import migration_steps
 from tests.support.postgres import TestPostgres
 
 
 async def test_the_migrations_create_exactly_the_declared_tables(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
-    lacking, _ = await steps(url, service.tables)
+    lacking, _ = await migration_steps(url, service.tables)
     assert lacking.strip() == "pass", f"the migrations lack these steps:\n{lacking}"
 
 
@@ -20,10 +20,10 @@ async def test_the_migrations_can_be_reverted_and_run_again(
 ) -> None:
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "base")
-    _, surplus = await steps(url, service.tables)
+    _, surplus = await migration_steps(url, service.tables)
     assert surplus.count("op.drop_table") == sum(len(m.tables) for m in service.tables)
     await asyncio.to_thread(upgrade, url, service.migrations)
-    lacking, _ = await steps(url, service.tables)
+    lacking, _ = await migration_steps(url, service.tables)
     assert lacking.strip() == "pass"
 
 

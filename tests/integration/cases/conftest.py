@@ -10,7 +10,7 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages, pages_of
-from tests.support.office import migrated
+from tests.support.office import migrated_service
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
 
@@ -18,7 +18,7 @@ from tests.support.suite import running
 @pytest.fixture
 async def service(postgres: TestPostgres) -> Service:
     """The cases service with a migrated database."""
-    return await migrated(postgres, cases, CasesSettings)
+    return await migrated_service(postgres, cases, CasesSettings)
 
 
 @pytest.fixture

@@ -4,9 +4,9 @@ import asyncio
 
 from shared.db.migrations import downgrade, upgrade
 from shared.service import Service
-from tests.support.migrations import steps
-from tests.support.postgres import connected
-from tests.support.register import MadeUpRegister
+from tests.support.migrations import migration_steps
+from tests.support.postgres import raw_connection
+from tests.support.register import FakeRegister
 
 RECEIVED = """
 INSERT INTO incoming_events (source, event_id, aggregate_id, sequence, follows, type, body)
@@ -14,12 +14,12 @@ VALUES ('membership', $1, $2, 1, 0, $3, $4)
 """
 
 
-async def test_identifiers_come_from_earlier_events(service: Service) -> None:
+async def test_migration_backfills_unit_identifiers_from_received_events(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0003")
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         now = await db.fetchval("SELECT now()")
-        register = MadeUpRegister(now)
+        register = FakeRegister(now)
         unit = register.accede()
         (event,) = register.announced(register.changes)
         await db.execute(RECEIVED, event.id, unit, event.type, event.model_dump_json())
@@ -27,5 +27,5 @@ async def test_identifiers_come_from_earlier_events(service: Service) -> None:
         assert [tuple(row) for row in await db.fetch("SELECT * FROM unit_identifiers")] == [
             (unit, "91110108QTY458N227")
         ]
-    lacking, _ = await steps(url, service.tables)
+    lacking, _ = await migration_steps(url, service.tables)
     assert lacking.strip() == "pass", f"the migrations lack these steps:\n{lacking}"

@@ -3,22 +3,22 @@
 from collections.abc import Awaitable, Callable
 
 from shared.db.database import Database
-from shared.db.mandates import represented_members
-from shared.db.roster_changes import enter_changes
+from shared.db.mandates import represented_lookup
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Former, Scope, Subject
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 
 
 async def test_old_mandates_end_when_the_unit_is_a_member_again(
     new_database: Callable[[], Awaitable[Database]],
 ) -> None:
     before, after = Subject("issuer", "before"), Subject("issuer", "after")
-    represented = represented_members(after_exit="violation.after_exit_term")
+    represented = represented_lookup(after_exit="violation.after_exit_term")
     async with (await new_database()).begin() as tx:
-        register = MadeUpRegister(tx.now)
+        register = FakeRegister(tx.now)
 
         async def acting(unit: str) -> list[Subject]:
-            await enter_changes(tx, register.changes)
+            await apply_register_changes(tx, register.changes)
             return [
                 subject
                 for subject in (before, after)

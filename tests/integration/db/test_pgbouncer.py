@@ -13,7 +13,7 @@ from sqlalchemy.exc import DBAPIError
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from tests.support.eventually import eventually
-from tests.support.gateway import accepts
+from tests.support.gateway import accepts_connections
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE
 from tests.support.tools import ToolMissing, find_tool
@@ -48,7 +48,7 @@ def user_for(sockets):
 
 
 @pytest.fixture
-async def pooled(postgres, tmp_path):
+async def pgbouncer_url(postgres, tmp_path):
     """The URL of a new database behind PgBouncer."""
     try:
         program = await asyncio.to_thread(find_tool, "pgbouncer")
@@ -64,16 +64,16 @@ async def pooled(postgres, tmp_path):
     process = await asyncio.create_subprocess_exec(
         program.path, "--quiet", file, env=dict(program.environment)
     )
-    await eventually(lambda: accepts(port))
+    await eventually(lambda: accepts_connections(port))
     yield f"postgresql+asyncpg://{direct.username}@127.0.0.1:{port}/{direct.database}"
     process.kill()
     await process.wait()
 
 
-async def test_time_limits_hold_also_on_a_reused_connection(pooled):
+async def test_timeouts_also_apply_on_a_reused_connection(pgbouncer_url):
     servers = []
     for _ in range(2):
-        database = Database(pooled, zone=ZONE)
+        database = Database(pgbouncer_url, zone=ZONE)
         async with database.begin() as tx:
             server, *settings = await tx.row(SETTINGS)
         await database.close()
@@ -86,8 +86,8 @@ async def nothing_due():
     """Stand in for the next-due query of an idle worker."""
 
 
-async def test_commit_wakes_another_process(pooled):
-    answering, relaying = Database(pooled, zone=ZONE), Database(pooled, zone=ZONE)
+async def test_commit_wakes_another_process(pgbouncer_url):
+    answering, relaying = Database(pgbouncer_url, zone=ZONE), Database(pgbouncer_url, zone=ZONE)
     tasks = [
         asyncio.create_task(answering.wakeups.notify_other_processes()),
         asyncio.create_task(relaying.wakeups.listen({Topic.OUTGOING_EVENTS})),
@@ -105,8 +105,8 @@ async def test_commit_wakes_another_process(pooled):
     await relaying.close()
 
 
-async def test_server_that_pgbouncer_cannot_reach_is_an_outage(pooled):
-    database = Database(pooled, zone=ZONE)
+async def test_server_that_pgbouncer_cannot_reach_is_an_outage(pgbouncer_url):
+    database = Database(pgbouncer_url, zone=ZONE)
     async with database.begin() as tx:
         name = await tx.value(text("SELECT current_database()"))
         await tx.run(text(f"ALTER DATABASE {name} CONNECTION LIMIT 0"))

@@ -13,7 +13,7 @@ from shared.db.migrations import upgrade
 from shared.service import Service
 from tests.architecture.source_code import SERVICES, declared, module_name, sources
 from tests.architecture.sql_in_code import texts_in
-from tests.support.postgres import TestPostgres, connected
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.statements import sql_of
 
 RELEASED = {"amendments": "0003", "cases": "0002", "membership": "0004", "notifications": "0005"}
@@ -27,7 +27,7 @@ SELECT a.attrelid::regclass || '.' || a.attname, format_type(a.atttypid, a.attty
 FROM pg_attribute AS a JOIN pg_class AS c ON c.oid = a.attrelid
 WHERE c.relkind = 'r' AND c.relnamespace = 'public'::regnamespace AND a.attnum > 0 AND NOT a.attisdropped
 """
-_LIMITS = """
+_CONSTRAINTS = """
 SELECT conrelid::regclass::text, conname || ' ' || pg_get_constraintdef(oid) FROM pg_constraint
 WHERE connamespace = 'public'::regnamespace AND conrelid <> 0 AND contype <> 'n'
 UNION ALL
@@ -57,9 +57,9 @@ async def schema_of(url: str) -> tuple[Schema, set[tuple[str, str]]]:
     """Return the columns by name as (type, is NOT NULL, has a default), and the tables' constraints and unique
     indexes.
     """
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         columns = {name: tuple(rest) for name, *rest in await db.fetch(_COLUMNS)}
-        limits = {tuple(row) for row in await db.fetch(_LIMITS)}
+        limits = {tuple(row) for row in await db.fetch(_CONSTRAINTS)}
     return columns, limits  # type: ignore[return-value]
 
 
@@ -86,7 +86,7 @@ def conflicts(
 
 
 @pytest.mark.parametrize("name", SERVICES)
-def test_a_revision_only_adds_what_earlier_code_ignores(name: str, postgres: TestPostgres) -> None:
+def test_revisions_are_backward_compatible(name: str, postgres: TestPostgres) -> None:
     migrations = declared(name).migrations
     url = postgres.clone("empty", lambda _url: None)
     upgrade(url, migrations, RELEASED[name])
@@ -99,12 +99,12 @@ def test_a_revision_only_adds_what_earlier_code_ignores(name: str, postgres: Tes
 
 
 @pytest.mark.parametrize("statement", [*HARMLESS, *HARMFUL])
-async def test_a_harmful_revision_is_detected(
+async def test_incompatible_schema_change_is_detected(
     statement: str, new_database: Callable[[], Any], postgres: TestPostgres
 ) -> None:
     url = (await new_database()).engine.url.render_as_string(hide_password=False)
     before = await schema_of(url)
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         await db.execute(statement)
     found = " ".join(conflicts(before, await schema_of(url)))
     assert HARMFUL.get(statement, "") in found
@@ -138,7 +138,7 @@ async def columns_returned(
 
 
 @pytest.mark.parametrize("name", SERVICES)
-async def test_an_added_column_changes_no_result_of_running_processes(
+async def test_added_column_does_not_change_the_result_columns_of_any_statement(
     name: str, postgres: TestPostgres
 ) -> None:
     """A running process caches the result columns of its prepared statements, so ``SELECT *`` would fail."""
@@ -147,7 +147,7 @@ async def test_an_added_column_changes_no_result_of_running_processes(
         postgres.clone, name, lambda url: upgrade(url, service.migrations)
     )
     statements = statements_of(service)
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         before = await columns_returned(db, statements)
         assert len(before) > 40
         for metadata in service.tables:

@@ -9,7 +9,7 @@ from shared.kernel.ids import new_id
 from shared.kernel.terms import Term
 
 
-async def test_stored_rulebook_gets_default_values_and_the_shortest_terms_of_a_later_release(
+async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_release(
     new_database: Callable[[], Awaitable[Database]],
 ) -> None:
     database = await new_database()

@@ -18,7 +18,7 @@ from tests.support.postgres import SEARCHABLE, TestPostgres
         ("!", ""),
     ],
 )
-async def test_what_people_type_in_several_ways_is_the_same(
+async def test_searchable_normalizes_script_width_case_and_punctuation(
     postgres: TestPostgres, typed: str, meant: str
 ) -> None:
     engine = create_async_engine(postgres.clone("searchable", lambda _url: None))

@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 from sqlalchemy import text
 
-from deploy.clock import TestClock, Timed
+from deploy.clock import ClockedService, TestClock
 from services.cases.service import cases
 from shared import workers
 from shared.db.database import Database
@@ -98,7 +98,7 @@ async def test_sleeping_timer_runs_when_an_item_is_due(items: Items) -> None:
     assert await items.is_done()
 
 
-async def test_deadline_that_another_process_moves_to_an_earlier_instant_is_met(
+async def test_timer_wakes_when_another_process_moves_a_deadline_earlier(
     items: Items,
 ) -> None:
     await items.save(YEAR)
@@ -109,7 +109,7 @@ async def test_deadline_that_another_process_moves_to_an_earlier_instant_is_met(
 async def test_deadline_is_met_after_the_test_clock_was_advanced(items: Items) -> None:
     await items.save(YEAR + 2 * SOON)
     without_timers = replace(cases(suite=SUITE), timers=(), pending_event=None)
-    clock = TestClock([Timed(without_timers, items.answering)])
+    clock = TestClock([ClockedService(without_timers, items.answering)])
     await clock.advance_to(await clock.now() + YEAR)
     assert await items.is_done()
 

@@ -10,7 +10,7 @@ from sqlalchemy import text
 from shared.db.migrations import upgrade
 from tests.architecture.source_code import SERVICES, declared
 from tests.architecture.sql_in_code import SqlText, texts_in
-from tests.support.postgres import TestPostgres, connected
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.statements import sql_of
 
 SUPPLIED = {"now", "zone"}
@@ -22,7 +22,7 @@ async def errors_of(texts: Iterable[SqlText], name: str, postgres: TestPostgres)
     migrations = declared(name).migrations
     url = await asyncio.to_thread(postgres.clone, name, lambda url: upgrade(url, migrations))
     errors = {}
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         for sql in texts:
             try:
                 await db.prepare(sql_of(sql.clause))
@@ -39,13 +39,17 @@ def values_missing(sql: SqlText) -> list[str]:
 
 
 @pytest.mark.parametrize("name", SERVICES)
-async def test_each_text_of_a_service_fits_its_database(name: str, postgres: TestPostgres) -> None:
+async def test_raw_sql_of_a_service_is_valid_in_its_database(
+    name: str, postgres: TestPostgres
+) -> None:
     texts = list(texts_in(f"services/{name}"))
     assert len(texts) > 10
     assert await errors_of(texts, name, postgres) == {}
 
 
-async def test_each_shared_text_fits_the_database_of_a_service(postgres: TestPostgres) -> None:
+async def test_shared_raw_sql_is_valid_in_at_least_one_service_database(
+    postgres: TestPostgres,
+) -> None:
     """Not every service has every shared table: membership has no roster."""
     texts = list(texts_in("shared"))
     assert len(texts) > 10
@@ -53,7 +57,7 @@ async def test_each_shared_text_fits_the_database_of_a_service(postgres: TestPos
     assert {place: first[place] for place in set(first).intersection(*others)} == {}
 
 
-async def test_a_wrong_text_is_detected(postgres: TestPostgres) -> None:
+async def test_invalid_raw_sql_is_detected(postgres: TestPostgres) -> None:
     written = {
         "right": "SELECT status FROM matters WHERE id = :id AND created_at < :now",
         "column": "SELECT state FROM matters WHERE id = :id",

@@ -104,7 +104,7 @@ async def test_missing_parameter_is_an_error(new_database: NewDatabase) -> None:
             await db.value(text("SELECT CAST(:id AS text)"))
 
 
-async def test_now_is_the_time_of_the_work_or_else_procedure_time(
+async def test_now_is_the_transaction_time_or_else_the_procedure_clock(
     new_database: NewDatabase,
 ) -> None:
     database = await new_database()

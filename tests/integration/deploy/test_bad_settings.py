@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 from deploy.cli import app
 from services.cases.settings import CasesSettings
 from services.notifications.settings import NotificationsSettings
-from shared.settings import ServiceSettings, SuiteSettings, mail_server, reasons
+from shared.settings import ServiceSettings, SuiteSettings, parse_smtp_url, settings_error_messages
 from tests.architecture.source_code import ROOT
 
 pytestmark = pytest.mark.slow
@@ -54,7 +54,7 @@ BAD = [
 
 
 @pytest.mark.parametrize(("settings", "variable", "value"), BAD)
-def test_a_bad_setting_is_refused_by_its_name_and_no_secret_is_shown(
+def test_invalid_setting_error_names_the_variable_and_hides_secrets(
     settings: type[SuiteSettings | ServiceSettings],
     variable: str,
     value: str,
@@ -64,15 +64,15 @@ def test_a_bad_setting_is_refused_by_its_name_and_no_secret_is_shown(
     monkeypatch.setenv(variable, value)
     with pytest.raises(ValueError) as refusal:  # noqa: PT011 - pydantic has two kinds
         settings()
-    (reason,) = reasons(refusal.value)
+    (reason,) = settings_error_messages(refusal.value)
     assert reason.startswith(f"{variable}: ")
     assert re.search("must be|should be|does not appear to be", reason)
     assert SECRET not in reason + "".join(traceback.format_exception(refusal.value))
 
 
 @pytest.mark.parametrize("password", ["a@b", "100%", "a%23%2F%3F%40%25", "密码"])
-def test_other_passwords_of_the_mail_server_work_as_they_are_written(password: str) -> None:
-    server = mail_server(f"smtps://user:{password}@host:465")
+def test_smtp_url_accepts_passwords_with_special_characters(password: str) -> None:
+    server = parse_smtp_url(f"smtps://user:{password}@host:465")
     assert (server["hostname"], server["port"]) == ("host", 465)
     assert server["password"] == password.replace("%23%2F%3F%40%25", "#/?@%")
 

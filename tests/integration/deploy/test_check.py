@@ -25,17 +25,17 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
-from shared.service import Part, application_of
+from shared.service import Part, db_application_name
 from tests.support.broker import RabbitNode
-from tests.support.endpoints import many_endpoints
+from tests.support.endpoints import create_endpoints
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
-from tests.support.topologies import ISSUER, served_keys
+from tests.support.topologies import ISSUER, serving_jwks
 from tests.support.topology import fresh_topology
 
 OLD, NEW = "1a" * 32, "2b" * 32
@@ -55,7 +55,7 @@ async def deployment(
     monkeypatch.setenv("GONGYUE_BROKER_URL", rabbit.url)
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "Association <notices@office.example>")
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
-    async with served_keys(issuer) as keys, mailbox() as box:
+    async with serving_jwks(issuer) as keys, mailbox() as box:
         monkeypatch.setenv("GONGYUE_JWKS_URL", keys)
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", box.url)
         administrator = postgres.server.url().replace("+asyncpg", "")
@@ -83,7 +83,7 @@ async def test_another_installation_on_the_same_server_does_not_count_as_running
     other = Database(
         await asyncio.to_thread(postgres.new_database),
         zone=ZONE,
-        application=application_of("membership"),
+        application=db_application_name("membership"),
     )
     async with other.begin():
         result = await check()
@@ -91,7 +91,7 @@ async def test_another_installation_on_the_same_server_does_not_count_as_running
     assert result.exit_code == 0, result.output
 
 
-async def test_parts_that_should_have_acted_long_ago_are_named_while_their_service_runs(
+async def test_stalled_background_parts_of_a_running_service_are_reported(
     deployment: Mailbox,
 ) -> None:
     async with running(services()[0], MemoryBus(), parts={Part.API}) as membership:
@@ -114,20 +114,22 @@ async def test_parts_that_should_have_acted_long_ago_are_named_while_their_servi
     await eventually(passes)
 
 
-async def test_a_refused_event_is_named(deployment: Mailbox) -> None:
+async def test_rejected_event_is_reported(deployment: Mailbox) -> None:
     service = services()[0]
     async with running(service, MemoryBus(), parts={Part.API}) as membership:
         async with membership.database.begin() as tx:
             event = envelope(an_event(), id=new_id("evt"), sequence=1, time=tx.now)
-        await hear(membership.database, {type(an_event()): [each(refuse)]}, [event])
+        await consume_events(
+            membership.database, {type(an_event()): [each(failing_handler)]}, [event]
+        )
         assert "✗ events: 1 refused in membership." in (await check()).output
 
 
-async def refuse(_tx: Transaction, _event: Event) -> None:
+async def failing_handler(_tx: Transaction, _event: Event) -> None:
     raise AlreadyMember
 
 
-async def test_everything_that_is_wrong_is_named_at_once(
+async def test_all_problems_are_reported_in_one_run(
     deployment: Mailbox, postgres: TestPostgres, rabbit: RabbitNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     deployment.refusals["notices@office.example"] = "550 5.7.1 sender not allowed"
@@ -171,12 +173,12 @@ async def test_everything_that_is_wrong_is_named_at_once(
     ],
 )
 @pytest.mark.usefixtures("deployment")
-async def test_it_says_whether_a_former_key_is_still_needed(
+async def test_check_reports_whether_an_old_webhook_key_is_still_needed(
     monkeypatch: pytest.MonkeyPatch, keys: str, text: str
 ) -> None:
     monkeypatch.setenv("NOTIFICATIONS_WEBHOOK_KEYS", keys)
     url = NotificationsSettings().database_url.get_secret_value()
     database = Database(url, zone=ZONE)
-    await many_endpoints(database, Keyring.parse(OLD), {"mem_1": "https://hooks.unit.example/"})
+    await create_endpoints(database, Keyring.parse(OLD), {"mem_1": "https://hooks.unit.example/"})
     await database.close()
     assert text in (await check()).output

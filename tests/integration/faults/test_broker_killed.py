@@ -12,10 +12,10 @@ from shared.db.database import Database
 from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult
 from shared.messaging.rabbit import RabbitBus, dead_letter_queue_name
 from tests.support.broker import RabbitNode
-from tests.support.business import EFFECTS, effects
+from tests.support.business import EFFECTS, recorded_effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.processes import kept
+from tests.support.processes import running_workers
 from tests.support.supervised import supervised
 from tests.support.topology import fresh_topology
 
@@ -54,7 +54,7 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
             if number in kill_at
             else None
         )
-        confirmed |= await _publish_until_known(bus, batch)
+        confirmed |= await _publish_until_confirmed(bus, batch)
         if killing is not None:
             await killing
     await bus.close()
@@ -62,7 +62,7 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
     consumed = reading.bodies
     bus = RabbitBus(breakable_rabbit.url)
     async with supervised(partial(bus.consume, "notifications", ["a.thing.#"], reading)):
-        await eventually(lambda: _holds(consumed, confirmed), within=60)
+        await eventually(lambda: _all_consumed(consumed, confirmed), within=60)
     assert len(confirmed) == MESSAGES
     assert confirmed <= consumed
 
@@ -88,13 +88,13 @@ async def test_message_that_crashes_its_consumer_does_not_block_others(
     assert set(outcomes) == {PublishResult.ACCEPTED}
     url = listener.engine.url.render_as_string(hide_password=False)
     where = ["--listener", url, "--broker", breakable_rabbit.url, "--prefetch", "50"]
-    async with kept(["consumer", *where, "--dies-of", "kills its reader"]) as [worker]:
-        await eventually(lambda: _effects(listener, GOOD), within=120)
+    async with running_workers(["consumer", *where, "--dies-of", "kills its reader"]) as [worker]:
+        await eventually(lambda: _has_effects(listener, GOOD), within=120)
         assert worker.starts > 1, "the consumer never crashed, so the test proves nothing"
-        await eventually(lambda: _set_aside(listener), within=60)
+        await eventually(lambda: _has_poison_message(listener), within=60)
         await bus.close()
-    assert len(await effects(listener)) == GOOD
-    assert await _depth(breakable_rabbit, dead_letter_queue_name("notifications")) == 0
+    assert len(await recorded_effects(listener)) == GOOD
+    assert await _queue_depth(breakable_rabbit, dead_letter_queue_name("notifications")) == 0
 
 
 def _message(number: int) -> Message:
@@ -106,7 +106,7 @@ def _kill_and_start(node: RabbitNode) -> None:
     node.start()
 
 
-async def _publish_until_known(bus: RabbitBus, batch: list[Message]) -> set[bytes]:
+async def _publish_until_confirmed(bus: RabbitBus, batch: list[Message]) -> set[bytes]:
     confirmed: set[bytes] = set()
     while batch:
         try:
@@ -134,20 +134,20 @@ async def _bind_by_consuming_once(node: RabbitNode, key: str = "a.thing.#") -> N
     await bus.close()
 
 
-async def _holds(consumed: set[bytes], confirmed: set[bytes]) -> bool:
+async def _all_consumed(consumed: set[bytes], confirmed: set[bytes]) -> bool:
     return confirmed <= consumed
 
 
-async def _effects(listener: Database, count: int) -> bool:
-    return len(await effects(listener)) >= count
+async def _has_effects(listener: Database, count: int) -> bool:
+    return len(await recorded_effects(listener)) >= count
 
 
-async def _set_aside(listener: Database) -> bool:
+async def _has_poison_message(listener: Database) -> bool:
     async with listener.begin() as tx:
         return bool(await tx.value(text("SELECT count(*) FROM poison_messages")))
 
 
-async def _depth(node: RabbitNode, queue: str) -> int:
+async def _queue_depth(node: RabbitNode, queue: str) -> int:
     connection = await aio_pika.connect(node.url)
     async with connection:
         channel = await connection.channel()

@@ -8,10 +8,10 @@ from sqlalchemy import text
 
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
-from tests.support.business import effects, prepare, transact
+from tests.support.business import create_workload_tables, recorded_effects, run_transactions
 from tests.support.eventually import eventually
-from tests.support.history import Effect, Verdict, judge
-from tests.support.processes import kept
+from tests.support.history import Effect, EffectComparison, compare_effects
+from tests.support.processes import running_workers
 from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.slow
@@ -21,7 +21,7 @@ NewDatabase = Callable[[], Awaitable[Database]]
 
 
 async def _all_arrived(listener: Database, committed: set[Effect]) -> bool:
-    return committed <= set(await effects(listener))
+    return committed <= set(await recorded_effects(listener))
 
 
 async def _url(database: Database) -> str:
@@ -37,12 +37,12 @@ async def _run(
     kills: int = 1,
     crash: float = 0.3,
     transactions: int = TRANSACTIONS,
-) -> tuple[Verdict, int]:
+) -> tuple[EffectComparison, int]:
     """Commit transactions while the broker is killed repeatedly. Return the verdict and the number of process
     restarts.
     """
     publisher, listener = await new_database(), await new_database()
-    await prepare(publisher, listener, aggregates=AGGREGATES)
+    await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
     await fresh_topology(node.url, ["notifications"])
     where = [
         "--publisher", await _url(publisher), "--listener", await _url(listener),
@@ -50,18 +50,20 @@ async def _run(
     ]  # fmt: skip
     commands = [["relay", *where, "--crash", str(crash)] for _ in range(relays)]
     commands += [["consumer", *where] for _ in range(2)]
-    async with kept(*commands) as workers:
+    async with running_workers(*commands) as workers:
         writing = asyncio.create_task(
-            transact(publisher, transactions=transactions, aggregates=AGGREGATES)
+            run_transactions(publisher, transactions=transactions, aggregates=AGGREGATES)
         )
         for _ in range(kills):
-            await eventually(_grows(listener, writing), within=60)
+            await eventually(_progress_probe(listener, writing), within=60)
             await asyncio.to_thread(node.kill)
             await asyncio.to_thread(node.start)
         committed = await writing
         await eventually(lambda: _all_arrived(listener, committed), within=120)
         await eventually(lambda: _all_published(publisher), within=60)
-    return judge(committed, await effects(listener)), sum(w.starts for w in workers) - len(workers)
+    return compare_effects(committed, await recorded_effects(listener)), sum(
+        w.starts for w in workers
+    ) - len(workers)
 
 
 async def _all_published(publisher: Database) -> bool:
@@ -76,7 +78,7 @@ async def _all_published(publisher: Database) -> bool:
 @pytest.mark.soak
 @pytest.mark.rabbit
 @pytest.mark.parametrize("relays", [1, 4])
-async def test_events_over_rabbitmq_have_one_effect_although_the_broker_is_killed(
+async def test_rabbitmq_events_are_applied_exactly_once_when_broker_is_killed(
     new_database: NewDatabase, breakable_rabbit: RabbitNode, relays: int
 ) -> None:
     """The relays also crash after the broker's confirmation, so some events are published twice."""
@@ -113,7 +115,7 @@ async def test_checker_detects_missing_deduplication(
 
 @pytest.mark.soak
 @pytest.mark.rabbit
-async def test_checker_detects_missing_order(
+async def test_checker_detects_out_of_order_events(
     new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:
     """Negative control: relays publish any unpublished row, and consumers apply events on arrival."""
@@ -125,37 +127,37 @@ async def test_checker_detects_missing_order(
 
 
 @pytest.mark.parametrize("relays", [4, pytest.param(1, marks=pytest.mark.soak)])
-async def test_events_on_the_in_memory_bus_have_one_effect_although_the_process_is_killed(
+async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
     new_database: NewDatabase, relays: int
 ) -> None:
     publisher, listener = await new_database(), await new_database()
-    await prepare(publisher, listener, aggregates=AGGREGATES)
+    await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
     command = [
         "embedded", "--publisher", await _url(publisher), "--listener", await _url(listener),
         "--relays", str(relays), "--crash", "0.01",
     ]  # fmt: skip
-    async with kept(command) as [worker]:
+    async with running_workers(command) as [worker]:
         writing = asyncio.create_task(
-            transact(publisher, transactions=TRANSACTIONS, aggregates=AGGREGATES)
+            run_transactions(publisher, transactions=TRANSACTIONS, aggregates=AGGREGATES)
         )
         for _ in range(10):
-            await eventually(_grows(listener, writing), within=60)
+            await eventually(_progress_probe(listener, writing), within=60)
             await worker.kill()
         committed = await writing
         await eventually(lambda: _all_arrived(listener, committed), within=120)
         assert worker.starts > 10
-    verdict = judge(committed, await effects(listener))
+    verdict = compare_effects(committed, await recorded_effects(listener))
     assert verdict.is_sound, verdict
 
 
-def _grows(
+def _progress_probe(
     listener: Database, writing: "asyncio.Task[set[Effect]]"
 ) -> Callable[[], Awaitable[bool]]:
     """Build a probe that returns True once there are more effects than at its first call, or ``writing`` is done."""
     before: list[int] = []
 
     async def probe() -> bool:
-        before.append(len(await effects(listener)))
+        before.append(len(await recorded_effects(listener)))
         return writing.done() or before[-1] > before[0]
 
     return probe

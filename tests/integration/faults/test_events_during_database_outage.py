@@ -22,7 +22,7 @@ from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
-from tests.support.business import EFFECTS, effects
+from tests.support.business import EFFECTS, recorded_effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
 from tests.support.postgres import SHARED_TABLES, ZONE, create_tables
@@ -39,7 +39,7 @@ ATTEMPTS = 55
 RECONNECTIONS = 5
 
 
-class Counting(Ingestor):
+class CountingIngestor(Ingestor):
     """Counts the attempts to store messages."""
 
     attempts = 0
@@ -53,7 +53,7 @@ class Counting(Ingestor):
         await super().ingest_in_doubt(body)
 
 
-class Hasty(Counting):
+class FaultyIngestor(CountingIngestor):
     """A deliberately faulty ingestor that treats every redelivered message as having crashed a process."""
 
     def __init__(self, *parts):
@@ -70,7 +70,7 @@ class Hasty(Counting):
             await self.ingest([body])
 
 
-async def _once(store):
+async def _store_without_retry(store):
     await store()
 
 
@@ -104,7 +104,7 @@ async def outage(tmp_path, rabbit, monkeypatch):
             for part in range(1, RECONNECTIONS + 1):
                 async with supervised(consume):
                     await eventually(
-                        lambda part=part: _tried(ingestor, ATTEMPTS * part // RECONNECTIONS)
+                        lambda part=part: _has_attempts(ingestor, ATTEMPTS * part // RECONNECTIONS)
                     )
             await asyncio.to_thread(server.start)
             async with supervised(consume):
@@ -119,16 +119,18 @@ async def outage(tmp_path, rabbit, monkeypatch):
     shutil.rmtree((tmp_path / "data").resolve())
 
 
-async def test_no_event_is_lost_or_put_aside_in_an_outage_of_the_database(outage):
-    database = await outage(Counting)
-    assert [effect.number for effect in await effects(database)] == [*range(1, LAST + 1)]
-    assert await _put_aside(database) == []
+async def test_no_event_is_lost_or_marked_as_poison_during_database_outage(outage):
+    database = await outage(CountingIngestor)
+    assert [effect.number for effect in await recorded_effects(database)] == [*range(1, LAST + 1)]
+    assert await _poison_reasons(database) == []
 
 
-async def test_a_consumer_that_takes_failures_for_crashes_loses_events(outage, monkeypatch):
+async def test_consumer_that_mistakes_failures_for_crashes_marks_events_as_poison(
+    outage, monkeypatch
+):
     """Negative control: shows that the previous test would detect a faulty consumer."""
-    monkeypatch.setattr(rabbit_module, "_insist", _once)
-    assert await _put_aside(await outage(Hasty)) != []
+    monkeypatch.setattr(rabbit_module, "_insist", _store_without_retry)
+    assert await _poison_reasons(await outage(FaultyIngestor)) != []
 
 
 async def _publish(bus, number):
@@ -140,14 +142,14 @@ async def _publish(bus, number):
 
 
 async def _has_effects(database, count):
-    return len(await effects(database)) == count
+    return len(await recorded_effects(database)) == count
 
 
-async def _tried(ingestor, count):
+async def _has_attempts(ingestor, count):
     return ingestor.attempts >= count
 
 
-async def _put_aside(database):
+async def _poison_reasons(database):
     async with database.begin() as tx:
         rows = await tx.rows(select(poison_messages).where(poison_messages.c.tries.is_(None)))
         return [row.reason for row in rows]
@@ -155,4 +157,4 @@ async def _put_aside(database):
 
 async def _is_settled(database, count):
     """Check whether all events have been applied, or any were stored as poison messages."""
-    return await _has_effects(database, count) or await _put_aside(database)
+    return await _has_effects(database, count) or await _poison_reasons(database)

@@ -20,9 +20,9 @@ from tests.support.suite import SUITE, running
 pytestmark = pytest.mark.slow
 
 UNKNOWN = "/v1/members/mem_01a29698acb0755187a025916ad46466/withdrawal"
-ALIKE = 4
+CONCURRENT_CALLERS = 4
 WORKING = {"GET 200", "POST 403"}
-AWAY = {"GET 503", "POST 503"}
+UNAVAILABLE = {"GET 503", "POST 503"}
 
 
 @pytest.fixture
@@ -53,13 +53,13 @@ class Callers:
 
     @asynccontextmanager
     async def asking(self):
-        tasks = [asyncio.create_task(self._ask()) for _ in range(ALIKE)]
+        tasks = [asyncio.create_task(self._ask()) for _ in range(CONCURRENT_CALLERS)]
         try:
             yield
         finally:
             self._is_over = True
             outcomes = await asyncio.gather(*tasks, return_exceptions=True)
-        assert outcomes == [None] * ALIKE
+        assert outcomes == [None] * CONCURRENT_CALLERS
 
     async def get(self, expected):
         """Reset the response counts, then wait until each ``expected`` response (such as "GET 200") has been
@@ -69,7 +69,7 @@ class Callers:
         await eventually(lambda: self._have(expected))
 
     async def _have(self, expected):
-        assert self._answers.keys() <= WORKING | AWAY
+        assert self._answers.keys() <= WORKING | UNAVAILABLE
         return self._answers.keys() >= expected
 
     async def _ask(self):
@@ -84,14 +84,14 @@ class Callers:
                 await asyncio.sleep(0)
 
 
-async def test_requests_are_answered_with_503_until_the_database_is_back(server, service):
+async def test_requests_get_503_until_the_database_is_back(server, service):
     async with running(service, MemoryBus()) as suite:
         callers = Callers(suite)
         async with callers.asking():
             for end in (server.kill, server.stop):
                 await callers.get(WORKING)
                 await asyncio.to_thread(end)
-                await callers.get(AWAY)
+                await callers.get(UNAVAILABLE)
                 assert (await readiness(suite.app))["database"] == "unavailable"
                 await asyncio.to_thread(server.start)
                 await callers.get(WORKING)

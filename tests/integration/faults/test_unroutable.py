@@ -16,13 +16,13 @@ from shared.http.server.metrics import Metrics
 from shared.messaging import relay as relaying
 from shared.messaging.handler import EventHandlers, each
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
-from shared.messaging.replay import answers_of, request_missing_events
+from shared.messaging.replay import replay_handlers, request_missing_events
 from tests.support.broker import RabbitNode
-from tests.support.business import effects, prepare
+from tests.support.business import create_workload_tables, recorded_effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.history import Effect, judge
-from tests.support.parts import side
+from tests.support.history import Effect, compare_effects
+from tests.support.parts import running_event_pipeline
 from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
@@ -77,12 +77,14 @@ async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
     """The metric counts only the first waiting event of each aggregate."""
     monkeypatch.setattr(relaying, "UNROUTABLE_PAUSE", 1)
     publisher, listener = await new_database(), await new_database()
-    await prepare(publisher, listener, aggregates=AGGREGATES)
+    await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
     handlers: EventHandlers = {BulletinPublished: [each(_handle)]}
-    async with side("notifications", listener, bus, listens=[BULLETINS], handlers=handlers):
-        await _bound(rabbit, "notifications")
+    async with running_event_pipeline(
+        "notifications", listener, bus, listens=[BULLETINS], handlers=handlers
+    ):
+        await _wait_for_consumer(rabbit, "notifications")
         await _unbind(rabbit, "notifications", BULLETINS)
-        async with side("membership", publisher, RabbitBus(rabbit.url)):
+        async with running_event_pipeline("membership", publisher, RabbitBus(rabbit.url)):
             committed = await _commit(publisher, range(1, EVENTS // AGGREGATES + 1))
             await eventually(lambda: _unroutable(publisher, AGGREGATES), within=10)
             assert await _published(publisher) == 0
@@ -90,7 +92,7 @@ async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
             assert b'outgoing_unroutable{service="membership"} 20.0' in exposition
             await _bind(rabbit, "notifications", BULLETINS)
             await eventually(lambda: _arrived(listener, committed), within=60)
-    verdict = judge(committed, await effects(listener))
+    verdict = compare_effects(committed, await recorded_effects(listener))
     assert verdict.is_sound, verdict
 
 
@@ -101,19 +103,19 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
     numbers.
     """
     publisher, listener, other = await new_database(), await new_database(), await new_database()
-    await prepare(publisher, listener, aggregates=AGGREGATES)
+    await create_workload_tables(publisher, listener, aggregates=AGGREGATES)
     handlers: EventHandlers = {BulletinPublished: [each(_handle)]}
     gap = timedelta(seconds=0.2)
     async with (
-        side(
+        running_event_pipeline(
             "membership",
             publisher,
             bus,
             listens=["notifications.replay.#"],
-            handlers=answers_of("membership"),
+            handlers=replay_handlers("membership"),
         ),
-        side("cases", other, RabbitBus(rabbit.url), listens=[BULLETINS]),
-        side(
+        running_event_pipeline("cases", other, RabbitBus(rabbit.url), listens=[BULLETINS]),
+        running_event_pipeline(
             "notifications",
             listener,
             RabbitBus(rabbit.url),
@@ -122,7 +124,7 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
         ),
     ):
         for service in ("notifications", "cases", "membership"):
-            await _bound(rabbit, service)
+            await _wait_for_consumer(rabbit, service)
         committed = await _commit(publisher, range(1, 3))
         await eventually(lambda: _arrived(listener, committed))
         await _unbind(rabbit, "notifications", BULLETINS)
@@ -137,11 +139,11 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
             return await _arrived(listener, committed)
 
         await eventually(asked_and_arrived, within=30)
-    verdict = judge(committed, await effects(listener))
+    verdict = compare_effects(committed, await recorded_effects(listener))
     assert verdict.is_sound, verdict
 
 
-async def _bound(node: RabbitNode, service: str) -> None:
+async def _wait_for_consumer(node: RabbitNode, service: str) -> None:
     """Wait until the service's consumer is connected to its queue."""
 
     async def has_consumer() -> bool:
@@ -179,4 +181,4 @@ async def _all_published(publisher: Database) -> bool:
 
 
 async def _arrived(listener: Database, committed: set[Effect]) -> bool:
-    return committed <= set(await effects(listener))
+    return committed <= set(await recorded_effects(listener))

@@ -19,7 +19,7 @@ from shared.service import Part, create_app
 from tests.support.suite import ISSUER, SUITE
 
 
-class Mortal:
+class KillBeforeResponse:
     """Wraps ``app`` and kills the process when the response to a POST starts."""
 
     def __init__(self, app: ASGIApp) -> None:
@@ -50,7 +50,7 @@ def main() -> None:
         parts=[Part.API],
         tokens=issuer.verifier(),
     )
-    serving = server(Mortal(app) if options.mortal else app, port=options.port)
+    serving = server(KillBeforeResponse(app) if options.mortal else app, port=options.port)
     asyncio.run(serving.serve())
 
 

@@ -14,7 +14,7 @@ from shared.serve import server
 READ_SECONDS = 20
 
 
-class Answer(NamedTuple):
+class RawResponse(NamedTuple):
     """An HTTP response."""
 
     status: int
@@ -22,7 +22,7 @@ class Answer(NamedTuple):
     body: bytes
 
 
-class Listening:
+class LiveServer:
     """A raw-socket client for a test server that listens on a local port."""
 
     def __init__(self, port: int) -> None:
@@ -32,7 +32,7 @@ class Listening:
         """Open a new connection."""
         return await asyncio.open_connection("127.0.0.1", self.port)
 
-    async def send(self, *pieces: bytes, pause: float = 0) -> Answer | None:
+    async def send(self, *pieces: bytes, pause: float = 0) -> RawResponse | None:
         """Send ``pieces`` on a new connection, ``pause`` seconds apart.
 
         Returns the first response. None if the server closes the connection without one.
@@ -45,12 +45,12 @@ class Listening:
                     await writer.drain()
                     await asyncio.sleep(pause)
             async with asyncio.timeout(READ_SECONDS):
-                return await read_answer(reader)
+                return await read_response(reader)
         finally:
             writer.close()
 
 
-async def read_answer(reader: asyncio.StreamReader) -> Answer | None:
+async def read_response(reader: asyncio.StreamReader) -> RawResponse | None:
     """Read the next response from a connection. Return None if the connection closes before the response is
     complete.
     """
@@ -61,7 +61,7 @@ async def read_answer(reader: asyncio.StreamReader) -> Answer | None:
         body = await reader.readexactly(int(headers.get("content-length", 0)))
     except (asyncio.IncompleteReadError, ConnectionError):
         return None
-    return Answer(int(head[0].split()[1]), headers, body)
+    return RawResponse(int(head[0].split()[1]), headers, body)
 
 
 def as_bytes(
@@ -80,7 +80,7 @@ def as_bytes(
 
 
 @asynccontextmanager
-async def listening(app: ASGIApp) -> AsyncIterator[Listening]:
+async def listening(app: ASGIApp) -> AsyncIterator[LiveServer]:
     """Run ``app`` on the production server. The lifespan of ``app`` must already be running."""
     running = server(app)
     running.config.lifespan = "off"
@@ -89,7 +89,7 @@ async def listening(app: ASGIApp) -> AsyncIterator[Listening]:
         await asyncio.wait([task], timeout=0.01)
         assert not task.done(), "the server did not start"
     try:
-        yield Listening(running.servers[0].sockets[0].getsockname()[1])
+        yield LiveServer(running.servers[0].sockets[0].getsockname()[1])
     finally:
         running.should_exit = True
         await task

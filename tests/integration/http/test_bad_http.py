@@ -13,7 +13,7 @@ from deploy.demo.caller import path_of
 from shared.http import bodies
 from shared.http.server.middleware import HEADER_BYTES, HEADER_FIELDS
 from tests.integration.http.canary import CANARY, assert_problem
-from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
+from tests.integration.http.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.suite import SUITE
@@ -26,7 +26,7 @@ CSV = {"Content-Type": "text/csv"}
 
 
 @pytest_asyncio.fixture(loop_scope="session", scope="session")
-async def server(world: World) -> AsyncIterator[Listening]:
+async def server(world: World) -> AsyncIterator[LiveServer]:
     """The services on the production server."""
     async with listening(world.host) as server:
         yield server
@@ -61,7 +61,7 @@ async def test_headers_cannot_override_the_method(world: World, name: str) -> No
         {"X-Original-URL": "/operations/membership/incoming-events", "X-Rewrite-URL": f"/{CANARY}"},
     ],
 )
-async def test_headers_cannot_change_the_address_in_links(
+async def test_spoofed_headers_cannot_change_the_base_url_of_links(
     world: World, log: pytest.LogCaptureFixture, spoof: Mapping[str, str]
 ) -> None:
     applicant = world.as_(Who.APPLICANT)
@@ -127,7 +127,7 @@ async def test_import_of_an_unsupported_file_is_refused(
     assert_problem(answer, status, log)
 
 
-async def test_a_refused_file_is_told_the_types_and_the_size_that_are_accepted(
+async def test_rejected_upload_error_states_accepted_media_types_and_size_limit(
     world: World,
 ) -> None:
     registrar = world.as_(Who.REGISTRAR)
@@ -169,7 +169,7 @@ async def test_import_without_a_valid_list_creates_no_member(world: World, conte
     assert CANARY not in str(row)
 
 
-def lines(
+def raw_request(
     *fields: bytes, start: bytes = b"POST /v1/applications HTTP/1.1", body: bytes = b""
 ) -> bytes:
     return b"\r\n".join([start, b"Host: suite.test", *fields, b"", b""]) + body
@@ -178,31 +178,33 @@ def lines(
 CHUNKED = b"Transfer-Encoding: chunked"
 SECOND = b"0\r\n\r\nGET /v1/register HTTP/1.1\r\nHost: suite.test\r\n\r\n"
 NOT_HTTP = {
-    "length before chunked": lines(b"Content-Length: 4", CHUNKED, body=SECOND),
-    "chunked before length": lines(CHUNKED, b"Content-Length: 4", body=SECOND),
-    "two lengths": lines(b"Content-Length: 4", b"Content-Length: 5", body=SECOND),
-    "length with a plus sign": lines(b"Content-Length: +4", body=SECOND),
-    "negative length": lines(b"Content-Length: -4", body=SECOND),
-    "hexadecimal length": lines(b"Content-Length: 0x4", body=SECOND),
-    "unknown transfer coding": lines(b"Transfer-Encoding: xchunked", body=SECOND),
-    "chunked is not the last coding": lines(b"Transfer-Encoding: chunked, identity", body=SECOND),
-    "chunked twice": lines(CHUNKED, CHUNKED, body=SECOND),
-    "space before the colon": lines(b"Transfer-Encoding : chunked", body=SECOND),
-    "vertical tab in a header": lines(b"Transfer-Encoding:\x0bchunked", body=SECOND),
-    "invalid chunk size": lines(CHUNKED, body=b"zz\r\n" + SECOND),
-    "chunk line that ends in LF": lines(CHUNKED, body=b"1\nx\r\n" + SECOND),
-    "CR in a header value": lines(b"Idempotency-Key: a\rb"),
-    "NUL in a header value": lines(b"Idempotency-Key: a\0b"),
-    "space in a header name": lines(b"Idempotency Key: a"),
-    "space in the path": lines(start=b"GET /v1/mem bers HTTP/1.1"),
-    "non-ASCII path": lines(start="GET /v1/é HTTP/1.1".encode()),
+    "length before chunked": raw_request(b"Content-Length: 4", CHUNKED, body=SECOND),
+    "chunked before length": raw_request(CHUNKED, b"Content-Length: 4", body=SECOND),
+    "two lengths": raw_request(b"Content-Length: 4", b"Content-Length: 5", body=SECOND),
+    "length with a plus sign": raw_request(b"Content-Length: +4", body=SECOND),
+    "negative length": raw_request(b"Content-Length: -4", body=SECOND),
+    "hexadecimal length": raw_request(b"Content-Length: 0x4", body=SECOND),
+    "unknown transfer coding": raw_request(b"Transfer-Encoding: xchunked", body=SECOND),
+    "chunked is not the last coding": raw_request(
+        b"Transfer-Encoding: chunked, identity", body=SECOND
+    ),
+    "chunked twice": raw_request(CHUNKED, CHUNKED, body=SECOND),
+    "space before the colon": raw_request(b"Transfer-Encoding : chunked", body=SECOND),
+    "vertical tab in a header": raw_request(b"Transfer-Encoding:\x0bchunked", body=SECOND),
+    "invalid chunk size": raw_request(CHUNKED, body=b"zz\r\n" + SECOND),
+    "chunk line that ends in LF": raw_request(CHUNKED, body=b"1\nx\r\n" + SECOND),
+    "CR in a header value": raw_request(b"Idempotency-Key: a\rb"),
+    "NUL in a header value": raw_request(b"Idempotency-Key: a\0b"),
+    "space in a header name": raw_request(b"Idempotency Key: a"),
+    "space in the path": raw_request(start=b"GET /v1/mem bers HTTP/1.1"),
+    "non-ASCII path": raw_request(start="GET /v1/é HTTP/1.1".encode()),
     "TLS": b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + b"\0" * 64,
 }
 
 
 @pytest.mark.parametrize("name", NOT_HTTP)
 async def test_malformed_http_gets_400_and_closes_the_connection(
-    server: Listening, name: str
+    server: LiveServer, name: str
 ) -> None:
     """The server closes the connection, so that it cannot mistake a request body for a second request (request
     smuggling).
@@ -220,23 +222,25 @@ async def test_malformed_http_gets_400_and_closes_the_connection(
 
 
 UNUSUAL = {
-    "length said twice": lines(b"Content-Length: 4, 4", body=SECOND),
-    "length above 64 bits": lines(b"Content-Length: 99999999999999999999", body=SECOND),
-    "chunk size above 64 bits": lines(CHUNKED, body=b"f" * 17 + b"\r\n" + SECOND),
-    "folded header value": lines(b"Idempotency-Key: a\r\n b"),
-    "lines that end in LF": lines().replace(b"\r\n", b"\n"),
-    "path of 100 KB": lines(start=b"GET /" + b"a" * 100_000 + b" HTTP/1.1"),
-    "unknown method": lines(start=b"KANARIENVOGEL / HTTP/1.1"),
+    "length said twice": raw_request(b"Content-Length: 4, 4", body=SECOND),
+    "length above 64 bits": raw_request(b"Content-Length: 99999999999999999999", body=SECOND),
+    "chunk size above 64 bits": raw_request(CHUNKED, body=b"f" * 17 + b"\r\n" + SECOND),
+    "folded header value": raw_request(b"Idempotency-Key: a\r\n b"),
+    "lines that end in LF": raw_request().replace(b"\r\n", b"\n"),
+    "path of 100 KB": raw_request(start=b"GET /" + b"a" * 100_000 + b" HTTP/1.1"),
+    "unknown method": raw_request(start=b"KANARIENVOGEL / HTTP/1.1"),
 }
 
 
 @pytest.mark.parametrize("name", UNUSUAL)
-async def test_what_follows_unusual_http_is_no_second_request(server: Listening, name: str) -> None:
+async def test_bytes_after_unusual_request_are_not_served_as_second_request(
+    server: LiveServer, name: str
+) -> None:
     """RFC 9112 allows a server to accept these requests."""
     reader, writer = await server.connect()
     writer.write(UNUSUAL[name])
     async with asyncio.timeout(10):
-        answer = await read_answer(reader)
+        answer = await read_response(reader)
         writer.write_eof()
         rest = await reader.read()
     writer.close()
@@ -256,7 +260,7 @@ async def test_what_follows_unusual_http_is_no_second_request(server: Listening,
     ids=["1,000 fields", "101 fields", "100 KB", "over 16 KiB"],
 )
 async def test_too_large_header_gets_431(
-    server: Listening, log: pytest.LogCaptureFixture, fields: list[tuple[str, str]]
+    server: LiveServer, log: pytest.LogCaptureFixture, fields: list[tuple[str, str]]
 ) -> None:
     answer = await server.send(as_bytes("GET", "/v1/register", fields))
     assert answer is not None
@@ -265,7 +269,7 @@ async def test_too_large_header_gets_431(
     )
 
 
-async def test_body_is_not_read_if_a_token_is_required_and_missing(server: Listening) -> None:
+async def test_body_is_not_read_if_a_token_is_required_and_missing(server: LiveServer) -> None:
     """The server responds even though the declared body is never sent."""
     announced = {"Content-Type": "application/json", "Content-Length": "900000"}
     answer = await server.send(as_bytes("POST", "/v1/applications", announced))
@@ -274,7 +278,7 @@ async def test_body_is_not_read_if_a_token_is_required_and_missing(server: Liste
     assert dict(answer.headers)["connection"] == "close"
 
 
-async def test_header_with_a_hundred_fields_is_accepted(server: Listening) -> None:
+async def test_header_with_a_hundred_fields_is_accepted(server: LiveServer) -> None:
     fields = [(f"X-Field-{n}", "x" * 100) for n in range(HEADER_FIELDS - 1)]
     answer = await server.send(as_bytes("GET", "/v1/register", fields))
     assert answer is not None
@@ -289,9 +293,9 @@ async def test_header_with_a_hundred_fields_is_accepted(server: Listening) -> No
     ],
 )
 async def test_too_large_body_is_refused_by_its_content_length(
-    world: World, server: Listening, log: pytest.LogCaptureFixture, fields: list[bytes]
+    world: World, server: LiveServer, log: pytest.LogCaptureFixture, fields: list[bytes]
 ) -> None:
-    answer = await server.send(lines(*signed(world), *fields))
+    answer = await server.send(raw_request(*authenticated_headers(world), *fields))
     assert answer is not None
     assert_problem(
         httpx.Response(answer.status, headers=dict(answer.headers), content=answer.body), 413, log
@@ -299,10 +303,10 @@ async def test_too_large_body_is_refused_by_its_content_length(
 
 
 async def test_too_large_chunked_body_is_refused(
-    world: World, server: Listening, log: pytest.LogCaptureFixture
+    world: World, server: LiveServer, log: pytest.LogCaptureFixture
 ) -> None:
     chunk = b"%x\r\n%s\r\n" % (65_536, b"x" * 65_536)
-    answer = await server.send(lines(*signed(world), CHUNKED), *[chunk] * 17)
+    answer = await server.send(raw_request(*authenticated_headers(world), CHUNKED), *[chunk] * 17)
     assert answer is not None
     assert_problem(
         httpx.Response(answer.status, headers=dict(answer.headers), content=answer.body), 413, log
@@ -310,9 +314,9 @@ async def test_too_large_chunked_body_is_refused(
 
 
 @pytest.mark.parametrize(("lowest_speed", "status"), [(16_384, 408), (10, 400)])
-async def test_a_body_can_take_long_if_it_does_not_arrive_too_slowly(
+async def test_slow_body_times_out_only_below_the_minimum_speed(
     world: World,
-    server: Listening,
+    server: LiveServer,
     log: pytest.LogCaptureFixture,
     monkeypatch: pytest.MonkeyPatch,
     lowest_speed: int,
@@ -322,7 +326,7 @@ async def test_a_body_can_take_long_if_it_does_not_arrive_too_slowly(
     monkeypatch.setattr(bodies, "FIRST_SECONDS", 0.3)
     monkeypatch.setattr(bodies, "LOWEST_SPEED", lowest_speed)
     answer = await server.send(
-        lines(*signed(world), b"Content-Length: 20"), *[b"{"] * 20, pause=0.05
+        raw_request(*authenticated_headers(world), b"Content-Length: 20"), *[b"{"] * 20, pause=0.05
     )
     assert answer is not None
     assert_problem(
@@ -332,6 +336,6 @@ async def test_a_body_can_take_long_if_it_does_not_arrive_too_slowly(
     )
 
 
-def signed(world: World) -> list[bytes]:
+def authenticated_headers(world: World) -> list[bytes]:
     bearer = f"Authorization: Bearer {world.bearer(Who.APPLICANT)}".encode()
     return [bearer, b"Content-Type: application/json"]

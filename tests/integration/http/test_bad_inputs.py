@@ -18,15 +18,15 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 JSON = "application/json"
 UNUSED_ID = "0" * 32
-PLACE = '"@"'
+PLACEHOLDER = '"@"'
 
 
-def named(world: World, name: bytes | str, **changes: Any) -> bytes:
+def application_with_name(world: World, name: bytes | str, **changes: Any) -> bytes:
     """Build a membership application as JSON, with ``name`` as the raw JSON value of its Chinese legal name."""
     application = world.an_application(**changes)
     application["particulars"]["legal_name_zh"] = "@"
     text = name.encode() if isinstance(name, str) else name
-    return json.dumps(application).encode().replace(PLACE.encode(), text)
+    return json.dumps(application).encode().replace(PLACEHOLDER.encode(), text)
 
 
 async def submit(
@@ -77,17 +77,17 @@ async def test_invalid_value_is_refused(
     world: World, log: pytest.LogCaptureFixture, name: str
 ) -> None:
     value, status = NAMES[name]
-    assert_problem(await submit(world, named(world, value)), status, log)
+    assert_problem(await submit(world, application_with_name(world, value)), status, log)
 
 
 async def test_valid_value_is_accepted(world: World) -> None:
     """Control: shows that the errors in the other tests are caused by the invalid value."""
-    answer = await submit(world, named(world, '"北京示例网络科技有限公司"'))
+    answer = await submit(world, application_with_name(world, '"北京示例网络科技有限公司"'))
     assert answer.status_code == 201
     assert answer.json()["particulars"]["legal_name_zh"] == "北京示例网络科技有限公司"
 
 
-async def test_repeated_request_content_is_detected(log: pytest.LogCaptureFixture) -> None:
+async def test_echoed_request_content_is_detected(log: pytest.LogCaptureFixture) -> None:
     """Negative control: ``assert_problem`` must detect a response or log line that echoes the request."""
     log.set_level(logging.INFO, "gongyue.access")
     for text, line in ((CANARY, "request"), ("nothing", CANARY)):
@@ -131,7 +131,7 @@ async def test_unknown_field_is_refused(
 async def test_boolean_field_accepts_only_json_booleans(
     world: World, log: pytest.LogCaptureFixture, value: str
 ) -> None:
-    body = named(world, '"示例公司"').replace(
+    body = application_with_name(world, '"示例公司"').replace(
         b'"accepts_rules": true', f'"accepts_rules": {value}'.encode()
     )
     assert_problem(await submit(world, body), 422, log)
@@ -141,7 +141,7 @@ async def test_boolean_field_accepts_only_json_booleans(
 async def test_body_in_another_encoding_is_refused(
     world: World, log: pytest.LogCaptureFixture, encoding: str
 ) -> None:
-    body = named(world, f'"{CANARY}"').decode().encode(encoding)
+    body = application_with_name(world, f'"{CANARY}"').decode().encode(encoding)
     assert_problem(await submit(world, body), 400, log)
 
 
@@ -162,7 +162,7 @@ async def test_body_in_another_encoding_is_refused(
 async def test_wrong_media_type_is_refused(
     world: World, log: pytest.LogCaptureFixture, media_type: str
 ) -> None:
-    answer = await submit(world, named(world, '"示例公司"'), media_type)
+    answer = await submit(world, application_with_name(world, '"示例公司"'), media_type)
     assert_problem(answer, 415, log)
 
 
@@ -178,7 +178,7 @@ async def test_body_with_a_content_encoding_is_refused(
 async def test_body_of_ten_megabytes_is_refused(
     world: World, log: pytest.LogCaptureFixture
 ) -> None:
-    body = named(world, '"' + "x" * 10_000_000 + '"')
+    body = application_with_name(world, '"' + "x" * 10_000_000 + '"')
     assert_problem(await submit(world, body), 413, log)
 
 
@@ -275,7 +275,7 @@ async def test_invalid_audience_is_refused(
         ({"kind": "friends"}, "/audience"),
     ],
 )
-async def test_the_pointer_of_an_error_leads_to_the_field_that_was_sent(
+async def test_error_pointer_matches_the_path_of_the_submitted_field(
     world: World, audience: dict[str, Any], pointer: str
 ) -> None:
     body = a_circular(audience=audience)

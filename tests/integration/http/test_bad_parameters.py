@@ -71,7 +71,7 @@ async def test_invalid_query_parameter_is_refused(
         "' OR 'qq'='qq",
     ],
 )
-async def test_search_term_is_no_pattern_and_no_sql(world: World, term: str) -> None:
+async def test_search_term_is_not_interpreted_as_pattern_or_sql(world: World, term: str) -> None:
     """Punctuation is ignored, and no member's name contains the remaining letters."""
     found = await world.as_(Who.PUBLIC).get("/v1/members", params={"q": term})
     assert found == {"items": [], "next_cursor": None, "total": 0}

@@ -19,7 +19,7 @@ from shared.http.problems import MEDIA_TYPE
 from shared.service import Part
 from tests.support.postgres import TestPostgres
 from tests.support.requests import READS, REQUESTS, Operation
-from tests.support.text_requests import ONCE
+from tests.support.text_requests import FOUNDING_OPERATIONS
 from tests.support.world import Request, World, fresh_services, running_world
 
 pytestmark = pytest.mark.slow
@@ -28,11 +28,11 @@ in_module_loop = pytest.mark.asyncio(loop_scope="module")
 
 ROOT = Path(__file__).parents[3]
 READ_BY_POST = {("cases", "read_oversight_answers")}  # POST keeps the code out of the URL
-ACTS = [operation for operation in REQUESTS if operation not in READS | ONCE]
-ONE_OF_EACH = {service: (service, name) for service, name in reversed(ACTS)}.values()
+WRITES = [operation for operation in REQUESTS if operation not in READS | FOUNDING_OPERATIONS]
+ONE_OF_EACH = {service: (service, name) for service, name in reversed(WRITES)}.values()
 """One write operation per service. This is enough because all operations use the same route class."""
 
-FAULTS = {"P0001": 500, "53100": 503}  # SQLSTATE: any error; disk full
+STATUS_BY_SQLSTATE = {"P0001": 500, "53100": 503}  # SQLSTATE: any error; disk full
 
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'refusal'"
 CONTENT = """
@@ -56,7 +56,7 @@ DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION refuse()
 Content = list[tuple[str, int, str]]
 
 
-class Still(NamedTuple):
+class ApiWithoutWorkers(NamedTuple):
     """The API without background workers, and prepared requests for all reads and one write of each service.
 
     Tests can make commits fail.
@@ -81,7 +81,7 @@ class Still(NamedTuple):
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def still(postgres: TestPostgres) -> AsyncIterator[Still]:
+async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
     """Prepares the requests while all workers run, then restarts only the API."""
     services = await asyncio.to_thread(fresh_services, postgres)
     async with running_world(services) as whole:
@@ -96,40 +96,40 @@ async def still(postgres: TestPostgres) -> AsyncIterator[Still]:
                 tables = (await db.scalars(text(TABLES))).all()
                 for statement in (REFUSAL, REFUSE, *map(TRIGGER.format, tables)):
                     await db.execute(text(statement))
-        yield Still(world, requests)
+        yield ApiWithoutWorkers(world, requests)
 
 
 @in_module_loop
 @pytest.mark.parametrize("operation", ONE_OF_EACH, ids=".".join)
 async def test_failed_commit_gets_an_error_and_stores_nothing(
-    still: Still, operation: Operation
+    api_only: ApiWithoutWorkers, operation: Operation
 ) -> None:
     """The failure is not stored under the idempotency key: a retry with the same key succeeds when commits work
     again.
     """
-    service, request = operation[0], still.requests[operation]
+    service, request = operation[0], api_only.requests[operation]
     key = {"Idempotency-Key": operation[1]}
-    before = await still.content(service)
-    for errcode, status in FAULTS.items():
-        await still.fail_commits(service, errcode)
-        answer = await still.world.send(request, headers=key)
+    before = await api_only.content(service)
+    for errcode, status in STATUS_BY_SQLSTATE.items():
+        await api_only.fail_commits(service, errcode)
+        answer = await api_only.world.send(request, headers=key)
         assert answer.status_code == status, answer.text
         assert answer.headers["content-type"] == MEDIA_TYPE
-        assert await still.content(service) == before
-    health = (await still.world.http.get("/readyz")).json()["services"][service]
+        assert await api_only.content(service) == before
+    health = (await api_only.world.http.get("/readyz")).json()["services"][service]
     assert health["database"] == "full"
-    metrics = (await still.world.http.get("/metrics")).text
+    metrics = (await api_only.world.http.get("/metrics")).text
     assert f'database_full{{service="{service}"}} 1.0' in metrics
-    await still.fail_commits(service, None)
-    answer = await still.world.send(request, headers=key)
+    await api_only.fail_commits(service, None)
+    answer = await api_only.world.send(request, headers=key)
     assert answer.is_success, answer.text
     assert "idempotency-replayed" not in answer.headers
-    assert await still.content(service) != before
+    assert await api_only.content(service) != before
 
 
 @in_module_loop
 async def test_response_that_ignores_a_failed_commit_is_detected(
-    still: Still, monkeypatch: pytest.MonkeyPatch
+    api_only: ApiWithoutWorkers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Negative control: shows that the tests would detect code that ignores a failed commit."""
 
@@ -139,26 +139,26 @@ async def test_response_that_ignores_a_failed_commit_is_detected(
         with suppress(DBAPIError):
             await commit(connection)
 
-    before = await still.content("notifications")
-    await still.fail_commits("notifications", "P0001")
+    before = await api_only.content("notifications")
+    await api_only.fail_commits("notifications", "P0001")
     monkeypatch.setattr(AsyncConnection, "commit", careless)
     (operation,) = (o for o in ONE_OF_EACH if o[0] == "notifications")
-    answer = await still.world.send(still.requests[operation])
+    answer = await api_only.world.send(api_only.requests[operation])
     assert answer.is_success
-    assert await still.content("notifications") == before
+    assert await api_only.content("notifications") == before
     monkeypatch.undo()
-    await still.fail_commits("notifications", None)
+    await api_only.fail_commits("notifications", None)
 
 
 @in_module_loop
-async def test_read_operations_write_nothing(still: Still) -> None:
+async def test_read_operations_write_nothing(api_only: ApiWithoutWorkers) -> None:
     assert {
-        o for o, request in still.requests.items() if request.method == "GET"
+        o for o, request in api_only.requests.items() if request.method == "GET"
     } == READS - READ_BY_POST
-    before = [await still.content(service) for service in still.world.apps]
+    before = [await api_only.content(service) for service in api_only.world.apps]
     for operation in READS:
-        assert (await still.world.send(still.requests[operation])).is_success
-    assert [await still.content(service) for service in still.world.apps] == before
+        assert (await api_only.world.send(api_only.requests[operation])).is_success
+    assert [await api_only.content(service) for service in api_only.world.apps] == before
 
 
 def test_no_dependency_runs_code_after_the_response() -> None:

@@ -19,10 +19,10 @@ async def test_long_responses_are_compressed_for_clients_that_accept_it(world: W
     assert answer.num_bytes_downloaded * 2 < len(plain.content)
     assert answer.headers["etag"] != plain.headers["etag"], "a strong ETag names the same bytes"
     for etag in (plain.headers["etag"], answer.headers["etag"]):
-        assert await is_known(world, path, etag)
+        assert await is_not_modified(world, path, etag)
 
 
-async def test_the_etag_of_a_compressed_response_allows_a_change(world: World) -> None:
+async def test_etag_of_compressed_response_is_accepted_in_if_match(world: World) -> None:
     unit = await world.unit()
     path, full = f"/v1/members/{unit}", world.as_(Who.FULL, unit)
     read = await full.ask("GET", path, headers={"Accept-Encoding": "gzip"})
@@ -32,18 +32,18 @@ async def test_the_etag_of_a_compressed_response_allows_a_change(world: World) -
         await full.ask("PATCH", path, {"legal_name_en": "B"}, headers=seen, expect=status)
 
 
-def compressing(configuration: str) -> str:
+def with_proxy_compression(configuration: str) -> str:
     """Change the gateway configuration so that the proxy compresses responses itself, which makes ETags weak."""
     own = 'Accept-Encoding "";\n gzip on; gzip_types *; gzip_proxied any; gzip_min_length 1'
     return configuration.replace("Accept-Encoding $accepted_encoding", own)
 
 
-async def test_clients_can_change_things_through_a_proxy_that_compresses(world: World) -> None:
+async def test_conditional_requests_work_through_a_compressing_proxy(world: World) -> None:
     unit = await world.unit()
     path, headers = f"/v1/members/{unit}", world.headers(Who.FULL, unit)
     async with (
         listening(world.host) as server,
-        running_gateway(server.port, compressing) as port,
+        running_gateway(server.port, with_proxy_compression) as port,
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}", headers=headers) as http,
     ):
         etag = (await http.get(path)).headers["etag"]
@@ -56,7 +56,7 @@ async def test_clients_can_change_things_through_a_proxy_that_compresses(world: 
             assert changed.status_code == status
 
 
-async def is_known(world: World, path: str, etag: str) -> bool:
+async def is_not_modified(world: World, path: str, etag: str) -> bool:
     """Check whether a conditional GET with this ETag returns 304 and the same ETag."""
     answer: httpx.Response = await world.as_(Who.PUBLIC).ask(
         "GET", path, headers={"If-None-Match": etag}

@@ -46,7 +46,7 @@ async def issuer(tls: ssl.SSLContext) -> AsyncIterator[str]:
         yield f"https://localhost:{server.sockets[0].getsockname()[1]}/jwks"
 
 
-async def test_the_keys_of_the_issuer_are_fetched(
+async def test_issuer_keys_are_fetched_only_if_custom_ca_is_trusted(
     certificates: tuple[ssl.SSLContext, SuiteSettings],
 ) -> None:
     tls, suite = certificates
@@ -56,7 +56,9 @@ async def test_the_keys_of_the_issuer_are_fetched(
             await fetch_key_set(url, tls=SuiteSettings().tls())
 
 
-async def test_email_is_sent(certificates: tuple[ssl.SSLContext, SuiteSettings]) -> None:
+async def test_email_is_sent_only_if_custom_ca_is_trusted(
+    certificates: tuple[ssl.SSLContext, SuiteSettings],
+) -> None:
     tls, suite = certificates
     async with mailbox(tls=tls) as box:
         for settings, outcome in (
@@ -69,7 +71,7 @@ async def test_email_is_sent(certificates: tuple[ssl.SSLContext, SuiteSettings])
             assert answer.outcome is outcome
 
 
-def test_an_empty_file_adds_no_authority(tmp_path: Path) -> None:
+def test_empty_ca_file_is_accepted(tmp_path: Path) -> None:
     """``docker-compose.yml`` mounts an empty file if no CA file is configured."""
     (tmp_path / "empty.pem").touch()
     assert SuiteSettings(ca_file=str(tmp_path / "empty.pem")).tls().check_hostname

@@ -9,14 +9,14 @@ import pytest
 
 from shared.http.server import framing
 from tests.integration.deploy.gateway.test_cache import gateway
-from tests.integration.http.sockets import as_bytes, listening, read_answer
+from tests.integration.http.sockets import as_bytes, listening, read_response
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
-def refusals(world: World) -> dict[int, tuple[str, dict[str, str]]]:
+def rejected_uploads(world: World) -> dict[int, tuple[str, dict[str, str]]]:
     """Return the path and headers of uploads that are rejected before their body is read, by expected status."""
     csv = {"Content-Type": "text/csv"}
     officer, stranger = world.headers(Who.REGISTRAR), world.headers(Who.STRANGER)
@@ -45,7 +45,7 @@ def one_request_a_minute(world: World) -> Iterator[None]:
 
 @pytest.mark.usefixtures("one_request_a_minute")
 @pytest.mark.parametrize(("megabytes", "times"), [(0.1, 8), (2, 8), (20, 1)])
-async def test_a_refused_upload_gets_its_answer_through_the_gateway(
+async def test_rejected_upload_receives_its_error_response_through_the_gateway(
     world: World, megabytes: float, times: int
 ) -> None:
     """The uploads run in threads, so that they are still sending while the service responds."""
@@ -56,7 +56,7 @@ async def test_a_refused_upload_gets_its_answer_through_the_gateway(
             url = http.base_url.join(path)
             return httpx.post(url, content=content, headers=headers, timeout=60).status_code
 
-        for status, request in refusals(world).items():
+        for status, request in rejected_uploads(world).items():
             # Uses up the rate limit.
             await http.get("/v1/proposals", headers=world.headers(Who.SECRETARY))
             answers = [await asyncio.to_thread(upload, *request) for _ in range(times)]
@@ -64,13 +64,15 @@ async def test_a_refused_upload_gets_its_answer_through_the_gateway(
     assert found == {status: {status} for status in found}
 
 
-async def test_a_connection_ends_after_the_request_and_not_after_the_answer(world: World) -> None:
+async def test_connection_stays_open_after_response_until_request_body_is_complete(
+    world: World,
+) -> None:
     """If the connection closed earlier, the client could lose the response, even to a small request."""
     headers = {"Connection": "close", "Content-Length": "3"}
     async with listening(world.host) as server:
         reader, writer = await server.connect()
         writer.write(as_bytes("POST", "/v1/applications", headers))
-        answer = await read_answer(reader)
+        answer = await read_response(reader)
         assert answer is not None
         assert answer.status == 401
         end = asyncio.create_task(reader.read())
@@ -85,7 +87,7 @@ async def test_a_connection_ends_after_the_request_and_not_after_the_answer(worl
 
 
 @pytest.mark.parametrize("limit", ["MOST_SECONDS", "MOST_BYTES"])
-async def test_a_caller_cannot_go_on_for_ever_after_the_answer(
+async def test_draining_request_body_after_response_is_limited_in_time_and_size(
     world: World, monkeypatch: pytest.MonkeyPatch, limit: str
 ) -> None:
     monkeypatch.setattr(framing, limit, 0.2)
@@ -93,7 +95,7 @@ async def test_a_caller_cannot_go_on_for_ever_after_the_answer(
     async with listening(world.host) as server:
         reader, writer = await server.connect()
         writer.write(start)
-        answer = await read_answer(reader)
+        answer = await read_response(reader)
         assert answer is not None
         assert (answer.status, answer.headers["connection"]) == (401, "close")
         if limit == "MOST_BYTES":

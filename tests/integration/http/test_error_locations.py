@@ -16,13 +16,13 @@ PARTICULARS = {
 }
 
 
-async def refused(world: World, who: Who, method: str, path: str, **request: Any) -> Any:
+async def validation_errors(world: World, who: Who, method: str, path: str, **request: Any) -> Any:
     """Send a request that must get 422. Return the problem's code, and the error code for each field or parameter."""
     problem = (await world.as_(who).ask(method, path, expect=422, **request)).json()
     assert all(error["message"] for error in problem["errors"])
-    places = {e.get("parameter", e.get("pointer")): e["code"] for e in problem["errors"]}
-    assert len(places) == len(problem["errors"])
-    return problem["code"], places
+    locations = {e.get("parameter", e.get("pointer")): e["code"] for e in problem["errors"]}
+    assert len(locations) == len(problem["errors"])
+    return problem["code"], locations
 
 
 def application(identifier: object = "91110108QTY458N227", **particulars: object) -> Any:
@@ -69,16 +69,16 @@ def application(identifier: object = "91110108QTY458N227", **particulars: object
         ),
     ],
 )
-async def test_an_application_hears_of_all_its_faults_under_the_type_of_the_first(
+async def test_invalid_application_returns_all_errors_under_the_type_of_the_first(
     world: World, body: Any, code: str, places: dict[str, str]
 ) -> None:
-    found = await refused(world, Who.SECRETARY, "POST", "/v1/applications", json=body)
+    found = await validation_errors(world, Who.SECRETARY, "POST", "/v1/applications", json=body)
     assert found == (code, places)
 
 
 @pytest.mark.parametrize("address", ["nobody", "n" * 65 + "@unit.example"], ids=["no @", "long"])
 @pytest.mark.parametrize(("language", "text"), [("zh", "电子邮箱"), ("en", "e-mail address")])
-async def test_a_wrong_email_address_is_called_one(
+async def test_invalid_email_error_message_mentions_email_address(
     world: World, address: str, language: str, text: str
 ) -> None:
     body, headers = application(contact_email=address), {"Accept-Language": language}
@@ -91,7 +91,9 @@ async def test_a_wrong_email_address_is_called_one(
     assert text in error["message"]
 
 
-async def test_a_sector_is_named_in_chinese_beside_its_key(world: World) -> None:
+async def test_unknown_sector_error_lists_chinese_sector_names_with_their_keys(
+    world: World,
+) -> None:
     answer = await world.as_(Who.PUBLIC).ask(
         "GET", "/v1/members?sector=bakery", headers={"Accept-Language": "zh"}, expect=422
     )
@@ -100,10 +102,12 @@ async def test_a_sector_is_named_in_chinese_beside_its_key(world: World) -> None
     assert "（access_service）" in error["message"]
 
 
-async def test_the_sector_of_a_circular_is_named_with_what_it_lacks(world: World) -> None:
+async def test_unknown_sector_of_circular_is_reported_together_with_missing_fields(
+    world: World,
+) -> None:
     body = {"audience": {"kind": "sector", "sector": "bakery"}}
-    _, places = await refused(world, Who.SECRETARY, "POST", "/v1/circulars", json=body)
-    assert (places["/audience/sector"], places["/title"]) == ("sector_unknown", "missing")
+    _, locations = await validation_errors(world, Who.SECRETARY, "POST", "/v1/circulars", json=body)
+    assert (locations["/audience/sector"], locations["/title"]) == ("sector_unknown", "missing")
 
 
 @pytest.mark.parametrize(
@@ -115,8 +119,8 @@ async def test_the_sector_of_a_circular_is_named_with_what_it_lacks(world: World
         ("POST", "/v1/imports?dry_run=true", "invalid_request", [""]),
     ],
 )
-async def test_a_parameter_or_a_missing_file_is_a_place_too(
+async def test_errors_for_query_parameters_and_missing_files_have_a_location(
     world: World, method: str, path: str, code: str, places: list[str]
 ) -> None:
-    found, at = await refused(world, Who.REGISTRAR, method, path)
+    found, at = await validation_errors(world, Who.REGISTRAR, method, path)
     assert (found, list(at)) == (code, places)

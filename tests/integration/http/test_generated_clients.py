@@ -13,9 +13,9 @@ from pathlib import Path
 import pytest
 
 from tests.integration.http.sockets import listening
-from tests.support.downloads import CACHE, alone_in
+from tests.support.downloads import CACHE, lock_folder
 from tests.support.node import FOLDER, node_with
-from tests.support.proposal_requests import opened
+from tests.support.proposal_requests import proposal_with_open_ballot
 from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -32,13 +32,13 @@ def run(folder: Path, *command: str | Path) -> str:
     return done.stdout
 
 
-def example(folder: Path, name: str) -> str:
+def docs_example(folder: Path, name: str) -> str:
     page = (folder / "docs.html").read_text()
     (text,) = re.findall(f'<pre id="{name}".*?<code>(.*?)</code>', page, re.DOTALL)
     return html.unescape(text)
 
 
-def typescript(folder: Path) -> Command:
+def build_typescript_client(folder: Path) -> Command:
     node = node_with("openapi-typescript@7", "openapi-fetch@0.14.0", "typescript@5")
     modules = folder / "node_modules"
     modules.symlink_to(FOLDER / "node_modules")
@@ -49,35 +49,35 @@ def typescript(folder: Path) -> Command:
     return [node, "client.mjs"]
 
 
-def python(folder: Path) -> Command:
+def build_python_client(folder: Path) -> Command:
     """Generate a Python client and return the command that runs it.
 
     The generator has its own virtual environment, so the client cannot rely on this project's packages.
     """
     own = CACHE / PYTHON_GENERATOR.replace("==", "-")
-    with alone_in(CACHE / "python"):
+    with lock_folder(CACHE / "python"):
         if not (own / "bin/openapi-python-client").exists():
             uv = Path(sys.executable).with_name("uv")
             run(folder, uv, "venv", "--allow-existing", "--python", sys.executable, own)
             run(folder, uv, "pip", "install", "--python", own, PYTHON_GENERATOR)
-    settings = json.loads(example(folder, "python-settings"))
+    settings = json.loads(docs_example(folder, "python-settings"))
     settings["post_hooks"] = []  # the hooks only format the code
     (folder / "config.json").write_text(json.dumps(settings))
-    generator, *options = example(folder, "generate-python").split()
+    generator, *options = docs_example(folder, "generate-python").split()
     run(folder, own / "bin" / generator, *options, "--fail-on-warning")
     run(folder, own / "bin/python", "-m", "compileall", "-q", "gongyue")
     shutil.copy(PROGRAMS / "client.py.txt", folder / "client.py")
     return [own / "bin/python", "client.py"]
 
 
-@pytest.mark.parametrize("generate", [typescript, python])
+@pytest.mark.parametrize("generate", [build_typescript_client, build_python_client])
 async def test_a_generated_client_works(
     world: World, tmp_path: Path, generate: Callable[[Path], Command]
 ) -> None:
     (tmp_path / "openapi.json").write_bytes((await world.http.get("/openapi.json")).content)
     (tmp_path / "docs.html").write_bytes((await world.http.get("/docs")).content)
     program = await asyncio.to_thread(generate, tmp_path)
-    ballot = await opened(world)
+    ballot = await proposal_with_open_ballot(world)
     async with listening(world.host) as api:
         arguments = f"http://127.0.0.1:{api.port}", str(world.bearer(Who.OTHER)), ballot["id"]
         printed = await asyncio.to_thread(run, tmp_path, *program, *arguments)

@@ -12,17 +12,17 @@ from tests.support.world import World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
-OWN = ("date", "x-request-id", "transfer-encoding")
+IGNORED_HEADERS = ("date", "x-request-id", "transfer-encoding")
 """Headers to ignore, because they differ between identical requests or describe how the body is transferred."""
 
 
-async def seen(
+async def status_and_headers(
     http: httpx.AsyncClient, method: str, path: str, headers: Mapping[str, str] = {}
 ) -> tuple[int, dict[str, str]]:
     """Send a request and return the response's status and comparable headers."""
     answer = await http.request(method, path, headers=headers)
     assert method != "HEAD" or not answer.content
-    return answer.status_code, {k: v for k, v in answer.headers.items() if k not in OWN}
+    return answer.status_code, {k: v for k, v in answer.headers.items() if k not in IGNORED_HEADERS}
 
 
 async def test_head_gets_the_status_and_the_headers_of_get(world: World) -> None:
@@ -36,20 +36,22 @@ async def test_head_gets_the_status_and_the_headers_of_get(world: World) -> None
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{server.port}", timeout=30) as http,
     ):
         for path, headers in paths.items():
-            before, head, after = None, None, await seen(http, "GET", path, headers)
+            before, head, after = None, None, await status_and_headers(http, "GET", path, headers)
             while before != after:  # background workers change some resources meanwhile
-                before, head = after, await seen(http, "HEAD", path, headers)
-                after = await seen(http, "GET", path, headers)
+                before, head = after, await status_and_headers(http, "HEAD", path, headers)
+                after = await status_and_headers(http, "GET", path, headers)
             assert head == before, path
 
 
-async def test_head_of_a_page_for_people_is_that_of_get() -> None:
+async def test_head_matches_get_on_portal_pages() -> None:
     async with running_hub() as http:
         for path in ("/", "/en/oversight", "/pages/portal.css", "/docs/problems", "/livez"):
-            assert await seen(http, "HEAD", path) == await seen(http, "GET", path)
+            assert await status_and_headers(http, "HEAD", path) == await status_and_headers(
+                http, "GET", path
+            )
 
 
-async def test_a_refused_method_names_all_that_the_resource_has(world: World) -> None:
+async def test_405_response_lists_all_allowed_methods(world: World) -> None:
     allowed = {"/v1/circulars": "GET, HEAD, POST", "/v1/claims": "POST", "/docs": "GET, HEAD"}
     for path, methods in allowed.items():
         answer = await world.http.request("DELETE", path)

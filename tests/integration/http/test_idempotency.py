@@ -19,7 +19,13 @@ from deploy.demo.caller import Caller, if_match, path_of
 from deploy.issuer import DevelopmentIssuer
 from shared.http import idempotency
 from shared.kernel.actor import Role
-from tests.integration.http.sockets import Answer, Listening, as_bytes, listening, read_answer
+from tests.integration.http.sockets import (
+    LiveServer,
+    RawResponse,
+    as_bytes,
+    listening,
+    read_response,
+)
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.suite import ISSUER
@@ -32,15 +38,15 @@ CONCURRENT = 50
 REPLAYED = "idempotency-replayed"
 
 
-def keyed(key: str) -> dict[str, str]:
+def key_header(key: str) -> dict[str, str]:
     return {"Idempotency-Key": key}
 
 
-def titled(title: str) -> dict[str, Any]:
+def circular_titled(title: str) -> dict[str, Any]:
     return a_circular(title={"zh": title})
 
 
-async def drafts(world: World, title: str) -> list[str]:
+async def draft_ids(world: World, title: str) -> list[str]:
     """Return the ids of the draft circulars with this title."""
     async with world.database("notifications").begin() as tx:
         statement = text("SELECT id FROM circulars WHERE content #>> '{title,zh}' = :title")
@@ -49,14 +55,14 @@ async def drafts(world: World, title: str) -> list[str]:
 
 async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: World) -> None:
     """A check for an existing key followed by an insert would create fifty drafts."""
-    secretary, body = world.as_(Who.SECRETARY), titled("五十次")
+    secretary, body = world.as_(Who.SECRETARY), circular_titled("五十次")
     answers = await asyncio.gather(
         *(
-            secretary.ask("POST", "/v1/circulars", body, expect=201, headers=keyed("fifty"))
+            secretary.ask("POST", "/v1/circulars", body, expect=201, headers=key_header("fifty"))
             for _ in range(50)
         )
     )
-    assert len(await drafts(world, "五十次")) == 1
+    assert len(await draft_ids(world, "五十次")) == 1
     assert len({answer.content for answer in answers}) == 1
     assert sum(answer.headers.get(REPLAYED) == "true" for answer in answers) == 49
     for name in ("etag", "location", "content-type"):
@@ -65,9 +71,9 @@ async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: Wo
 
 async def test_fifty_concurrent_requests_without_a_key_create_fifty_drafts(world: World) -> None:
     """Control test: shows that it is the key that prevents duplicates in the previous test."""
-    secretary, body = world.as_(Who.SECRETARY), titled("五十份")
+    secretary, body = world.as_(Who.SECRETARY), circular_titled("五十份")
     await asyncio.gather(*(secretary.post("/v1/circulars", body, expect=201) for _ in range(50)))
-    assert len(await drafts(world, "五十份")) == 50
+    assert len(await draft_ids(world, "五十份")) == 50
 
 
 async def test_fifty_concurrent_applications_with_one_key_get_the_same_response(
@@ -76,7 +82,7 @@ async def test_fifty_concurrent_applications_with_one_key_get_the_same_response(
     applicant, body = world.as_(Who.APPLICANT), world.an_application()
     answers = await asyncio.gather(
         *(
-            applicant.ask("POST", "/v1/applications", body, expect=201, headers=keyed("apply"))
+            applicant.ask("POST", "/v1/applications", body, expect=201, headers=key_header("apply"))
             for _ in range(50)
         )
     )
@@ -85,45 +91,53 @@ async def test_fifty_concurrent_applications_with_one_key_get_the_same_response(
 
 async def test_key_cannot_be_reused_for_another_body(world: World) -> None:
     secretary = world.as_(Who.SECRETARY)
-    await secretary.post("/v1/circulars", titled("甲"), expect=201, headers=keyed("body"))
-    answer = await secretary.ask("POST", "/v1/circulars", titled("乙"), headers=keyed("body"))
+    await secretary.post(
+        "/v1/circulars", circular_titled("甲"), expect=201, headers=key_header("body")
+    )
+    answer = await secretary.ask(
+        "POST", "/v1/circulars", circular_titled("乙"), headers=key_header("body")
+    )
     assert (answer.status_code, answer.json()["code"]) == (422, "key_used_differently")
-    assert await drafts(world, "乙") == []
+    assert await draft_ids(world, "乙") == []
 
 
 async def test_same_key_is_independent_for_each_user_and_route(world: World) -> None:
     one, another = (world.caller(f"{name}.secretary", Role.SECRETARY) for name in ("li", "wu"))
     for caller in (one, another):
         answer = await caller.ask(
-            "POST", "/v1/circulars", titled("同键"), expect=201, headers=keyed("shared")
+            "POST",
+            "/v1/circulars",
+            circular_titled("同键"),
+            expect=201,
+            headers=key_header("shared"),
         )
         assert REPLAYED not in answer.headers
-    ids = await drafts(world, "同键")
+    ids = await draft_ids(world, "同键")
     assert len(ids) == 2
     for id in ids:
         await one.post(
             f"/v1/circulars/{id}/discarding",
-            headers={**keyed("shared"), "If-Match": '"1-seen"'},
+            headers={**key_header("shared"), "If-Match": '"1-seen"'},
         )
 
 
 @pytest.mark.parametrize("key", ["k" * 10_240, "k" * 256, "", "two words"])
-async def test_malformed_key_is_refused(world: World, key: str) -> None:
+async def test_malformed_key_is_rejected(world: World, key: str) -> None:
     answer = await world.as_(Who.SECRETARY).ask(
-        "POST", "/v1/circulars", titled("坏键"), headers=keyed(key)
+        "POST", "/v1/circulars", circular_titled("坏键"), headers=key_header(key)
     )
     assert (answer.status_code, answer.json()["code"]) == (400, "key_malformed")
-    assert await drafts(world, "坏键") == []
+    assert await draft_ids(world, "坏键") == []
 
 
-async def test_refusal_is_not_stored_under_the_key(world: World) -> None:
+async def test_error_response_is_not_stored_under_the_key(world: World) -> None:
     made, legal = await world.application(), world.as_(Who.LEGAL)
     sign = f"{path_of(made)}/instrument"
-    refused = await legal.ask("POST", sign, headers=keyed("sign"))
+    refused = await legal.ask("POST", sign, headers=key_header("sign"))
     assert refused.status_code == 409
     approval = f"{path_of(made)}/approval"
     await world.as_(Who.REGISTRAR).post(approval, headers=if_match(made))
-    signed = await legal.ask("POST", sign, headers=keyed("sign"))
+    signed = await legal.ask("POST", sign, headers=key_header("sign"))
     assert (signed.status_code, REPLAYED in signed.headers) == (200, False)
 
 
@@ -134,7 +148,9 @@ async def test_removed_representative_gets_no_replay(world: World) -> None:
     path = f"/v1/members/{unit}/representatives"
 
     async def appoint() -> httpx.Response:
-        return await representative.ask("POST", path, a_mandate("qian"), headers=keyed("appoint"))
+        return await representative.ask(
+            "POST", path, a_mandate("qian"), headers=key_header("appoint")
+        )
 
     assert (await appoint()).status_code == 201
     assert (await appoint()).headers[REPLAYED] == "true"
@@ -150,11 +166,13 @@ async def test_removed_representative_gets_no_replay_from_a_service_with_a_roste
     path = f"{await world.notice()}/acknowledgement"
     representative = world.caller("sun", member=world.own)
     for replayed in (None, "true"):
-        answer = await representative.ask("POST", path, expect=200, headers=keyed("acknowledge"))
+        answer = await representative.ask(
+            "POST", path, expect=200, headers=key_header("acknowledge")
+        )
         assert answer.headers.get(REPLAYED) == replayed
     await world.as_(Who.FULL).post(f"{mandate}/removal")
     await world.roster()
-    answer = await representative.ask("POST", path, headers=keyed("acknowledge"))
+    answer = await representative.ask("POST", path, headers=key_header("acknowledge"))
     assert answer.status_code == 404
 
 
@@ -162,7 +180,8 @@ async def test_response_with_a_secret_is_not_stored(world: World) -> None:
     registrar = world.as_(Who.REGISTRAR)
     path = f"/v1/members/{await world.imported()}/claim-code"
     answers = [
-        await registrar.ask("POST", path, expect=201, headers=keyed("secret")) for _ in range(2)
+        await registrar.ask("POST", path, expect=201, headers=key_header("secret"))
+        for _ in range(2)
     ]
     assert all(answer.headers["cache-control"] == "no-store" for answer in answers)
     assert not any(REPLAYED in answer.headers for answer in answers)
@@ -177,11 +196,13 @@ async def test_retry_gets_409_while_the_first_request_is_running(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(idempotency, "WAIT_MILLISECONDS", 50)
-    secretary, body = world.as_(Who.SECRETARY), titled("稍候")
+    secretary, body = world.as_(Who.SECRETARY), circular_titled("稍候")
     async with world.database("notifications").begin() as tx:
         await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))
         both = [
-            asyncio.create_task(secretary.ask("POST", "/v1/circulars", body, headers=keyed("slow")))
+            asyncio.create_task(
+                secretary.ask("POST", "/v1/circulars", body, headers=key_header("slow"))
+            )
             for _ in range(2)
         ]
         done, running = await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
@@ -196,10 +217,10 @@ async def test_retry_gets_409_while_the_first_request_is_running(
 async def test_clients_that_disconnect_and_retry_create_one_draft_each(
     world: World, caplog: pytest.LogCaptureFixture
 ) -> None:
-    draw, answers = random.Random(25), dict[str, Answer]()
+    rng, answers = random.Random(25), dict[str, RawResponse]()
     turn = asyncio.Semaphore(CONCURRENT)
 
-    async def retry_until_answered(server: Listening, title: str) -> None:
+    async def retry_until_answered(server: LiveServer, title: str) -> None:
         request = as_bytes(
             "POST",
             "/v1/circulars",
@@ -208,27 +229,27 @@ async def test_clients_that_disconnect_and_retry_create_one_draft_each(
                 "Content-Type": "application/json",
                 "Idempotency-Key": f"cut-{title[2:]}",
             },
-            json.dumps(titled(title)).encode(),
+            json.dumps(circular_titled(title)).encode(),
         )
         while title not in answers:
             async with turn:
                 await attempt(server, title, request)
 
-    async def attempt(server: Listening, title: str, request: bytes) -> None:
+    async def attempt(server: LiveServer, title: str, request: bytes) -> None:
         reader, writer = await server.connect()
-        if draw.random() < 0.5:
+        if rng.random() < 0.5:
             await cut(writer, request)
             return
         writer.write(request)
-        answer = await read_answer(reader)
+        answer = await read_response(reader)
         if answer is not None and answer.status == 201:
             answers[title] = answer
         writer.close()
 
     async def cut(writer: asyncio.StreamWriter, request: bytes) -> None:
-        is_whole = draw.random() < 0.7
-        writer.write(request if is_whole else request[: draw.randrange(len(request))])
-        await asyncio.sleep(draw.uniform(0, 0.05))
+        is_whole = rng.random() < 0.7
+        writer.write(request if is_whole else request[: rng.randrange(len(request))])
+        await asyncio.sleep(rng.uniform(0, 0.05))
         writer.transport.abort()
 
     titles = [f"断线{number}" for number in range(CLIENTS)]
@@ -261,14 +282,14 @@ async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_r
     options = ["--database", url, "--keys", str(tmp_path / "keys.json")]
     async with running_world(services, parts=[], issuer=issuer) as world:
         body = world.an_application()
-        async with process(*options, "--mortal") as http:
+        async with membership_process(*options, "--mortal") as http:
             with pytest.raises(httpx.TransportError):
                 await Caller(http, world.bearer(Who.APPLICANT)).post(
-                    "/v1/applications", body, headers=keyed("killed")
+                    "/v1/applications", body, headers=key_header("killed")
                 )
-        async with process(*options) as http:
+        async with membership_process(*options) as http:
             answer = await Caller(http, world.bearer(Who.APPLICANT)).ask(
-                "POST", "/v1/applications", body, expect=201, headers=keyed("killed")
+                "POST", "/v1/applications", body, expect=201, headers=key_header("killed")
             )
         assert answer.headers[REPLAYED] == "true"
         async with world.database("membership").begin() as tx:
@@ -277,7 +298,7 @@ async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_r
 
 
 @asynccontextmanager
-async def process(*options: str) -> AsyncIterator[httpx.AsyncClient]:
+async def membership_process(*options: str) -> AsyncIterator[httpx.AsyncClient]:
     """Run membership in a separate process until the block ends or the process kills itself."""
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]

@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from tests.support import large_inputs as large
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.cost import executed_lines, peak_megabytes
 from tests.support.eventually import eventually
 from tests.support.proposal_requests import draft_proposal
@@ -19,7 +19,9 @@ UNKNOWN = dict.fromkeys((f"x{name}" for name in large.names(900)), 0)
 
 async def a_reply(world: World, questions: int, body: object) -> Request:
     audience = {"kind": "members", "members": [world.own]}
-    circular = await world.circular("issue", audience=audience, reply_slip=large.slip(questions))
+    circular = await world.circular(
+        "issue", audience=audience, reply_slip=large.reply_slip(questions)
+    )
     (notice,) = (await world.as_(Who.SECRETARY).get(f"/v1/notices?about_id={circular['id']}"))[
         "items"
     ]
@@ -27,7 +29,7 @@ async def a_reply(world: World, questions: int, body: object) -> Request:
 
 
 @pytest.mark.parametrize(("questions", "value"), [(1_000, []), (1, "x")])
-async def test_a_reply_with_100_000_errors_gets_a_short_answer(
+async def test_reply_with_100_000_errors_gets_a_short_response(
     world: World, questions: int, value: object
 ) -> None:
     request = await a_reply(world, questions, large.answers(value, 100))
@@ -58,13 +60,13 @@ async def test_the_first_errors_of_a_long_list_are_reported(world: World) -> Non
 
 
 async def test_a_convention_is_parsed_off_the_event_loop(world: World) -> None:
-    body = an_import(text=large.convention(30_000), title={"zh": "示例公约"})
+    body = convention_import_body(text=large.convention(30_000), title={"zh": "示例公约"})
     with executed_lines("text_import/domain") as lines:
         await world.as_(Who.SECRETARY).post("/v1/convention/imports?dry_run=true", body, 201)
     assert lines.value == 0
 
 
-async def test_a_workbook_that_expands_too_far_is_refused_as_too_large(world: World) -> None:
+async def test_workbook_that_expands_beyond_the_size_limit_is_rejected(world: World) -> None:
     registrar, file = world.as_(Who.REGISTRAR), large.merged_notes(rows=100)
 
     async def checked(query: str) -> list[str]:

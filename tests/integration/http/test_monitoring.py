@@ -19,7 +19,7 @@ from shared.http.server.metrics import Metrics
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.receiving import Reply, receiving
+from tests.support.receiving import Reply, running_receiver
 from tests.support.requests import REQUESTS
 from tests.support.tools import ToolMissing, find_tool
 from tests.support.world import Who, World
@@ -32,7 +32,7 @@ CLOCK_AHEAD = """
 CREATE FUNCTION public.clock_timestamp() RETURNS timestamptz LANGUAGE sql VOLATILE AS
 'SELECT pg_catalog.clock_timestamp() + interval ''8 hours'''
 """
-OF_PROMETHEUS = {"histogram_quantile", "resident_memory"}
+PROMETHEUS_BUILTINS = {"histogram_quantile", "resident_memory"}
 
 
 def expressions(value: Any) -> Iterator[str]:
@@ -61,7 +61,7 @@ async def test_alerts_and_dashboard_use_existing_metrics(world: World) -> None:
     assert [name for name in used if not re.search(rf"^{name}\b", exposed, re.MULTILINE)] == []
 
 
-async def test_alerts_fire_if_somebody_must_act_and_only_then() -> None:
+async def test_alerts_fire_only_when_an_operator_must_act() -> None:
     try:
         promtool = await asyncio.to_thread(find_tool, "promtool")
     except ToolMissing as missing:
@@ -74,7 +74,7 @@ async def test_alerts_fire_if_somebody_must_act_and_only_then() -> None:
     assert not testing.returncode, failures.decode()
 
 
-async def test_metrics_say_that_the_database_is_down(postgres: TestPostgres) -> None:
+async def test_metrics_report_database_outage(postgres: TestPostgres) -> None:
     """The metrics endpoint must not fail, because Prometheus would then report the service itself as down."""
     url = await asyncio.to_thread(postgres.new_database)
     database = Database(url, zone=ZONE)
@@ -109,7 +109,7 @@ async def test_traces_follow_a_request_to_its_events_and_contain_no_ids(
 ) -> None:
     """Oversight reports (complaints about the association itself) are not traced at all."""
     monkeypatch.setattr(tracing, "_tracers", {})
-    async with receiving(lambda _: Reply(200)) as server:
+    async with running_receiver(lambda _: Reply(200)) as server:
         provider = tracing.export_traces("test", server.url("v1/traces"))
         oversight = await REQUESTS["cases", "file_oversight_report"](world)
         await world.send(oversight)

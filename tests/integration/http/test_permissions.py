@@ -20,14 +20,14 @@ from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
 from tests.support.documented import document_of
 from tests.support.requests import REQUESTS, Operation
-from tests.support.text_requests import ONCE
+from tests.support.text_requests import FOUNDING_OPERATIONS
 from tests.support.world import Request, Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 
 ID = re.compile(r"(?<=_)[0-9a-f]{32}")
 REQUEST_ID = re.compile(rb',"request_id":"[^"]+"')
-OF_A_MEMBER = [
+MEMBER_OPERATIONS = [
     operation
     for operation in REQUESTS
     if row_of(operation)[Who.LEGAL] == 422  # the request must specify a member
@@ -37,7 +37,9 @@ OF_A_MEMBER = [
 ]
 
 
-async def differences(world: World, operation: Operation, callers: Iterable[Who]) -> list[str]:
+async def status_mismatches(
+    world: World, operation: Operation, callers: Iterable[Who]
+) -> list[str]:
     """Return a message for each of the ``callers`` whose response status differs from the permission table.
 
     Each request that is expected to change data gets fresh data.
@@ -48,16 +50,16 @@ async def differences(world: World, operation: Operation, callers: Iterable[Who]
         acts = expected[who] < 400 and shared.method != "GET"
         answer = await world.send(await fresh(world) if acts else shared, who)
         if answer.status_code != expected[who]:
-            found.append(described(answer, who, expected[who]))
+            found.append(mismatch_message(answer, who, expected[who]))
     return found
 
 
-def described(answer: httpx.Response, who: Who, expected: int) -> str:
+def mismatch_message(answer: httpx.Response, who: Who, expected: int) -> str:
     sent = f"{answer.request.method} {answer.request.url.path} by {who}"
     return f"{sent}: expected {expected}, got {answer.status_code}: {answer.text[:300]}"
 
 
-def documented(world: World) -> set[Operation]:
+def documented_operations(world: World) -> set[Operation]:
     """Return all operations in the OpenAPI documents."""
     return {
         (service, operation["operationId"].removesuffix(f"_of_{service}"))
@@ -67,8 +69,8 @@ def documented(world: World) -> set[Operation]:
     }
 
 
-async def test_every_operation_has_a_row_and_a_request(world: World) -> None:
-    operations = documented(world)
+async def test_every_operation_has_a_permission_row_and_a_sample_request(world: World) -> None:
+    operations = documented_operations(world)
     assert set(REQUESTS) == operations
     assert set(AUTHORITY) == {name for _, name in operations}
 
@@ -89,7 +91,7 @@ async def test_no_route_is_undocumented(world: World) -> None:
         routers = app.state.service.all_routers()
         declared = {(service, route.name) for router in routers for route in router.routes}
         assert len(declared) > 10
-        assert declared == {known for known in documented(world) if known[0] == service}
+        assert declared == {known for known in documented_operations(world) if known[0] == service}
         plain = {route.path for route in app.routes if type(route) is Route}
         assert plain == {"/livez", "/readyz", "/metrics"}
 
@@ -105,11 +107,11 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
 ) -> None:
     """Tests all callers that must be rejected, and one caller for each success status."""
     request, expected = await REQUESTS[operation](world), row_of(operation)
-    await check_refused(world, operation, request)
-    if operation in OF_A_MEMBER:
-        await check_left(world, operation, request)
+    await check_rejected_callers(world, operation, request)
+    if operation in MEMBER_OPERATIONS:
+        await check_former_member(world, operation, request)
     accepted = {status: who for who, status in expected.items() if status < 400}
-    if operation not in ONCE:
+    if operation not in FOUNDING_OPERATIONS:
         answer = await world.send(request)
         assert answer.is_success, answer.text
         check_response(documents, operation, answer)
@@ -118,23 +120,23 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
     for status, who in accepted.items():
         again = request if request.method == "GET" else await REQUESTS[operation](world)
         answer = await world.send(again, who)
-        assert answer.status_code == status, described(answer, who, status)
+        assert answer.status_code == status, mismatch_message(answer, who, status)
 
 
-async def check_refused(world: World, operation: Operation, request: Request) -> None:
+async def check_rejected_callers(world: World, operation: Operation, request: Request) -> None:
     """Check that each unauthorized caller gets the error status in the permission table.
 
     A hidden resource must return the same body and headers as a missing one, so that nothing reveals that it exists.
     """
     refused = {who: status for who, status in row_of(operation).items() if status >= 400}
-    absent = await missing(world, request) if 404 in refused.values() else ()
+    absent = await not_found_response(world, request) if 404 in refused.values() else ()
     for who, status in refused.items():
         answer = await world.send(request, who)
-        assert answer.status_code == status, described(answer, who, status)
+        assert answer.status_code == status, mismatch_message(answer, who, status)
         assert status != 404 or comparable(answer) == absent, who
 
 
-async def missing(world: World, request: Request) -> tuple[Any, ...]:
+async def not_found_response(world: World, request: Request) -> tuple[Any, ...]:
     """Return the response that an authorized caller gets for a resource that does not exist."""
     elsewhere, ids = ID.subn("f" * 32, request.path)
     if not ids:
@@ -142,7 +144,7 @@ async def missing(world: World, request: Request) -> tuple[Any, ...]:
     return comparable(await world.send(replace(request, path=elsewhere, own="")))
 
 
-async def check_left(world: World, operation: Operation, request: Request) -> None:
+async def check_former_member(world: World, operation: Operation, request: Request) -> None:
     """Check that the representative of a former member cannot act for that unit."""
     path = request.path.replace(request.own or world.own, world.left)
     answer = await world.send(
@@ -162,11 +164,11 @@ async def check_left(world: World, operation: Operation, request: Request) -> No
 async def test_every_caller_gets_the_status_in_the_table(
     world: World, operation: Operation
 ) -> None:
-    found = await differences(world, operation, Who)
+    found = await status_mismatches(world, operation, Who)
     assert not found, "\n".join(found)
 
 
-async def test_mandate_of_another_unit_is_not_found_under_the_own_unit(world: World) -> None:
+async def test_mandate_of_another_unit_is_not_found_under_the_callers_unit(world: World) -> None:
     registrar, full = world.as_(Who.REGISTRAR), world.as_(Who.FULL)
     (foreign,) = (await registrar.get(f"/v1/members/{world.other}/representatives"))["items"]
     path = f"/v1/members/{world.own}/representatives/{foreign['id']}"
@@ -184,7 +186,7 @@ async def test_routes_without_access_control_are_detected(
     for operation in (("notifications", "issue_circular"), ("membership", "read_import")):
         request = await REQUESTS[operation](world)
         with pytest.raises(AssertionError, match=r"expected 40\d, got 20\d"):
-            await check_refused(world, operation, request)
+            await check_rejected_callers(world, operation, request)
 
 
 def comparable(answer: httpx.Response) -> tuple[Any, ...]:

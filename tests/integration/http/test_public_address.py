@@ -13,14 +13,14 @@ from pydantic import SecretStr
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from deploy.gateway.hub import create_hub
-from services.notifications.notices.wording import PUBLIC_TYPES, announcement_of
+from services.notifications.notices.wording import PUBLIC_TYPES, render_announcement
 from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import MEMBER, TOKEN
 from services.signin.by_mail import create_provider
 from shared.contracts.catalog import CATALOG
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
-from tests.support.announcements import announced
+from tests.support.announcements import example_event
 from tests.support.gateway import running_gateway
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
@@ -36,16 +36,16 @@ DOCUMENTS = (
     "/v1/feed.atom",
     "/issuer/.well-known/openid-configuration",
 )
-NO_PAGES = {"/metrics", "/readyz", "/v1/log/1", "/issuer"}
+SKIPPED_PATHS = {"/metrics", "/readyz", "/v1/log/1", "/issuer"}
 """Paths that the crawler skips. The first two are for operators, and the others are only URL prefixes."""
 
-OWN_RECEIVER = "http://127.0.0.1:3000/"
+EXAMPLE_RECEIVER_URL = "http://127.0.0.1:3000/"
 """The URL of the sample webhook receiver in the examples of ``/docs/webhooks``."""
 
 SLASHES = ("/zh", "/zh/members/", "/en/convention/?since=1", "/docs/")
 
 
-def by_path(containers: Mapping[str, ASGIApp], hub: ASGIApp | None = None) -> ASGIApp:
+def route_by_path(containers: Mapping[str, ASGIApp], hub: ASGIApp | None = None) -> ASGIApp:
     """Return an ASGI app that routes each request to a container by its first path segment."""
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
@@ -68,18 +68,18 @@ async def deployment(
     key = tmp_path_factory.mktemp("issuer") / "key.json"
     issuer = create_provider(key, suite, mail, httpx.ASGITransport(world.host))
     containers = {"issuer": issuer, "v1": world.host, "operations": world.host}
-    hub = create_hub(services, httpx.ASGITransport(by_path(containers)))
+    hub = create_hub(services, httpx.ASGITransport(route_by_path(containers)))
 
     async with (
         hub.router.lifespan_context(hub),
-        listening(by_path(containers, hub)) as server,
+        listening(route_by_path(containers, hub)) as server,
         running_gateway(server.port) as port,
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{port}", timeout=60) as http,
     ):
         yield http
 
 
-class Reader:
+class Crawler:
     """A crawler that follows links and redirects, and visits each path pattern once.
 
     ``seen`` holds the visited paths, with ids replaced by ``*``. ``errors`` lists broken links and responses that
@@ -91,7 +91,7 @@ class Reader:
         self._headers = {"Cookie": cookies}
         if token:  # spreadsheet links point to the API, which does not accept cookies
             self._headers["Authorization"] = f"Bearer {token}"
-        self.seen = {*NO_PAGES}
+        self.seen = {*SKIPPED_PATHS}
         self.errors: list[str] = []
         self._found_on: dict[str, str] = {}
 
@@ -112,7 +112,7 @@ class Reader:
 
         Query strings are removed from the links in the body, because their variations are endless.
         """
-        text = f"{answer.headers} {answer.text}".replace(OWN_RECEIVER, "")
+        text = f"{answer.headers} {answer.text}".replace(EXAMPLE_RECEIVER_URL, "")
         if answer.status_code == 404 or answer.is_server_error or "127.0.0.1:" in text:
             self.errors.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")
         if "location" in answer.headers:
@@ -126,11 +126,11 @@ class Reader:
 
 
 @pytest.mark.parametrize("who", [Who.PUBLIC, Who.FULL, Who.REGISTRAR])
-async def test_every_address_leads_to_the_public_one(
+async def test_all_links_work_and_use_the_public_url(
     world: World, deployment: httpx.AsyncClient, who: Who
 ) -> None:
     cookies = f"{TOKEN}={world.bearer(who) or ''}; {MEMBER}={world.own}"
-    reader = Reader(deployment, cookies, world.bearer(who))
+    reader = Crawler(deployment, cookies, world.bearer(who))
     await reader.follow(["/", "/docs", "/sign-in", *DOCUMENTS, *SLASHES])
     assert reader.seen.issuperset({"/zh/members/*", "/en/convention", "/issuer/authorize"})
     if who is Who.FULL:
@@ -146,7 +146,7 @@ async def test_every_address_leads_to_the_public_one(
 async def test_a_page_in_the_feed_redirects_a_client_that_prefers_json(
     deployment: httpx.AsyncClient, type_: str
 ) -> None:
-    resource = announcement_of(announced(CATALOG[type_].event), SUITE.organ_zone).link
+    resource = render_announcement(example_event(CATALOG[type_].event), SUITE.organ_zone).link
     page = resource.replace("/v1/", "/zh/", 1)
     for accept in ("application/json", "*/*", "application/json, text/plain, */*", "text/html"):
         answer = await deployment.get(page, headers={"Accept": accept})

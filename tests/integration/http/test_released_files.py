@@ -50,7 +50,7 @@ async def test_metrics_have_their_released_names_and_labels(world: World) -> Non
     assert missing == []
 
 
-async def test_a_released_member_list_is_accepted(world: World) -> None:
+async def test_member_list_in_a_released_format_is_accepted(world: World) -> None:
     registrar, file = world.as_(Who.REGISTRAR), (FOLDER / "members.csv").read_bytes()
     headers = {"Content-Type": "text/csv"}
     path = "/v1/imports?dry_run=true"

@@ -16,12 +16,12 @@ from schemathesis.checks import CHECKS, load_all_checks
 from tests.integration.http.api_documents import documents_of, operation_id_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests import REQUESTS, Operation
-from tests.support.world import Request, Who, World, peopled_world
+from tests.support.world import Request, Who, World, populated_world
 
 pytestmark = pytest.mark.slow
 
 CALLERS = [Who.PUBLIC, Who.REGISTRAR, Who.SECRETARY, Who.FULL]
-LEFT_OUT = {
+EXCLUDED_CHECKS = {
     "positive_data_acceptance": "a request that fits the schema may still break a rule",
     "missing_required_header": "the other HTTP tests cover required headers",
     "unsupported_method": "sends additional requests; the other HTTP tests cover this",
@@ -30,7 +30,7 @@ LEFT_OUT = {
     "ensure_resource_availability": "test_permissions covers this",
     "use_after_free": "each request uses a new resource; other tests cover deletion",
 }
-LEFT_OUT_OF = {
+EXCLUDED_CHECKS_BY_OPERATION = {
     "import_members": {"negative_data_rejection": "any text is valid CSV according to the schema"}
 }
 UNIX_TIME = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?")
@@ -40,7 +40,7 @@ UNIX_TIME = re.compile(r"[-+]?[\d.]+(e[-+]?\d+)?")
 """
 
 
-class Running:
+class RunningServices:
     """A synchronous wrapper around the running services. The event loop runs only during a request."""
 
     def __init__(self, runner: asyncio.Runner, world: World) -> None:
@@ -65,18 +65,18 @@ class Running:
 
 
 @pytest.fixture(scope="module")
-def running(postgres: TestPostgres) -> Iterator[Running]:
+def running(postgres: TestPostgres) -> Iterator[RunningServices]:
     """The running services and their event loop."""
     with asyncio.Runner() as runner:
-        opened = peopled_world(postgres)
-        yield Running(runner, runner.run(opened.__aenter__()))
+        opened = populated_world(postgres)
+        yield RunningServices(runner, runner.run(opened.__aenter__()))
         runner.run(opened.__aexit__(None, None, None))
 
 
 @pytest.mark.parametrize("operation", REQUESTS, ids=".".join)
 @pytest.mark.parametrize("examples", [2, pytest.param(100, marks=pytest.mark.soak)])
 def test_any_request_gets_a_documented_response(
-    running: Running, operation: Operation, examples: int
+    running: RunningServices, operation: Operation, examples: int
 ) -> None:
     """Sends valid and invalid requests, to an existing resource and to a missing one."""
     service, name = operation
@@ -100,7 +100,9 @@ def test_any_request_gets_a_documented_response(
             answer = running.send(case, who, good.own)
             # A 413 means that the body was not read.
             if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:
-                case.validate_response(answer, excluded_checks=left_out(name, answer.request.url))
+                case.validate_response(
+                    answer, excluded_checks=checks_to_exclude(name, answer.request.url)
+                )
 
         try:
             check_response()
@@ -120,10 +122,10 @@ def parameters(template: str, path: str) -> dict[str, str]:
     return matched.groupdict()
 
 
-def left_out(operation: str, url: httpx.URL) -> list[Any]:
+def checks_to_exclude(operation: str, url: httpx.URL) -> list[Any]:
     """Return the built-in Schemathesis checks that do not apply to this request."""
     load_all_checks()
-    names = {*LEFT_OUT, *LEFT_OUT_OF.get(operation, {})}
+    names = {*EXCLUDED_CHECKS, *EXCLUDED_CHECKS_BY_OPERATION.get(operation, {})}
     if any(UNIX_TIME.fullmatch(value) for value in url.params.get_list("changed_since")):
         names.add("negative_data_rejection")
     return [check for check in CHECKS.get_all() if check.__name__ in names]

@@ -6,7 +6,7 @@ import io
 import openpyxl
 import pytest
 
-from shared.http.lists_as_sheets import MARK, RELEASED
+from shared.http.lists_as_sheets import BYTE_ORDER_MARK, RELEASED
 from shared.http.spreadsheet import CSV, XLSX
 from tests.released.surface import RELEASES
 from tests.support.requests import REQUESTS, Operation
@@ -14,7 +14,7 @@ from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
-ALWAYS_WHOLE = {
+UNPAGINATED = {
     "list_application_documents",
     "list_officer_names",
     "list_own_votes",
@@ -23,28 +23,30 @@ ALWAYS_WHOLE = {
 }
 QUEUES = {"list_incoming_events", "list_outgoing_events"}
 """Lists that workers drain between requests. Only the items that remain must appear in the exports."""
-SEALED = "list_oversight_reports"
+ENCRYPTED_LIST = "list_oversight_reports"
 """This list's export is limited to ten items, so it is tested separately with its own database."""
 
 LISTS = [
     operation
     for operation in REQUESTS
     if operation[1].startswith(("list_", "search_", "find_"))
-    and operation[1] not in {*ALWAYS_WHOLE, SEALED}
+    and operation[1] not in {*UNPAGINATED, ENCRYPTED_LIST}
 ]
 
 
 @pytest.mark.parametrize("operation", LISTS, ids=".".join)
-async def test_every_list_is_a_spreadsheet(world: World, operation: Operation) -> None:
+async def test_every_list_can_be_exported_as_csv_and_xlsx(
+    world: World, operation: Operation
+) -> None:
     request = await REQUESTS[operation](world)
     found = (await world.send(request, request.by)).json()
     file = await world.send(request, request.by, {"Accept": CSV})
     assert file.status_code == 200, file.text
     assert file.headers["content-disposition"].endswith('.csv"')
     is_new = ".".join(operation) not in RELEASES["aa3fd47"]["csv files"]
-    assert file.text.startswith(MARK) == is_new
-    rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(MARK), newline="")))
-    columns = next(csv.reader(file.text.removeprefix(MARK).splitlines()))
+    assert file.text.startswith(BYTE_ORDER_MARK) == is_new
+    rows = list(csv.DictReader(io.StringIO(file.text.removeprefix(BYTE_ORDER_MARK), newline="")))
+    columns = next(csv.reader(file.text.removeprefix(BYTE_ORDER_MARK).splitlines()))
     assert columns
     if released := RELEASED.get(operation[1]):
         assert columns == sorted(columns, key=lambda name: not released.fullmatch(name))
@@ -59,13 +61,13 @@ async def test_every_list_is_a_spreadsheet(world: World, operation: Operation) -
     assert sheet.max_row >= in_file + 1
 
 
-async def test_no_list_with_pages_is_left_out(world: World) -> None:
+async def test_lists_exempt_from_export_are_not_paginated(world: World) -> None:
     for operation in REQUESTS:
-        if operation[1] in ALWAYS_WHOLE:
+        if operation[1] in UNPAGINATED:
             assert "next_cursor" not in (await world.send(await REQUESTS[operation](world))).json()
 
 
-async def test_a_spreadsheet_has_all_items_with_the_filter_of_the_caller(world: World) -> None:
+async def test_export_applies_the_filter_and_ignores_the_page_limit(world: World) -> None:
     for _ in range(3):
         await world.imported()
     public = world.as_(Who.PUBLIC)
@@ -79,7 +81,9 @@ async def test_a_spreadsheet_has_all_items_with_the_filter_of_the_caller(world: 
 
 
 @pytest.mark.parametrize("path", ["/v1/members", "/v1/proposals", "/v1/membership-figures"])
-async def test_a_spreadsheet_is_only_for_who_prefers_it_to_json(world: World, path: str) -> None:
+async def test_spreadsheet_is_returned_only_if_accept_header_prefers_it_to_json(
+    world: World, path: str
+) -> None:
     for accept, expected in {
         f"{CSV}, {XLSX}, application/json": "application/json",
         "application/json, text/csv;q=0.5": "application/json",

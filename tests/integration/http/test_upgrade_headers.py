@@ -7,7 +7,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from tests.integration.http.sockets import Listening, as_bytes, listening, read_answer
+from tests.integration.http.sockets import LiveServer, as_bytes, listening, read_response
 from tests.support.documented import document_of
 from tests.support.gateway import running_gateway
 from tests.support.real_log import log_to_stderr
@@ -25,7 +25,7 @@ JAVA = {
 
 LENGTH, CHUNKED = {"Content-Length": "4"}, {"Transfer-Encoding": "chunked"}
 CHUNKS = b"1\r\na\r\n3;note=x\r\nbcd\r\n0\r\nTrailer: x\r\n\r\n"
-FORMS = {
+REQUEST_VARIANTS = {
     "Java's client": ("POST", {**JAVA, **LENGTH}, b"abcd"),
     "Java's client with a stream": ("POST", {**JAVA, **CHUNKED}, CHUNKS),
     "offer of WebSockets": (
@@ -48,15 +48,15 @@ async def echo(scope: Scope, receive: Receive, send: Send) -> None:
     await Response(body)(scope, receive, send)
 
 
-@pytest.mark.parametrize("name", FORMS)
-async def test_a_body_arrives_whole_and_so_does_the_next_request(name: str) -> None:
-    method, headers, body = FORMS[name]
+@pytest.mark.parametrize("name", REQUEST_VARIANTS)
+async def test_body_and_next_pipelined_request_arrive_intact(name: str) -> None:
+    method, headers, body = REQUEST_VARIANTS[name]
     sent = as_bytes(method, "/", headers) + body + as_bytes("POST", "/", {}, b"next")
     async with listening(echo) as server, running_gateway(server.port) as gateway_port:
-        for place in (server, Listening(gateway_port)):
+        for place in (server, LiveServer(gateway_port)):
             reader, writer = await place.connect()
             writer.write(sent)
-            answers = [await read_answer(reader) for _ in range(2 + ("Expect" in headers))]
+            answers = [await read_response(reader) for _ in range(2 + ("Expect" in headers))]
             writer.close()
             bodies = [answer and answer.body for answer in answers]
             assert bodies[-2:] == [b"abcd", b"next"]
@@ -87,7 +87,7 @@ async def test_every_route_gets_the_body_that_javas_client_sends(world: World) -
     assert set(refused.values()) == {(400, True)}, refused
 
 
-async def test_the_log_does_not_mention_such_requests(capfd: pytest.CaptureFixture[str]) -> None:
+async def test_upgrade_requests_are_not_logged(capfd: pytest.CaptureFixture[str]) -> None:
     with log_to_stderr():
         async with listening(echo) as server:
             await server.send(as_bytes("POST", "/", JAVA, b"abcd"))

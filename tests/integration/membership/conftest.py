@@ -9,7 +9,7 @@ from services.membership.settings import MembershipSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.membership.office import Office
-from tests.support.office import migrated
+from tests.support.office import migrated_service
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, running
 
@@ -19,7 +19,7 @@ ALONE = SUITE.model_copy(update={"services": frozenset({"membership"})})
 @pytest.fixture
 async def service(postgres: TestPostgres) -> Service:
     """The membership service on a fresh, migrated database."""
-    return await migrated(postgres, membership, MembershipSettings, ALONE)
+    return await migrated_service(postgres, membership, MembershipSettings, ALONE)
 
 
 @pytest.fixture

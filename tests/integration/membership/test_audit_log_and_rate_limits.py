@@ -12,7 +12,7 @@ from shared.http.route import ServiceRoute
 from shared.http.throttling import Quota
 from shared.kernel.actor import Role, Scope
 from shared.messaging.memory import MemoryBus
-from shared.serve import refuse_advanced_clock
+from shared.serve import reject_advanced_clock
 from shared.service import Part, Service
 from tests.integration.membership.office import DAY, Office
 from tests.support.suite import SUITE, running
@@ -51,7 +51,7 @@ async def test_every_change_is_recorded_with_its_author(office: Office) -> None:
     ]
 
 
-async def test_a_caller_with_too_many_requests_has_to_wait(service: Service) -> None:
+async def test_caller_over_the_rate_limit_gets_429_with_retry_after(service: Service) -> None:
     limited = replace(service, suite=SUITE.model_copy(update={"requests_per_minute": 5}))
     async with running(limited, MemoryBus(), parts={Part.API}) as app:
         answers = await asyncio.gather(
@@ -64,7 +64,7 @@ async def test_a_caller_with_too_many_requests_has_to_wait(service: Service) -> 
         await app.as_("zhang").get("/v1/register")
 
 
-async def test_an_office_has_the_quota_of_a_route_for_each_member(
+async def test_route_quota_is_counted_separately_for_each_represented_member(
     office: Office, service: Service
 ) -> None:
     firm = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "firm"}, "scopes": ["all"]}
@@ -79,7 +79,7 @@ async def test_an_office_has_the_quota_of_a_route_for_each_member(
                 await caller.post("/v1/rare", expect=status)
 
 
-async def test_an_office_can_redeem_the_codes_of_many_members_at_once(office: Office) -> None:
+async def test_redeeming_claim_codes_has_no_route_quota(office: Office) -> None:
     """A code has 136 random bits, so guesses need no rate limit of their own."""
     guess = {"code": "AAAAAAA-AAAAAAA-AAAAAAA-AAAAAAA", "name": "王强"}
     for _ in range(60):
@@ -90,7 +90,7 @@ async def test_production_refuses_a_database_whose_clock_was_advanced(
     office: Office, service: Service
 ) -> None:
     production = replace(service, suite=SUITE.model_copy(update={"environment": "production"}))
-    await refuse_advanced_clock(production)
+    await reject_advanced_clock(production)
     await office.advance(DAY)
     with pytest.raises(ValueError, match="GONGYUE_TEST_CLOCK"):
-        await refuse_advanced_clock(production)
+        await reject_advanced_clock(production)

@@ -17,10 +17,10 @@ from shared.contracts.base import Envelope
 from shared.contracts.membership import MemberAcceded
 from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.database import Database
-from shared.db.mandates import represented
+from shared.db.mandates import find_represented_members
 from shared.db.retention import delete_old_rows
 from shared.db.roster import watermark
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.ratio import Ratio
@@ -29,11 +29,11 @@ from shared.kernel.terms import Term
 from shared.messaging.handler import EventHandler, EventHandlers
 from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.eventually import eventually
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.suite import ISSUER
 
 ROSTER: EventHandlers = {
-    event: [EventHandler(enter_changes, at_once=True)] for event in ROSTER_EVENTS
+    event: [EventHandler(apply_register_changes, at_once=True)] for event in ROSTER_EVENTS
 }
 
 
@@ -88,10 +88,10 @@ def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
 
 async def one_registrar_decides(office: Office, **days: int) -> None:
     """Publish a rulebook without two-person approval. ``days`` overrides time limits, in days."""
-    await office.tell(office.amendments, one_is_enough(await office.now(), **days))
+    await office.tell(office.amendments, single_registrar_rulebook(await office.now(), **days))
 
 
-def one_is_enough(at: datetime, **days: int) -> RulebookInForce:
+def single_registrar_rulebook(at: datetime, **days: int) -> RulebookInForce:
     """Build the event for rulebook version 2, in which one registrar can decide alone."""
     event = in_force(at, 2, **days)
     (rule,) = (entry for entry in event.entries if entry.key == "organ.four_eyes")
@@ -153,7 +153,7 @@ async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Offic
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
 
-async def test_terms_come_from_the_rulebook_in_force(office: Office) -> None:
+async def test_deadlines_come_from_the_rulebook_in_force(office: Office) -> None:
     """An open application keeps the rulebook version under which it was submitted."""
     before = await office.apply(office.unit())
     unit = await office.member()
@@ -185,7 +185,7 @@ async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
     assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 2
 
 
-async def replayed(office: Office, **fields: object) -> list[Envelope]:
+async def request_replay(office: Office, **fields: object) -> list[Envelope]:
     """Request a replay as the notifications service and return the replayed events."""
     request = NotificationsReplayRequested.model_validate(
         {"replay_id": new_id("rpl"), "publisher": "membership", "asker": "notifications", **fields}
@@ -221,16 +221,16 @@ async def test_replay_returns_every_register_change_in_order(
     await office.execute("UPDATE outgoing_events SET published_at = '2000-01-01'")
     async with office.database.begin() as tx:
         assert await delete_old_rows(tx) > 0
-    heard = await replayed(office, register_from=1)
-    assert [e.data["register_version"] for e in heard] == list(range(1, 7))
+    received = await request_replay(office, register_from=1)
+    assert [e.data["register_version"] for e in received] == list(range(1, 7))
     follows: dict[str, int] = {}
-    for event in heard:
+    for event in received:
         assert event.follows is not None
         assert int(event.follows) == follows.get(event.partitionkey, 0)
         follows[event.partitionkey] = int(event.sequence)
-    assert max(follows.values()) > sum(e.partitionkey == heard[0].partitionkey for e in heard)
+    assert max(follows.values()) > sum(e.partitionkey == received[0].partitionkey for e in received)
     listener = await new_database()
-    await store_and_handle(listener, heard[::-1])
+    await store_and_handle(listener, received[::-1])
     async with listener.begin() as tx:
         reached = await watermark(tx)
     register = await office.public.get("/v1/register")
@@ -238,12 +238,12 @@ async def test_replay_returns_every_register_change_in_order(
     assert reached.head == register["register_head"]
 
 
-async def store_and_handle(listener: Database, heard: Sequence[Envelope]) -> None:
+async def store_and_handle(listener: Database, received: Sequence[Envelope]) -> None:
     """Apply the events, in the given order, to the roster in the ``listener`` database."""
-    await hear(listener, ROSTER, heard)
+    await consume_events(listener, ROSTER, received)
 
 
-async def test_other_services_know_when_a_later_successor_starts(
+async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
     office: Office, new_database: Callable[[], Awaitable[Database]]
 ) -> None:
     unit = await office.member()
@@ -261,7 +261,8 @@ async def test_other_services_know_when_a_later_successor_starts(
         async with listener.begin() as tx:
             tx.now = await office.now() + span
             former, later = [
-                unit.member_id in await represented(tx, Subject(ISSUER, sub), Scope.VOTE)
+                unit.member_id
+                in await find_represented_members(tx, Subject(ISSUER, sub), Scope.VOTE)
                 for sub in (unit.chair, "successor")
             ]
         assert (former, later) == expected
@@ -271,12 +272,12 @@ async def test_replay_from_a_later_version_continues_after_the_earlier_events(
     office: Office,
 ) -> None:
     unit = await member_with_changes(office)
-    whole = await replayed(office, register_from=1)
+    whole = await request_replay(office, register_from=1)
     (changed,) = [e for e in whole if "particulars_changed" in e.type]
-    heard = await replayed(office, register_from=int(changed.data["register_version"]))
-    assert [e.id for e in heard] == [e.id for e in whole[-2:]]
+    received = await request_replay(office, register_from=int(changed.data["register_version"]))
+    assert [e.id for e in received] == [e.id for e in whole[-2:]]
     before = [e for e in whole if e.partitionkey == unit.member_id and e.id != changed.id]
-    assert heard[0].follows == before[-1].sequence
+    assert received[0].follows == before[-1].sequence
 
 
 async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
@@ -284,17 +285,17 @@ async def test_replay_of_one_aggregate_starts_at_a_sequence_number(
 ) -> None:
     """The replay includes events that do not change the register."""
     unit = await member_with_changes(office)
-    heard = await replayed(office, missing=unit.member_id, sequence_from=3)
-    assert [e.type.split(".", 1)[1] for e in heard] == [
+    received = await request_replay(office, missing=unit.member_id, sequence_from=3)
+    assert [e.type.split(".", 1)[1] for e in received] == [
         *("member.change_declared.v1", "member.ending_announced.v1"),
         *("member.change_declared.v1", "member.ending_retracted.v1"),
         *("member.change_declared.v1", "member.particulars_changed.v1"),
     ]
-    assert [(int(e.sequence), int(e.follows or 0)) for e in heard] == [
+    assert [(int(e.sequence), int(e.follows or 0)) for e in received] == [
         (n, n - 1) for n in range(3, 9)
     ]
 
 
 async def test_replay_request_to_another_publisher_is_ignored(office: Office) -> None:
     await office.member()
-    assert await replayed(office, publisher="cases", register_from=1) == []
+    assert await request_replay(office, publisher="cases", register_from=1) == []

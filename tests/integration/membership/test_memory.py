@@ -8,12 +8,12 @@ from deploy.issuer import DevelopmentIssuer
 from shared.service import Service
 from tests.bench.apps import load
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, served_keys
+from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
 
 REQUESTS, WARM_UP, SECONDS = 100_000, 30_000, 30
-MOST_GROWTH = 10 * 1024**2
+MAX_GROWTH_BYTES = 10 * 1024**2
 MIXED = """
 local sent = 0
 local token = { ["Authorization"] = "Bearer %s", ["Content-Type"] = "application/json" }
@@ -35,7 +35,7 @@ async def test_memory_is_flat_over_a_hundred_thousand_mixed_requests(
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     script = tmp_path / "mixed.lua"
     async with (
-        served_keys(issuer) as jwks_url,
+        serving_jwks(issuer) as jwks_url,
         ServiceProcess(service, jwks_url, "amqp://unused.invalid", "--parts=api") as process,
     ):
         sent, before = 0, None
@@ -46,4 +46,4 @@ async def test_memory_is_flat_over_a_hundred_thousand_mixed_requests(
             if before is None and sent >= WARM_UP:
                 before, sent = process.peak_memory, WARM_UP
         assert before is not None
-        assert process.peak_memory - before < MOST_GROWTH
+        assert process.peak_memory - before < MAX_GROWTH_BYTES

@@ -14,7 +14,7 @@ from shared.db.migrations import LOCK, downgrade, upgrade
 from shared.service import Service
 from tests.integration.membership.office import Office
 from tests.support.eventually import eventually
-from tests.support.migrations import steps
+from tests.support.migrations import migration_steps
 from tests.support.postgres import TestPostgres
 
 WAITING = text("SELECT count(*) = 2 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")
@@ -22,12 +22,12 @@ WAITING = text("SELECT count(*) = 2 FROM pg_locks WHERE locktype = 'advisory' AN
 
 async def missing_steps(url: str, service: Service) -> str:
     """Return the Alembic operations needed to reach the declared schema, or ``pass`` if there are none."""
-    return (await steps(url, service.tables))[0].strip()
+    return (await migration_steps(url, service.tables))[0].strip()
 
 
 async def test_migrations_create_exactly_the_declared_tables(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
-    assert await steps(url, service.tables) == ("    pass", "    pass")
+    assert await migration_steps(url, service.tables) == ("    pass", "    pass")
 
 
 async def test_migrations_can_be_reverted_and_run_again(service: Service) -> None:
@@ -84,7 +84,7 @@ async def test_upgrade_announces_the_contact_addresses_of_members(
     ]
 
 
-async def test_upgrade_from_the_first_revision_keeps_who_decided(
+async def test_upgrade_from_the_first_revision_preserves_the_deciding_registrar(
     office: Office, service: Service
 ) -> None:
     """The first revision stores only the registrar who decided an application."""

@@ -13,7 +13,7 @@ from tests.support.topology import fresh_topology
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 AT_ONCE, ROUNDS = 10, 12
-LONGEST_SECONDS = 0.35  # until the consumer is connected
+MAX_STARTUP_SECONDS = 0.35  # until the consumer is connected
 
 
 class Idle:
@@ -28,13 +28,13 @@ class Idle:
 async def ends_when_cancelled(work: Coroutine[None, None, None]) -> bool:
     """Cancel ``work`` at a random moment of its startup, and return whether it stopped."""
     task = asyncio.create_task(work)
-    await asyncio.sleep(random.uniform(0, LONGEST_SECONDS))
+    await asyncio.sleep(random.uniform(0, MAX_STARTUP_SECONDS))
     task.cancel()
     ended, _ = await asyncio.wait([task], timeout=30)
     return bool(ended)
 
 
-async def test_a_consumer_ends_at_whatever_moment_it_is_cancelled(rabbit: RabbitNode) -> None:
+async def test_consumer_stops_when_cancelled_at_any_point_of_startup(rabbit: RabbitNode) -> None:
     await fresh_topology(rabbit.url, ["cases"])
     for _ in range(ROUNDS):
         consumers = (

@@ -18,14 +18,14 @@ from shared.messaging.handler import RETRY_SECONDS, EventDispatcher, EventHandle
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.relay import Relay
-from shared.messaging.replay import next_gap, request_missing_events
+from shared.messaging.replay import next_gap_request, request_missing_events
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.supervised import supervised
-from tests.support.wrong_clock import written_ahead
+from tests.support.wrong_clock import shift_timestamps
 
 
-class Wired:
+class Pipeline:
     """A publisher and a consumer on the in-memory bus. They work only when a test calls ``move()``."""
 
     def __init__(self, publisher: Database, listener: Database) -> None:
@@ -61,8 +61,8 @@ class Wired:
 
 
 @pytest.fixture
-async def wired(new_database: Callable[[], Awaitable[Database]]) -> Any:
-    wired = Wired(await new_database(), await new_database())
+async def pipeline(new_database: Callable[[], Awaitable[Database]]) -> Any:
+    wired = Pipeline(await new_database(), await new_database())
     async with wired.listener.begin() as tx:
         await tx.run(text("CREATE TABLE effects (a text, n serial)"))
     task = asyncio.create_task(wired.bus.consume("listener", ["amendments.roll.#"], wired.ingestor))
@@ -71,81 +71,81 @@ async def wired(new_database: Callable[[], Awaitable[Database]]) -> Any:
     task.cancel()
 
 
-async def test_committed_events_arrive_and_rolled_back_events_do_not(wired: Wired) -> None:
-    kept, dropped = an_event(), an_event()
-    async with wired.publisher.begin() as tx:
-        await tx.publish(kept)
+async def test_committed_events_arrive_and_rolled_back_events_do_not(pipeline: Pipeline) -> None:
+    committed, dropped = an_event(), an_event()
+    async with pipeline.publisher.begin() as tx:
+        await tx.publish(committed)
     with pytest.raises(ZeroDivisionError):
-        async with wired.publisher.begin() as tx:
+        async with pipeline.publisher.begin() as tx:
             await tx.publish(dropped)
             raise ZeroDivisionError
-    await wired.move()
-    assert [a for a, _ in wired.seen] == [kept.request_id]
+    await pipeline.move()
+    assert [a for a, _ in pipeline.seen] == [committed.request_id]
 
 
-async def test_event_that_arrives_twice_has_one_effect(wired: Wired) -> None:
-    async with wired.publisher.begin() as tx:
+async def test_event_that_arrives_twice_has_one_effect(pipeline: Pipeline) -> None:
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(an_event())
-    await wired.move()
-    async with wired.publisher.begin() as tx:
+    await pipeline.move()
+    async with pipeline.publisher.begin() as tx:
         await tx.run(outgoing_events.update().values(published_at=None))
-    await wired.move()
-    assert len(wired.seen) == 1
+    await pipeline.move()
+    assert len(pipeline.seen) == 1
 
 
-async def test_events_of_one_aggregate_are_handled_in_order(wired: Wired) -> None:
+async def test_events_of_one_aggregate_are_handled_in_order(pipeline: Pipeline) -> None:
     ids = [an_event().request_id for _ in range(3)]
-    async with wired.publisher.begin() as tx:
+    async with pipeline.publisher.begin() as tx:
         for _ in range(40):
             await tx.publish(*(an_event(id) for id in ids))
-    await wired.move()
-    async with wired.listener.begin() as tx:
+    await pipeline.move()
+    async with pipeline.listener.begin() as tx:
         handled = await tx.rows(select(incoming_aggregates))
     assert {row.handled for row in handled} == {40}
-    assert len(wired.seen) == 120
+    assert len(pipeline.seen) == 120
 
 
-async def test_refused_event_does_not_block_others(wired: Wired) -> None:
+async def test_refused_event_does_not_block_others(pipeline: Pipeline) -> None:
     refused, other = an_event(), an_event()
-    wired.refuses.add(refused.request_id)
-    async with wired.publisher.begin() as tx:
+    pipeline.refuses.add(refused.request_id)
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(refused, other)
-    await wired.move()
-    assert await wired.statuses() == {
+    await pipeline.move()
+    assert await pipeline.statuses() == {
         refused.request_id: "refused",
         other.request_id: "done",
     }
 
 
-async def test_event_whose_subject_is_not_found_is_retried(wired: Wired) -> None:
+async def test_event_whose_subject_is_not_found_is_retried(pipeline: Pipeline) -> None:
     early, other = an_event(), an_event()
-    wired.not_yet.add(early.request_id)
-    async with wired.publisher.begin() as tx:
+    pipeline.not_yet.add(early.request_id)
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(early, other)
-    await wired.move()
-    assert (await wired.statuses())[early.request_id] == "pending"
-    wired.not_yet.clear()
-    async with wired.listener.begin() as tx:
+    await pipeline.move()
+    assert (await pipeline.statuses())[early.request_id] == "pending"
+    pipeline.not_yet.clear()
+    async with pipeline.listener.begin() as tx:
         await tx.run(incoming_events.update().values(next_attempt_at=tx.now))
-    await wired.move()
-    assert (await wired.statuses())[early.request_id] == "done"
+    await pipeline.move()
+    assert (await pipeline.statuses())[early.request_id] == "done"
 
 
 async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
-    wired: Wired,
+    pipeline: Pipeline,
 ) -> None:
     broken, other = an_event(), an_event()
-    wired.breaks.add(broken.request_id)
-    async with wired.publisher.begin() as tx:
+    pipeline.breaks.add(broken.request_id)
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(broken, an_event(broken.request_id), other)
-    await wired.move()
+    await pipeline.move()
     for attempts in (len(RETRY_SECONDS) - 1, len(RETRY_SECONDS)):  # as after three days
-        assert (await wired.statuses())[broken.request_id] == "pending"
-        async with wired.listener.begin() as tx:
+        assert (await pipeline.statuses())[broken.request_id] == "pending"
+        async with pipeline.listener.begin() as tx:
             changed = {"next_attempt_at": tx.now, "attempts": attempts}
             await tx.run(incoming_events.update().values(**changed))
-        await wired.move()
-    async with wired.listener.begin() as tx:
+        await pipeline.move()
+    async with pipeline.listener.begin() as tx:
         rows = await tx.rows(select(incoming_events))
         found = {(row.aggregate_id, row.sequence): row.status for row in rows}
     assert found == {
@@ -155,47 +155,51 @@ async def test_event_that_keeps_failing_is_dead_and_blocks_only_its_aggregate(
     }
 
 
-async def test_events_do_not_wait_until_the_time_of_a_clock_that_was_ahead(wired: Wired) -> None:
+async def test_events_are_not_delayed_by_timestamps_from_a_clock_that_was_ahead(
+    pipeline: Pipeline,
+) -> None:
     """Some events were never attempted while the clock was ahead, and others had failed."""
     refused, waiting, early, late = (an_event() for _ in range(4))
-    async with wired.publisher.begin() as tx:
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(early)
-    wired.not_yet.add(early.request_id)
-    await wired.move()
-    wired.not_yet.clear()
-    async with wired.publisher.begin() as tx:
+    pipeline.not_yet.add(early.request_id)
+    await pipeline.move()
+    pipeline.not_yet.clear()
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(refused)
-    nobody = Relay(wired.publisher, MemoryBus(), has_consumer=lambda _type: True)
-    assert await nobody.publish_waiting() == 0
-    async with wired.publisher.begin() as tx:
+    unrouted_relay = Relay(pipeline.publisher, MemoryBus(), has_consumer=lambda _type: True)
+    assert await unrouted_relay.publish_waiting() == 0
+    async with pipeline.publisher.begin() as tx:
         await tx.publish(waiting)
-    for database in (wired.publisher, wired.listener):
-        await written_ahead(database)
-    async with supervised(wired.relay.run, wired.handler.run):
-        async with wired.publisher.begin() as tx:
+    for database in (pipeline.publisher, pipeline.listener):
+        await shift_timestamps(database)
+    async with supervised(pipeline.relay.run, pipeline.handler.run):
+        async with pipeline.publisher.begin() as tx:
             await tx.publish(late)
 
         async def all_are_handled() -> bool:
-            return list((await wired.statuses()).values()) == ["done"] * 4
+            return list((await pipeline.statuses()).values()) == ["done"] * 4
 
         await eventually(all_are_handled, within=20)
 
 
-async def test_missing_events_are_requested_although_the_clock_was_ahead(wired: Wired) -> None:
+async def test_missing_events_are_requested_although_the_clock_was_ahead(
+    pipeline: Pipeline,
+) -> None:
     """The events were requested before the clock was corrected, but the replay never arrived."""
-    async with wired.publisher.begin() as tx:
+    async with pipeline.publisher.begin() as tx:
         [_lost, later] = await tx.publish(*[an_event("one")] * 2)
-    await wired.ingestor.ingest([later.to_json()])
+    await pipeline.ingestor.ingest([later.to_json()])
 
     async def request(gap: timedelta) -> tuple[bool, int]:
-        async with wired.listener.begin() as tx:
-            due_at = await next_gap(tx, gap)
+        async with pipeline.listener.begin() as tx:
+            due_at = await next_gap_request(tx, gap)
             count = await request_missing_events(tx, "cases", NotificationsReplayRequested, gap)
             return due_at is not None and due_at <= tx.now, count
 
     minute = timedelta(minutes=1)
     assert await request(timedelta(0)) == (True, 1)
     assert await request(minute) == (False, 0)
-    await written_ahead(wired.listener)
+    await shift_timestamps(pipeline.listener)
     assert await request(minute) == (True, 1)
     assert await request(minute) == (False, 0)

@@ -23,7 +23,7 @@ from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
-from tests.support.events import an_event, put_aside
+from tests.support.events import add_poison_message, an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
 
@@ -142,7 +142,7 @@ async def test_unpublished_events_are_listed(app: RunningApp) -> None:
     assert [(e["aggregate_id"], e["sequence"]) for e in page["items"]] == [("app_9", 1)]
 
 
-async def test_messages_that_were_put_aside_can_be_listed_retried_and_discarded(
+async def test_poison_messages_can_be_listed_retried_and_discarded(
     app: RunningApp,
 ) -> None:
     operator, listener = app.as_("operator", Role.OPERATOR), Listener(app)
@@ -151,8 +151,8 @@ async def test_messages_that_were_put_aside_can_be_listed_retried_and_discarded(
     event = envelope(an_event("app_1"), id=new_id("evt"), sequence=1, time=at)
     unstorable = event.model_copy(update={"id": new_id("evt"), "sequence": "9" * 12})
     async with app.database.begin() as tx:
-        good = await put_aside(tx, event.to_json())
-        kept = [await put_aside(tx, body) for body in (b"no event", unstorable.to_json())]
+        good = await add_poison_message(tx, event.to_json())
+        kept = [await add_poison_message(tx, body) for body in (b"no event", unstorable.to_json())]
     path = "/operations/membership/poison-messages"
     page = await operator.get(path)
     assert {item["id"] for item in page["items"]} == {good, *kept}

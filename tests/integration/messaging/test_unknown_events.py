@@ -18,18 +18,18 @@ from shared.db.database import Database
 from shared.db.event_tables import incoming_events
 from shared.db.retention import delete_old_rows
 from shared.db.roster import watermark
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
 from shared.messaging.handler import EventDispatcher, EventHandler, EventHandlers, each
-from shared.messaging.ingestor import PROMPT, Ingestor
+from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
 from shared.service import Part
 from tests.support.events import a_numbered_event, an_event
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 from tests.support.suite import SUITE, running
 
 SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
@@ -86,12 +86,12 @@ class Release:
             return [row.number for row in rows]
 
 
-class Rostering(Release):
+class RosterRelease(Release):
     """A simulated release that maintains a roster and handles the given register ``events``."""
 
     def __init__(self, database: Database, *events: type[RegisterChange]) -> None:
         super().__init__(database)
-        self._use({event: [EventHandler(enter_changes, at_once=True)] for event in events})
+        self._use({event: [EventHandler(apply_register_changes, at_once=True)] for event in events})
 
 
 @pytest.fixture
@@ -102,17 +102,17 @@ async def database(new_database: Callable[[], Awaitable[Database]]) -> Database:
     return database
 
 
-def announced(event: Event, sequence: int = 1) -> Envelope:
+def make_envelope(event: Event, sequence: int = 1) -> Envelope:
     return envelope(event, id=new_id("evt"), sequence=sequence, time=SOME_DAY)
 
 
-def of_two_releases(aggregate: str) -> list[Envelope]:
+def known_and_unknown_events(aggregate: str) -> list[Envelope]:
     """Build events 1 to 4 of a bulletin. Only a newer release knows the type of events 2 and 4."""
     return [
-        announced(a_numbered_event(aggregate, 1), 1),
-        announced(BulletinPraised(bulletin_id=aggregate, number=2), 2),
-        announced(a_numbered_event(aggregate, 3), 3),
-        announced(BulletinPraised(bulletin_id=aggregate, number=4), 4),
+        make_envelope(a_numbered_event(aggregate, 1), 1),
+        make_envelope(BulletinPraised(bulletin_id=aggregate, number=2), 2),
+        make_envelope(a_numbered_event(aggregate, 3), 3),
+        make_envelope(BulletinPraised(bulletin_id=aggregate, number=4), 4),
     ]
 
 
@@ -122,11 +122,11 @@ async def statuses(database: Database) -> set[str]:
 
 
 @pytest.mark.parametrize("is_prompt", [True, False])
-async def test_unknown_events_hold_nothing_up_and_have_their_effect_later(
+async def test_unknown_events_block_nothing_and_are_handled_after_an_upgrade(
     database: Database, *, is_prompt: bool
 ) -> None:
     earlier = Release(database, BulletinPublished)
-    await earlier.receive(*of_two_releases(new_id("bul")), is_prompt=is_prompt)
+    await earlier.receive(*known_and_unknown_events(new_id("bul")), is_prompt=is_prompt)
     assert await earlier.effects() == [1, 3]
     assert await statuses(database) == {"done"}  # nothing is stuck
     assert await earlier.start() == 0
@@ -136,22 +136,28 @@ async def test_unknown_events_hold_nothing_up_and_have_their_effect_later(
     assert await later.start() == 0
 
 
-async def test_processes_that_start_together_handle_a_kept_event_once(database: Database) -> None:
-    events = [event for _ in range(PROMPT) for event in of_two_releases(new_id("bul"))]
+async def test_processes_that_start_together_handle_a_stored_unknown_event_once(
+    database: Database,
+) -> None:
+    events = [
+        event
+        for _ in range(MAX_IMMEDIATE_BATCH)
+        for event in known_and_unknown_events(new_id("bul"))
+    ]
     await Release(database, BulletinPublished).receive(*events)
     later = [Release(database, BulletinPublished, BulletinPraised) for _ in range(3)]
     counts = await asyncio.gather(*(release.start() for release in later))
-    assert sum(counts) == 2 * PROMPT
+    assert sum(counts) == 2 * MAX_IMMEDIATE_BATCH
     await later[0].handle()
-    assert sorted(await later[0].effects()) == sorted([1, 2, 3, 4] * PROMPT)
+    assert sorted(await later[0].effects()) == sorted([1, 2, 3, 4] * MAX_IMMEDIATE_BATCH)
 
 
-async def test_a_process_of_the_earlier_release_can_settle_a_kept_event_again(
+async def test_requeued_unknown_event_is_not_lost_if_an_older_process_takes_it(
     database: Database,
 ) -> None:
     """During an upgrade, both releases handle events."""
     earlier = Release(database, BulletinPublished)
-    await earlier.receive(*of_two_releases(new_id("bul")))
+    await earlier.receive(*known_and_unknown_events(new_id("bul")))
     later = Release(database, BulletinPublished, BulletinPraised)
     await later.kept.take_up()
     await earlier.handle()
@@ -160,9 +166,11 @@ async def test_a_process_of_the_earlier_release_can_settle_a_kept_event_again(
     assert await later.effects() == [1, 3, 2, 4]
 
 
-async def test_a_later_event_waits_for_a_kept_one_of_its_aggregate(database: Database) -> None:
+async def test_new_event_waits_for_a_requeued_unknown_event_of_its_aggregate(
+    database: Database,
+) -> None:
     aggregate = new_id("bul")
-    *before, last = of_two_releases(aggregate)
+    *before, last = known_and_unknown_events(aggregate)
     await Release(database, BulletinPublished).receive(*before)
     later = Release(database, BulletinPublished, BulletinPraised)
     await later.kept.take_up()
@@ -170,17 +178,21 @@ async def test_a_later_event_waits_for_a_kept_one_of_its_aggregate(database: Dat
     assert await later.effects() == [1, 3, 2, 4]
 
 
-async def test_events_that_only_a_later_release_asked_for_are_kept(database: Database) -> None:
+async def test_events_that_only_a_newer_release_subscribes_to_are_stored_for_it(
+    database: Database,
+) -> None:
     """The older release knows the event type, but receives it only because the newer release bound the queue to it."""
-    await Release(database, BulletinPublished).receive(announced(an_event()))
+    await Release(database, BulletinPublished).receive(make_envelope(an_event()))
     assert await Release(database, BulletinPublished, RollRequested).start() == 1
 
 
-async def test_events_that_a_release_ignores_are_not_kept(database: Database) -> None:
+async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
+    database: Database,
+) -> None:
     """If a newer release adds a notification for such events, it starts with the next event, not with a year's
     backlog.
     """
-    register = MadeUpRegister(SOME_DAY)
+    register = FakeRegister(SOME_DAY)
     unit = register.accede()
     ignored = MemberEndingNotified(
         member_id=unit,
@@ -195,15 +207,15 @@ async def test_events_that_a_release_ignores_are_not_kept(database: Database) ->
         recipients=[],
         register_version=1,
     )
-    earlier = Rostering(database, *ROSTER_EVENTS)
-    await earlier.receive(*register.announced(register.changes), announced(ignored, 2))
+    earlier = RosterRelease(database, *ROSTER_EVENTS)
+    await earlier.receive(*register.announced(register.changes), make_envelope(ignored, 2))
     assert await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start() == 0
 
 
-async def test_what_the_first_releases_settled_is_handled_again_if_it_can_be_new_to_them(
+async def test_events_done_by_the_first_releases_are_requeued_if_their_type_is_newer(
     database: Database,
 ) -> None:
-    await Release(database, BulletinPublished).receive(*of_two_releases(new_id("bul")))
+    await Release(database, BulletinPublished).receive(*known_and_unknown_events(new_id("bul")))
     async with database.begin() as tx:  # the first releases do not set this column
         await tx.run(text("UPDATE incoming_events SET is_understood = NULL"))
     later = Release(database, BulletinPublished, BulletinPraised)
@@ -213,24 +225,26 @@ async def test_what_the_first_releases_settled_is_handled_again_if_it_can_be_new
     assert await later.start() == 0
 
 
-async def test_the_roster_goes_on_when_a_release_knows_all_changes_again(
+async def test_roster_resumes_once_a_release_knows_all_change_types(
     database: Database,
 ) -> None:
-    register = MadeUpRegister(SOME_DAY)
+    register = FakeRegister(SOME_DAY)
     unit = register.accede()
     register._enter(MemberPraised, unit)
     register.accede()
-    earlier = Rostering(database, *ROSTER_EVENTS)
+    earlier = RosterRelease(database, *ROSTER_EVENTS)
     await earlier.receive(*register.announced(register.changes))
     async with database.begin() as tx:
         assert (await watermark(tx)).version == 1
-    await Rostering(database, *ROSTER_EVENTS, MemberPraised).start()
+    await RosterRelease(database, *ROSTER_EVENTS, MemberPraised).start()
     async with database.begin() as tx:
         assert (await watermark(tx)).version == 3
 
 
-async def test_a_kept_event_is_deleted_as_late_as_all_others(database: Database) -> None:
-    await Release(database, BulletinPublished).receive(*of_two_releases(new_id("bul")))
+async def test_unknown_events_have_the_same_retention_period_as_other_events(
+    database: Database,
+) -> None:
+    await Release(database, BulletinPublished).receive(*known_and_unknown_events(new_id("bul")))
     for days, left in ((399, 4), (2, 0)):
         async with database.begin() as tx:
             aged = f"UPDATE incoming_events SET handled_at = handled_at - interval '{days} days'"

@@ -34,7 +34,7 @@ class Processes:
 
 
 @pytest.fixture
-def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
+def fast_health_checks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the interval and timeout of the health check on the wake-up connection."""
     monkeypatch.setattr(wakeups, "LOOK_SECONDS", 0.2)
     monkeypatch.setattr(wakeups, "ANSWER_SECONDS", 0.2)
@@ -60,7 +60,7 @@ async def nothing_due() -> None:
     """Report that the worker has no scheduled work."""
 
 
-async def woken(alarm: Alarm) -> None:
+async def wait_for_wakeup(alarm: Alarm) -> None:
     async with asyncio.timeout(20):
         assert await alarm.rest(nothing_due)
 
@@ -76,9 +76,11 @@ def paused(process: int) -> Iterator[None]:
 
 
 async def test_commit_in_another_process_wakes_the_relay(processes: Processes) -> None:
-    await woken(processes.relay)  # the relay is always woken once when it starts to listen
+    await wait_for_wakeup(
+        processes.relay
+    )  # the relay is always woken once when it starts to listen
     await commit_something(processes.answering)
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
 
 
 async def test_one_commit_wakes_all_workers_for_its_topic(processes: Processes) -> None:
@@ -86,38 +88,38 @@ async def test_one_commit_wakes_all_workers_for_its_topic(processes: Processes) 
     alarms = [wakeups.alarm(Topic.OUTGOING_EVENTS) for _ in range(2)]
     await commit_something(processes.answering)
     for alarm in alarms:
-        await woken(alarm)
+        await wait_for_wakeup(alarm)
 
 
 async def test_wakeups_resume_after_a_lost_connection(processes: Processes) -> None:
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
     async with processes.answering.begin() as tx:
         await tx.run(text(f"SELECT pg_terminate_backend(pid) {LISTENERS}"))
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
     await commit_something(processes.answering)
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
 
 
-async def test_wakeups_resume_when_the_connection_has_fallen_silent(
-    impatient: None, processes: Processes
+async def test_wakeups_resume_after_the_connection_hangs(
+    fast_health_checks: None, processes: Processes
 ) -> None:
     """The server's end of the connection is paused, as if a firewall dropped all packets."""
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
     with paused(await read_value(processes.answering, text(f"SELECT pid {LISTENERS}"))):
-        await woken(processes.relay)
+        await wait_for_wakeup(processes.relay)
         await commit_something(processes.answering)
-        await woken(processes.relay)
+        await wait_for_wakeup(processes.relay)
 
 
 async def test_wakeup_that_could_not_be_sent_is_sent_later(
     processes: Processes, postgres: TestPostgres
 ) -> None:
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
     name = processes.answering.engine.url.database
     server = Database(postgres.server.url(name or ""), zone=ZONE)
     await read_value(server, text("REVOKE EXECUTE ON FUNCTION pg_notify FROM public"))
     await commit_something(processes.answering)
-    waiting = asyncio.create_task(woken(processes.relay))
+    waiting = asyncio.create_task(wait_for_wakeup(processes.relay))
     assert not (await asyncio.wait([waiting], timeout=0.5))[0]
     await read_value(server, text("GRANT EXECUTE ON FUNCTION pg_notify TO public"))
     await waiting
@@ -125,12 +127,12 @@ async def test_wakeup_that_could_not_be_sent_is_sent_later(
 
 
 async def test_rollback_does_not_wake_the_relay(processes: Processes) -> None:
-    await woken(processes.relay)
+    await wait_for_wakeup(processes.relay)
     with pytest.raises(ZeroDivisionError):
         async with processes.answering.begin() as tx:
             tx.wakes.add(Topic.OUTGOING_EVENTS)
             raise ZeroDivisionError
-    waiting = asyncio.create_task(woken(processes.relay))
+    waiting = asyncio.create_task(wait_for_wakeup(processes.relay))
     assert not (await asyncio.wait([waiting], timeout=0.2))[0]
     await commit_something(processes.answering)
     await waiting
@@ -143,7 +145,7 @@ async def test_workers_wake_when_the_clock_of_the_machine_jumps(processes: Proce
     watching = processes.answering.wakeups
     alarm = watching.alarm(Topic.TIMERS)
     task = asyncio.create_task(watching.watch_clock(lambda: time() + clock["ahead"]))
-    waiting = asyncio.create_task(woken(alarm))
+    waiting = asyncio.create_task(wait_for_wakeup(alarm))
     assert not (await asyncio.wait([waiting], timeout=1.5))[0]
     clock["ahead"] = 3600.0
     await waiting

@@ -17,7 +17,7 @@ from shared.service import Service
 from tests.support.broker import RabbitNode
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, RunningApp, running
 from tests.support.topology import fresh_topology
 
@@ -35,7 +35,7 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
     await fresh_topology(rabbit.url, ["notifications"])
     async with running(service, RabbitBus(rabbit.url)) as app:
         async with app.database.begin() as tx:
-            register = MadeUpRegister(tx.now)
+            register = FakeRegister(tx.now)
         units = [register.accede() for _ in range(3)]
         for unit in units:
             register.appoint(unit, Subject(ISSUER, unit), Scope.CIRCULARS)
@@ -43,7 +43,7 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
         await bus.ready()
         changes = register.announced(register.changes)
         await eventually(lambda: _publish(bus, changes))
-        await eventually(lambda: _reaches(app, register.version))
+        await eventually(lambda: _roster_is_at_version(app, register.version))
 
     bulletin = new_id("bul")
     events: list[Event] = [a_numbered_event(bulletin, number + 1) for number in range(EVENTS)]
@@ -60,7 +60,7 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
             await tx.run(text(ADVANCE), by=timedelta(hours=1))
         for unit in units:
             member = app.as_(unit, member=unit)
-            await eventually(partial(_has_all, member))
+            await eventually(partial(_has_all_notices, member))
             page = await member.get("/v1/inbox?limit=200")
             numbers = [item["number"] for item in page["items"]]
             while page["next_cursor"]:
@@ -75,10 +75,10 @@ async def _publish(bus: RabbitBus, envelopes: Sequence[Envelope]) -> bool:
     return set(await bus.publish(messages)) == {PublishResult.ACCEPTED}
 
 
-async def _reaches(app: RunningApp, version: int) -> bool:
+async def _roster_is_at_version(app: RunningApp, version: int) -> bool:
     async with app.database.begin() as tx:
         return bool(await tx.value(text("SELECT watermark FROM roster_state")) == version)
 
 
-async def _has_all(member: Caller) -> bool:
+async def _has_all_notices(member: Caller) -> bool:
     return int((await member.get("/v1/inbox/counts"))["unread"]) >= EVENTS

@@ -21,11 +21,11 @@ from tests.support.suite import running
 )
 
 
-async def nothing() -> None:
+async def noop_endpoint() -> None:
     pass
 
 
-async def test_the_routes_of_the_guide_work(office: Office, service: Service) -> None:
+async def test_example_routes_in_contributing_guide_work(office: Office, service: Service) -> None:
     module: dict[str, Any] = {"__name__": __name__}
     exec(EXAMPLE, module)
     await office.member()
@@ -49,11 +49,11 @@ async def test_the_routes_of_the_guide_work(office: Office, service: Service) ->
 def test_a_route_needs_exactly_one_access_rule(rules: list[Any]) -> None:
     router = APIRouter(prefix="/v1/things", route_class=ServiceRoute)
     with pytest.raises(TypeError, match=f"/v1/things has {len(rules)} access rules"):
-        router.get("", dependencies=[Depends(rule) for rule in rules])(nothing)
+        router.get("", dependencies=[Depends(rule) for rule in rules])(noop_endpoint)
 
 
 def test_a_service_does_not_start_with_a_route_that_verifies_no_token(service: Service) -> None:
     router = APIRouter(prefix="/v1/things", dependencies=[Depends(SIGNED_IN)])
-    router.get("")(nothing)
+    router.get("")(noop_endpoint)
     with pytest.raises(TypeError, match="/v1/things needs route_class=ServiceRoute"):
         create_app(replace(service, routers=[router]), MemoryBus())

@@ -7,8 +7,8 @@ from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.announcements import announced
-from tests.support.parts import hear
+from tests.support.announcements import example_event
+from tests.support.parts import consume_events
 
 
 def _in_envelope(office: Office, event: Event, sequence: int = 1) -> Envelope:
@@ -16,13 +16,13 @@ def _in_envelope(office: Office, event: Event, sequence: int = 1) -> Envelope:
 
 
 async def _deliver(office: Office, *envelopes: Envelope) -> None:
-    await hear(office.database, office.service.handlers, envelopes)
+    await consume_events(office.database, office.service.handlers, envelopes)
 
 
 async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(office: Office) -> None:
     unit = office.register.accede()
     changes = office.register.announced(office.register.changes)
-    await _deliver(office, _in_envelope(office, announced(BulletinPublished)), *changes)
+    await _deliver(office, _in_envelope(office, example_event(BulletinPublished)), *changes)
     assert await office.scalar("SELECT count(*) FROM notices") == 1
     assert await office.scalar("SELECT member_id FROM roster_periods") == unit
 

@@ -30,7 +30,7 @@ WORKER = ALL_PARTS - {Part.API}
 END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"
 
 
-class Postman:
+class FailingWorker:
     """A worker that raises an error until ``is_open`` is set."""
 
     def __init__(self) -> None:
@@ -68,31 +68,31 @@ async def readiness(app: RunningApp) -> tuple[int, str]:
 
 
 @pytest.mark.parametrize(("parts", "status"), [(ALL_PARTS, 200), (WORKER, 503)], ids=["API", "no"])
-async def test_a_part_that_fails_is_started_again_and_seen_but_the_api_stays_in_service(
+async def test_failing_task_is_restarted_and_reported_while_the_api_stays_ready(
     service: Service, parts: frozenset[Part], status: int, caplog: pytest.LogCaptureFixture
 ) -> None:
-    postman = Postman()
-    service = replace(service, workers=[Worker("postman", postman.run)])
+    failing_worker = FailingWorker()
+    service = replace(service, workers=[Worker("postman", failing_worker.run)])
     async with running(service, MemoryBus(), parts=parts) as app:
 
         async def is_failing() -> bool:
             return await readiness(app) == (status, "stopped")
 
         async def is_fixed() -> bool:
-            return postman.is_working and await readiness(app) == (200, "ok")
+            return failing_worker.is_working and await readiness(app) == (200, "ok")
 
         await eventually(is_failing)
         assert (await failures(app))["postman"] > 2
         assert "the letterbox is closed" in caplog.text
-        postman.is_open = True
+        failing_worker.is_open = True
         await eventually(is_fixed)
-    assert postman.has_finished
+    assert failing_worker.has_finished
 
 
-async def test_a_part_that_fails_for_a_moment_does_not_count_as_failing(service: Service) -> None:
+async def test_brief_task_failure_does_not_affect_readiness(service: Service) -> None:
     """Brief failures are normal when the broker or the database restarts."""
-    postman = Postman()
-    service = replace(service, workers=[Worker("postman", postman.run)])
+    failing_worker = FailingWorker()
+    service = replace(service, workers=[Worker("postman", failing_worker.run)])
     async with running(service, MemoryBus(), parts=WORKER) as app:
 
         async def has_failed() -> bool:
@@ -103,7 +103,7 @@ async def test_a_part_that_fails_for_a_moment_does_not_count_as_failing(service:
 
 
 @pytest.mark.rabbit
-async def test_every_part_counts_its_failures_while_the_database_is_away(
+async def test_every_task_counts_its_failures_during_a_database_outage(
     service: Service, postgres: TestPostgres, rabbit: RabbitNode
 ) -> None:
     """This includes tasks that catch their own errors to preserve work in progress."""

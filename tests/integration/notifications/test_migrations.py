@@ -13,15 +13,15 @@ from shared.db.migrations import downgrade, upgrade
 from shared.kernel.ids import new_id
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.support.announcements import announced
-from tests.support.migrations import steps
-from tests.support.parts import hear
+from tests.support.announcements import example_event
+from tests.support.migrations import migration_steps
+from tests.support.parts import consume_events
 from tests.support.postgres import TestPostgres
 
 
 async def test_the_migrations_create_exactly_the_declared_tables(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
-    missing, _ = await steps(url, service.tables)
+    missing, _ = await migration_steps(url, service.tables)
     assert missing.strip() == "pass", f"the migrations lack:\n{missing}"
 
 
@@ -30,10 +30,10 @@ async def test_the_migrations_can_be_reverted_and_run_again(
 ) -> None:
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "base")
-    _, surplus = await steps(url, service.tables)
+    _, surplus = await migration_steps(url, service.tables)
     assert surplus.count("op.drop_table") == sum(len(m.tables) for m in service.tables)
     await asyncio.to_thread(upgrade, url, service.migrations)
-    missing, _ = await steps(url, service.tables)
+    missing, _ = await migration_steps(url, service.tables)
     assert missing.strip() == "pass"
 
 
@@ -47,7 +47,7 @@ async def test_a_migrated_service_is_ready(office: Office) -> None:
 
 
 @pytest.mark.parametrize(("revision", "status"), [("0001", 503), ("9999", 200)])
-async def test_a_service_is_ready_with_the_schema_of_a_later_release_but_not_of_an_earlier_one(
+async def test_service_is_ready_with_a_newer_schema_but_not_an_older_one(
     office: Office, revision: str, status: int
 ) -> None:
     async with office.database.begin() as tx:
@@ -55,24 +55,27 @@ async def test_a_service_is_ready_with_the_schema_of_a_later_release_but_not_of_
     await office.app.public.get("/readyz", expect=status)
 
 
-def news(kind: type[Event]) -> Envelope:
+def newer_event(kind: type[Event]) -> Envelope:
     """Return an envelope for an event type that the first release does not support."""
     return envelope(
-        announced(kind), id=new_id("evt"), sequence=1, time=datetime(2026, 3, 10, tzinfo=UTC)
+        example_event(kind), id=new_id("evt"), sequence=1, time=datetime(2026, 3, 10, tzinfo=UTC)
     )
 
 
-async def test_what_the_first_release_settled_without_a_reaction_is_found(office: Office) -> None:
+async def test_migration_flags_events_that_the_first_release_did_not_handle(office: Office) -> None:
     """The first release may have received events from the second release and marked them done without handling them."""
     service, database = office.service, office.database
-    told, missed = news(ApplicationWaits), [news(ApplicationWaits), news(ApplicationAdvanced)]
+    handled, missed = (
+        newer_event(ApplicationWaits),
+        [newer_event(ApplicationWaits), newer_event(ApplicationAdvanced)],
+    )
     # Not flagged: its e-mail may have been deleted already.
-    await hear(database, {}, [news(ApplicationAdvanced)])
+    await consume_events(database, {}, [newer_event(ApplicationAdvanced)])
     await office.execute(
         "INSERT INTO letters (id, address, texts, link, settled_at) VALUES ('evt_1', '', '[]', '', clock_timestamp())"
     )
-    await hear(database, service.handlers, [told])
-    await hear(database, {}, missed)
+    await consume_events(database, service.handlers, [handled])
+    await consume_events(database, {}, missed)
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0016")
     await asyncio.to_thread(upgrade, url, service.migrations)

@@ -14,12 +14,12 @@ from prometheus_client.parser import text_string_to_metric_families
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
-from shared.serve import SILENT_SECONDS
+from shared.serve import WORKER_TIMEOUT_SECONDS
 from shared.service import Service
 from tests.integration.notifications.conftest import a_circular
 from tests.support.eventually import eventually
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, served_keys
+from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = pytest.mark.slow
 
@@ -38,12 +38,12 @@ def paused(process: int) -> Iterator[None]:
         os.kill(process, signal.SIGCONT)
 
 
-async def test_two_workers_answer_on_one_port_and_accept_the_same_cursors(service: Service) -> None:
+async def test_two_workers_share_one_port_and_accept_the_same_cursors(service: Service) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     arguments = ("--parts=api", "--workers=2")
     new_connections = httpx.Limits(max_keepalive_connections=0)
     async with (
-        served_keys(issuer) as jwks_url,
+        serving_jwks(issuer) as jwks_url,
         ServiceProcess(service, jwks_url, "amqp://unused.invalid", *arguments) as process,
         httpx.AsyncClient(
             base_url=f"http://127.0.0.1:{process.port}", limits=new_connections
@@ -60,7 +60,7 @@ async def test_two_workers_answer_on_one_port_and_accept_the_same_cursors(servic
         assert await process.stop() == 0
 
 
-async def test_four_workers_that_start_slowly_are_kept_and_the_log_says_when_one_is_replaced(
+async def test_slow_starting_workers_are_not_killed_and_replacements_are_logged(
     service: Service, tmp_path: Path
 ) -> None:
     log = tmp_path / "log"
@@ -108,7 +108,7 @@ def counters_in(exposition: str) -> dict[tuple[str, frozenset[tuple[str, str]]],
 
 
 @pytest.mark.timeout(600)
-async def test_workers_count_together_and_no_counter_goes_down_when_one_is_replaced(
+async def test_counters_are_summed_across_workers_and_survive_worker_replacement(
     service: Service,
 ) -> None:
     arguments = ("--parts=api", "--workers=2")
@@ -153,4 +153,4 @@ async def test_workers_count_together_and_no_counter_goes_down_when_one_is_repla
             # timeout.
             await asyncio.sleep(0.2)
             os.kill(process.workers[0], signal.SIGKILL)
-            await eventually(has_two_workers, within=SILENT_SECONDS + 60)
+            await eventually(has_two_workers, within=WORKER_TIMEOUT_SECONDS + 60)

@@ -23,13 +23,13 @@ from shared.db.roster import (
     roster_periods,
     watermark,
 )
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.parts import hear
-from tests.support.register import SECTORS, MadeUpRegister, tampered
+from tests.support.parts import consume_events
+from tests.support.register import SECTORS, FakeRegister, tampered
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.slow
@@ -39,7 +39,7 @@ MEMBERS, CHANGES = 5, 30
 HISTORY = (roster_periods, roster_particulars, roster_mandates)
 
 
-def rebuilt(change: RegisterChange) -> Watermark:
+def rebuilding_watermark(change: RegisterChange) -> Watermark:
     """Return the watermark of a roster that is being rebuilt and meanwhile serves its state as of ``change``."""
     return Watermark(change.register_version, change.register_head, is_whole=False, is_rebuilt=True)
 
@@ -49,7 +49,7 @@ def make_history(choices: Sequence[tuple[int, int]]) -> list[RegisterChange]:
 
     Each choice is the index of a member and a number that selects one of the changes possible for that member.
     """
-    register = MadeUpRegister(START)
+    register = FakeRegister(START)
     units = [new_id("mem") for _ in range(MEMBERS)]
     state: dict[str, str] = dict.fromkeys(units, "stranger")
     mandates: dict[str, list[str]] = {unit: [] for unit in units}
@@ -102,9 +102,9 @@ def deliveries(draw: st.DrawFn) -> tuple[list[RegisterChange], list[list[Registe
     return history, [batch for batch in batches if batch]
 
 
-async def _enter(database: Database, batch: Sequence[RegisterChange]) -> Watermark:
+async def _apply_changes(database: Database, batch: Sequence[RegisterChange]) -> Watermark:
     async with database.begin() as tx:
-        await enter_changes(tx, batch)
+        await apply_register_changes(tx, batch)
         return await watermark(tx)
 
 
@@ -124,7 +124,9 @@ async def _emptied(database: Database) -> Database:
 
 
 @pytest.fixture
-async def pair(new_database: Callable[[], Awaitable[Database]]) -> tuple[Database, Database]:
+async def two_databases(
+    new_database: Callable[[], Awaitable[Database]],
+) -> tuple[Database, Database]:
     """Two databases, one for changes in order and one for changes in the order of delivery."""
     return await new_database(), await new_database()
 
@@ -132,15 +134,15 @@ async def pair(new_database: Callable[[], Awaitable[Database]]) -> tuple[Databas
 @settings(max_examples=25, deadline=None, suppress_health_check=list(HealthCheck))
 @given(deliveries())
 async def test_the_roster_does_not_depend_on_order_repetition_or_batches(
-    pair: tuple[Database, Database],
+    two_databases: tuple[Database, Database],
     delivery: tuple[list[RegisterChange], list[list[RegisterChange]]],
 ) -> None:
-    in_order, as_delivered = [await _emptied(database) for database in pair]
+    in_order, as_delivered = [await _emptied(database) for database in two_databases]
     history, batches = delivery
-    await _enter(in_order, history)
+    await _apply_changes(in_order, history)
     arrived: set[int] = set()
     for batch in batches:
-        known = await _enter(as_delivered, batch)
+        known = await _apply_changes(as_delivered, batch)
         arrived |= {change.register_version for change in batch}
         assert known.version == _contiguous(arrived), (
             "the watermark must be the last version before a gap"
@@ -155,72 +157,78 @@ def _contiguous(versions: set[int]) -> int:
     return next(count for count in range(len(versions) + 1) if count + 1 not in versions)
 
 
-async def test_changes_after_a_gap_are_not_applied_yet(pair: tuple[Database, Database]) -> None:
-    database, _ = pair
-    register = MadeUpRegister(START)
+async def test_changes_after_a_gap_are_not_applied_yet(
+    two_databases: tuple[Database, Database],
+) -> None:
+    database, _ = two_databases
+    register = FakeRegister(START)
     for _ in range(3):
         register.accede()
     first, second, third = register.changes
-    assert await _enter(database, [third]) == Watermark(0, EMPTY_HEAD)
-    assert await _enter(database, [first]) == Watermark(1, first.register_head)
+    assert await _apply_changes(database, [third]) == Watermark(0, EMPTY_HEAD)
+    assert await _apply_changes(database, [first]) == Watermark(1, first.register_head)
     content = await _content(database)
     assert len(content["roster_periods"]) == 1
-    assert await _enter(database, [second]) == Watermark(3, third.register_head)
+    assert await _apply_changes(database, [second]) == Watermark(3, third.register_head)
 
 
 async def test_a_change_that_breaks_the_hash_chain_rebuilds_the_roster(
-    pair: tuple[Database, Database],
+    two_databases: tuple[Database, Database],
 ) -> None:
-    database, _ = pair
-    register = MadeUpRegister(START)
+    database, _ = two_databases
+    register = FakeRegister(START)
     unit = register.accede()
     register.change_particulars(unit, name="甲")
     register.change_particulars(unit, name="乙")
     first, second, third = register.changes
-    await _enter(database, [first])
-    await _enter(database, [third])
+    await _apply_changes(database, [first])
+    await _apply_changes(database, [third])
     before = await _content(database)
-    assert await _enter(database, [tampered(second)]) == rebuilt(first)
-    assert await _enter(database, [third]) == rebuilt(first)
+    assert await _apply_changes(database, [tampered(second)]) == rebuilding_watermark(first)
+    assert await _apply_changes(database, [third]) == rebuilding_watermark(first)
     content = await _content(database)
     assert [content[table.name] for table in HISTORY] == [before[table.name] for table in HISTORY]
-    assert await _enter(database, register.changes) == Watermark(3, third.register_head)
+    assert await _apply_changes(database, register.changes) == Watermark(3, third.register_head)
     assert (await _content(database))["roster_arrivals"] == []
 
 
-async def test_the_hash_chain_reveals_an_omitted_change(pair: tuple[Database, Database]) -> None:
+async def test_the_hash_chain_reveals_an_omitted_change(
+    two_databases: tuple[Database, Database],
+) -> None:
     """To hide a change, the later ones must be renumbered, and then their chain heads no longer match."""
-    database, _ = pair
-    register = MadeUpRegister(START)
+    database, _ = two_databases
+    register = FakeRegister(START)
     for _ in range(3):
         register.accede()
     first, _, third = register.changes
     renumbered = third.model_copy(update={"register_version": 2})
-    await _enter(database, [first])
-    assert await _enter(database, [renumbered]) == rebuilt(first)
+    await _apply_changes(database, [first])
+    assert await _apply_changes(database, [renumbered]) == rebuilding_watermark(first)
 
 
-async def test_the_roster_records_the_day_of_accession(pair: tuple[Database, Database]) -> None:
-    database, _ = pair
-    register = MadeUpRegister(START)
+async def test_the_roster_records_the_accession_date(
+    two_databases: tuple[Database, Database],
+) -> None:
+    database, _ = two_databases
+    register = FakeRegister(START)
     register.accede()
-    await _enter(database, register.changes)
+    await _apply_changes(database, register.changes)
     async with database.begin() as tx:
         assert await tx.value(select(roster_periods.c.opened_on)) == date(2026, 3, 10)
 
 
-async def test_a_corrected_day_of_accession_opens_no_second_membership(
-    pair: tuple[Database, Database],
+async def test_correcting_the_accession_date_creates_no_second_membership(
+    two_databases: tuple[Database, Database],
 ) -> None:
     """The correction may arrive in the same batch as the accession, or later."""
-    register = MadeUpRegister(START)
+    register = FakeRegister(START)
     unit = register.accede()
     register.correct(unit, date(2005, 3, 9))
-    together, apart = pair
-    await _enter(together, register.changes)
+    together, apart = two_databases
+    await _apply_changes(together, register.changes)
     for change in register.changes:
-        await _enter(apart, [change])
-    for database in pair:
+        await _apply_changes(apart, [change])
+    for database in two_databases:
         async with database.begin() as tx:
             (period,) = await tx.rows(select(roster_periods))
         assert (period.opened_on, period.left_version) == (date(2005, 3, 9), None)
@@ -228,7 +236,7 @@ async def test_a_corrected_day_of_accession_opens_no_second_membership(
 
 async def test_a_new_service_requests_the_whole_register_once(office: Office) -> None:
     assert await office.run_timer("request_missing_register") == 1
-    assert await _requests(office) == [(1, "membership", "notifications")]
+    assert await _replay_requests(office) == [(1, "membership", "notifications")]
     assert await office.run_timer("request_missing_register") == 0
 
 
@@ -238,15 +246,15 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(offi
         office.register.accede()
     first, second, _, fourth = office.register.changes
     for change in (first, second, fourth):
-        await _enter(office.database, [change])
-    await _age(office, seconds=59)
+        await _apply_changes(office.database, [change])
+    await _backdate(office, seconds=59)
     assert await office.run_timer("request_missing_register") == 0
-    await _age(office, seconds=61)
+    await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 1
-    assert (await _requests(office))[-1] == (3, "membership", "notifications")
+    assert (await _replay_requests(office))[-1] == (3, "membership", "notifications")
     assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
     await office.tell()
-    await _age(office, seconds=61)
+    await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 0, "the gap is closed"
 
 
@@ -254,26 +262,26 @@ async def test_a_reset_roster_requests_the_whole_register_at_once(office: Office
     office.register.accede()
     await office.tell()
     office.register.accede()
-    await _enter(office.database, [tampered(office.register.changes[-1])])
+    await _apply_changes(office.database, [tampered(office.register.changes[-1])])
     assert await office.run_timer("request_missing_register") == 1
-    assert (await _requests(office))[-1] == (1, "membership", "notifications")
+    assert (await _replay_requests(office))[-1] == (1, "membership", "notifications")
 
 
 async def test_register_events_in_random_order_build_the_same_roster(
-    office: Office, pair: tuple[Database, Database]
+    office: Office, two_databases: tuple[Database, Database]
 ) -> None:
     """The service's own handlers process the events, and each event arrives twice."""
     history = make_history([(i % MEMBERS, 7 * i) for i in range(CHANGES)])
     announced = office.register.announced(history) * 2
     random.Random(19).shuffle(announced)
     for start in range(0, len(announced), 7):
-        await hear(office.database, office.service.handlers, announced[start : start + 7])
-    in_order, _ = pair
-    await _enter(in_order, history)
+        await consume_events(office.database, office.service.handlers, announced[start : start + 7])
+    in_order, _ = two_databases
+    await _apply_changes(in_order, history)
     assert await _content(office.database) == await _content(in_order)
 
 
-async def _requests(office: Office) -> list[tuple[int, str, str]]:
+async def _replay_requests(office: Office) -> list[tuple[int, str, str]]:
     async with office.database.begin() as tx:
         rows = await tx.rows(
             text("SELECT body FROM outgoing_events WHERE type LIKE '%replay%' ORDER BY position")
@@ -282,7 +290,7 @@ async def _requests(office: Office) -> list[tuple[int, str, str]]:
     return [(data["register_from"], data["publisher"], data["asker"]) for data in asked]
 
 
-async def _age(office: Office, *, seconds: int) -> None:
+async def _backdate(office: Office, *, seconds: int) -> None:
     """Backdate the arrival and replay request timestamps. They use the real clock, which the test clock does not
     affect.
     """

@@ -7,37 +7,37 @@ from typing import Any
 import pytest
 
 from services.notifications.notices.wording import TEMPLATES
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Role, Scope, Subject
 from shared.messaging.bus import Message
 from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service
 from tests.integration.notifications.conftest import TO_ALL, a_circular
 from tests.support.eventually import eventually
-from tests.support.register import MadeUpRegister
+from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, RunningApp, running
 
 
 class Running:
-    def __init__(self, app: RunningApp, bus: MemoryBus, register: MadeUpRegister) -> None:
+    def __init__(self, app: RunningApp, bus: MemoryBus, register: FakeRegister) -> None:
         self.app, self.bus, self.register = app, bus, register
 
 
 @pytest.fixture
-async def all_parts(service: Service) -> AsyncIterator[Running]:
+async def running_service(service: Service) -> AsyncIterator[Running]:
     """The service with its API, relay, consumer, timers and workers."""
     bus = MemoryBus()
     async with running(service, bus) as app:
         async with app.database.begin() as tx:
             now = tx.now
-        yield Running(app, bus, MadeUpRegister(now))
+        yield Running(app, bus, FakeRegister(now))
 
 
-async def test_from_an_accession_to_an_acknowledgement(all_parts: Running) -> None:
-    app, register = all_parts.app, all_parts.register
+async def test_new_member_receives_and_acknowledges_a_circular(running_service: Running) -> None:
+    app, register = running_service.app, running_service.register
     unit = register.accede()
     register.appoint(unit, Subject(ISSUER, "clerk"), Scope.CIRCULARS)
-    await all_parts.bus.publish(
+    await running_service.bus.publish(
         [Message(e.id, e.type, e.to_json()) for e in register.announced(register.changes)]
     )
     clerk = app.as_("clerk", member=unit)
@@ -69,9 +69,9 @@ async def test_circular_is_issued_on_time_by_another_process(service: Service) -
     ):
         async with app.database.begin() as tx:
             issue_at = tx.now + timedelta(seconds=2)
-            register = MadeUpRegister(tx.now)
+            register = FakeRegister(tx.now)
             register.accede()
-            await enter_changes(tx, register.changes)
+            await apply_register_changes(tx, register.changes)
         secretary = app.as_("secretary", Role.SECRETARY)
         draft = await secretary.post("/v1/circulars", a_circular(audience=TO_ALL), expect=201)
         path = f"/v1/circulars/{draft['id']}"
@@ -93,9 +93,9 @@ FOR_THE_LOG = (
 )
 
 
-async def test_every_operation_is_documented(all_parts: Running) -> None:
+async def test_every_operation_is_documented(running_service: Running) -> None:
     """Every operation has a summary, a description, tags, its access rule and an example of each body."""
-    document: dict[str, Any] = all_parts.app.app.openapi()
+    document: dict[str, Any] = running_service.app.app.openapi()
     operations = [
         operation
         for path, methods in document["paths"].items()
@@ -110,7 +110,7 @@ async def test_every_operation_is_documented(all_parts: Running) -> None:
         assert operation["description"], name
         assert operation["tags"], name
         assert operation["x-access"], name
-        for schema in _bodies(operation):
+        for schema in _body_schema_names(operation):
             model = document["components"]["schemas"][schema]
             items = model.get("properties", {}).get("items")
             shown = items["items"]["$ref"].rpartition("/")[2] if items else schema
@@ -120,7 +120,7 @@ async def test_every_operation_is_documented(all_parts: Running) -> None:
             )
 
 
-def _bodies(operation: dict[str, Any]) -> list[str]:
+def _body_schema_names(operation: dict[str, Any]) -> list[str]:
     """Return the schema names of the operation's JSON request and success bodies, excluding files.
 
     An optional body's schema is a union with null, so its first alternative is used.

@@ -12,14 +12,20 @@ from structlog.testing import capture_logs
 from deploy.issuer import DevelopmentIssuer
 from services.portal.sign_in import TOKEN
 from services.signin.by_mail import create_provider
-from services.signin.protocol import SESSION
-from services.signin.sessions import RENEWALS, SESSION_SECONDS, Sessions
+from services.signin.protocol import SESSION_COOKIE
+from services.signin.sessions import MAX_REFRESH_TOKENS, SESSION_SECONDS, Sessions
 from services.signin.signer import Signer
 from shared.http.tokens import BadToken
-from tests.integration.signin.test_second_factor import app_with
+from tests.integration.signin.test_second_factor import totp_from_page
 from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import PORTAL, authorize, claims_in, for_code, for_renewal
+from tests.support.other_page import (
+    PORTAL,
+    authorization_url,
+    claims_in,
+    code_exchange_form,
+    refresh_form,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -49,21 +55,21 @@ class Visit:
         self.page = httpx.AsyncClient(transport=app, base_url=URL)
 
     async def type_code(self, address: str, **asked: str) -> httpx.Response:
-        await self.browser.post(authorize(**asked), data={"address": address})
+        await self.browser.post(authorization_url(**asked), data={"address": address})
         code = str(self._mails.to(address)[-1]["Subject"])[:9]
-        return await self.browser.post(authorize(**asked), data={"code": code})
+        return await self.browser.post(authorization_url(**asked), data={"code": code})
 
     async def tokens(self, form: dict[str, str]) -> Any:
         return (await self.page.post("/issuer/token", data=form)).json()
 
     async def sign_in(self, address: str = ZHAO) -> Any:
-        return await self.tokens(for_code(await self.type_code(address)))
+        return await self.tokens(code_exchange_form(await self.type_code(address)))
 
     async def open_window(self) -> Any:
-        return await self.tokens(for_code(await self.browser.get(authorize())))
+        return await self.tokens(code_exchange_form(await self.browser.get(authorization_url())))
 
     async def renew(self, tokens: Any) -> Any:
-        return await self.tokens(for_renewal(tokens))
+        return await self.tokens(refresh_form(tokens))
 
 
 @pytest.fixture
@@ -72,7 +78,7 @@ async def visit(tmp_path: Path) -> AsyncIterator[Visit]:
         yield Visit(tmp_path / "issuer.json", mails)
 
 
-async def test_only_the_exact_address_of_an_allowed_page_gets_a_code(visit: Visit) -> None:
+async def test_redirect_uri_must_match_an_allowed_page_exactly(visit: Visit) -> None:
     await visit.sign_in()
     for page in (
         PORTAL,
@@ -83,12 +89,14 @@ async def test_only_the_exact_address_of_an_allowed_page_gets_a_code(visit: Visi
         "http://portal.example/signed-in",
         "*/signed-in",
     ):
-        refused = await visit.browser.get(authorize(redirect_uri=page))
+        refused = await visit.browser.get(authorization_url(redirect_uri=page))
         assert (refused.status_code, "GONGYUE_ALLOWED_ORIGINS" in refused.text) == (400, True)
-    assert (await visit.browser.get(authorize(code_challenge_method="plain"))).status_code == 400
+    assert (
+        await visit.browser.get(authorization_url(code_challenge_method="plain"))
+    ).status_code == 400
 
 
-async def test_a_page_without_https_signs_in_only_on_the_own_computer(visit: Visit) -> None:
+async def test_plain_http_origins_are_allowed_only_on_localhost(visit: Visit) -> None:
     statuses = {
         "http://portal.example": 400,
         "http://localhost.example": 400,
@@ -98,7 +106,7 @@ async def test_a_page_without_https_signs_in_only_on_the_own_computer(visit: Vis
     }
     visit.start(allowed_origins=" ".join(statuses), public_url="https://gongyue.example")
     for origin, status in statuses.items():
-        asked = await visit.browser.get(authorize(redirect_uri=f"{origin}/signed-in"))
+        asked = await visit.browser.get(authorization_url(redirect_uri=f"{origin}/signed-in"))
         assert asked.status_code == status, origin
 
 
@@ -112,40 +120,42 @@ async def test_a_page_without_https_signs_in_only_on_the_own_computer(visit: Vis
         ("portal.example", 400, ["origin_never_matches"]),
     ],
 )
-async def test_signing_in_has_its_own_setting_and_falls_back_to_the_allowed_origins(
+async def test_sign_in_origins_setting_falls_back_to_allowed_origins(
     visit: Visit, setting: str, status: int, warnings: list[str]
 ) -> None:
     with capture_logs() as lines:
         visit.start(sign_in_origins=setting)
     assert [line["event"] for line in lines] == warnings
     assert all("GONGYUE_SIGN_IN_ORIGINS" in str(line) for line in lines)
-    assert (await visit.browser.get(authorize())).status_code == status
+    assert (await visit.browser.get(authorization_url())).status_code == status
 
 
-async def test_a_code_counts_once_with_its_verifier_and_its_address(visit: Visit) -> None:
-    form = for_code(await visit.type_code(ZHAO))
+async def test_authorization_code_is_single_use_and_bound_to_verifier_and_redirect_uri(
+    visit: Visit,
+) -> None:
+    form = code_exchange_form(await visit.type_code(ZHAO))
     assert claims_in((await visit.tokens(form))["access_token"])["sub"] == ZHAO
     assert await visit.tokens(form) == REFUSED
     for wrong in ({"code_verifier": "b" * 43}, {"redirect_uri": f"{URL}/signed-in"}):
-        form = for_code(await visit.browser.get(authorize()))
+        form = code_exchange_form(await visit.browser.get(authorization_url()))
         assert await visit.tokens(form | wrong) == REFUSED
 
 
-async def test_each_token_is_good_for_one_purpose(visit: Visit) -> None:
+async def test_token_types_are_not_interchangeable(visit: Visit) -> None:
     back = await visit.type_code(ZHAO, client_id=SUITE.audience)
-    tokens = await visit.tokens(for_code(back))
+    tokens = await visit.tokens(code_exchange_form(back))
     api = DevelopmentIssuer(visit.key_file, issuer=SUITE.issuer, environment="").verifier()
     assert await api.verify(tokens["access_token"])
     with pytest.raises(BadToken):
         await api.verify(tokens["id_token"])
-    session = visit.browser.cookies[SESSION]
+    session = visit.browser.cookies[SESSION_COOKIE]
     for other in (tokens["id_token"], tokens["access_token"], session, "", "令牌.."):
         assert await visit.renew({"refresh_token": other}) == REFUSED
     as_system = {"grant_type": "client_credentials", "client_id": ZHAO, "client_secret": session}
     assert await visit.tokens(as_system) == {"error": "invalid_client"}
 
 
-async def test_a_refresh_token_that_comes_twice_ends_only_its_window(visit: Visit) -> None:
+async def test_reusing_a_refresh_token_signs_out_only_its_browser_window(visit: Visit) -> None:
     first, other_window = await visit.sign_in(), await visit.open_window()
     second = await visit.renew(first)
     assert second["access_token"] != first["access_token"]
@@ -154,9 +164,9 @@ async def test_a_refresh_token_that_comes_twice_ends_only_its_window(visit: Visi
     assert "access_token" in await visit.renew(other_window)
 
 
-async def test_a_session_keeps_the_windows_that_were_used_last(visit: Visit) -> None:
+async def test_session_evicts_the_least_recently_used_refresh_token(visit: Visit) -> None:
     used, idle = await visit.sign_in(), await visit.open_window()
-    for _ in range(RENEWALS - 1):
+    for _ in range(MAX_REFRESH_TOKENS - 1):
         used = await visit.renew(used)
         await visit.open_window()
     assert await visit.renew(idle) == REFUSED
@@ -166,15 +176,19 @@ async def test_a_session_keeps_the_windows_that_were_used_last(visit: Visit) -> 
 async def test_signing_out_ends_the_session_for_all_pages_of_this_browser(visit: Visit) -> None:
     at_home = await visit.sign_in()
     visit.browser.cookies.clear()
-    tokens, copy = await visit.sign_in(), visit.browser.cookies[SESSION]
-    waiting = for_code(await visit.browser.get(authorize()))
-    own = for_code(await visit.browser.get(authorize(redirect_uri=f"{URL}/signed-in")))
+    tokens, copy = await visit.sign_in(), visit.browser.cookies[SESSION_COOKIE]
+    waiting = code_exchange_form(await visit.browser.get(authorization_url()))
+    own = code_exchange_form(
+        await visit.browser.get(authorization_url(redirect_uri=f"{URL}/signed-in"))
+    )
     visit.browser.cookies.set(TOKEN, "of the own pages", httpx.URL(URL).host)
     await visit.browser.get("/issuer/sign-out")
-    assert not {SESSION, TOKEN} & visit.browser.cookies.keys()
+    assert not {SESSION_COOKIE, TOKEN} & visit.browser.cookies.keys()
     assert await visit.renew(tokens) == await visit.tokens(waiting) == REFUSED
     assert await visit.tokens(own) == REFUSED
-    again = await visit.page.get(authorize(prompt="none"), headers={"Cookie": f"{SESSION}={copy}"})
+    again = await visit.page.get(
+        authorization_url(prompt="none"), headers={"Cookie": f"{SESSION_COOKIE}={copy}"}
+    )
     assert again.headers["location"] == f"{PORTAL}/signed-in?error=login_required"
     assert "access_token" in await visit.renew(at_home)
 
@@ -194,7 +208,7 @@ async def test_signing_out_returns_only_to_an_allowed_page(visit: Visit) -> None
         assert left.headers["location"] == f"{expected}?state=s"
 
 
-async def test_the_next_person_at_a_browser_ends_the_renewals_of_the_first(visit: Visit) -> None:
+async def test_signing_in_as_another_user_revokes_the_previous_refresh_tokens(visit: Visit) -> None:
     first = await visit.sign_in()
     assert claims_in((await visit.sign_in(LI))["access_token"])["roles"] == ["secretary"]
     assert await visit.renew(first) == REFUSED
@@ -203,34 +217,34 @@ async def test_the_next_person_at_a_browser_ends_the_renewals_of_the_first(visit
 async def test_no_token_outlasts_the_session(visit: Visit) -> None:
     signer = Signer(visit.key_file, issuer=SUITE.issuer)
     session = signer.proof(ZHAO, 600)
-    visit.browser.cookies.set(SESSION, session)
+    visit.browser.cookies.set(SESSION_COOKIE, session)
     renewed = await visit.renew(await visit.open_window())
     for token in ("access_token", "id_token"):
         assert claims_in(renewed[token])["exp"] == claims_in(session)["exp"]
     assert renewed["expires_in"] <= 600
-    visit.browser.cookies.set(SESSION, signer.proof(ZHAO, 60))
+    visit.browser.cookies.set(SESSION_COOKIE, signer.proof(ZHAO, 60))
     assert await visit.open_window() == REFUSED
 
 
-def test_nothing_is_kept_as_ended_for_longer_than_a_session_lasts() -> None:
+def test_long_lived_credentials_are_not_added_to_the_session_revocation_list() -> None:
     signer = Signer(None, issuer=SUITE.issuer)
     sessions, credential = Sessions(signer), signer.proof("system-a", 2 * SESSION_SECONDS)
     sessions.end(credential)
     assert sessions.name_in(credential) == "system-a"
 
 
-async def test_a_second_window_leaves_the_time_of_the_sign_in_as_it_is(visit: Visit) -> None:
+async def test_second_browser_window_does_not_change_auth_time(visit: Visit) -> None:
     """Client libraries reject a refreshed ID token whose ``auth_time`` has changed."""
     signer = Signer(visit.key_file, issuer=SUITE.issuer)
     session = signer.proof(ZHAO, SESSION_SECONDS - 300)
-    visit.browser.cookies.set(SESSION, session)
+    visit.browser.cookies.set(SESSION_COOKIE, session)
     first, second = await visit.open_window(), await visit.open_window()
     given = first, second, await visit.renew(first), await visit.renew(second)
     began = claims_in(session)["exp"] - SESSION_SECONDS
     assert {claims_in(tokens["id_token"])["auth_time"] for tokens in given} == {began}
 
 
-async def test_after_a_restart_the_page_signs_in_again_without_a_question(visit: Visit) -> None:
+async def test_restart_invalidates_refresh_tokens_but_allows_silent_sign_in(visit: Visit) -> None:
     tokens = await visit.sign_in()
     visit.start()
     assert await visit.renew(tokens) == REFUSED
@@ -238,11 +252,15 @@ async def test_after_a_restart_the_page_signs_in_again_without_a_question(visit:
 
 
 @pytest.mark.parametrize("anew", [{"prompt": "login"}, {"max_age": "0"}])
-async def test_a_page_can_have_an_officer_sign_in_anew(visit: Visit, anew: dict[str, str]) -> None:
+async def test_client_can_force_an_officer_to_reauthenticate(
+    visit: Visit, anew: dict[str, str]
+) -> None:
     visit.start(second_factor=True)
-    phone = app_with(await visit.type_code(LI, **anew))
-    passed = await visit.browser.post(authorize(**anew), data={"number": phone.now()})
+    phone = totp_from_page(await visit.type_code(LI, **anew))
+    passed = await visit.browser.post(authorization_url(**anew), data={"number": phone.now()})
     back = await visit.browser.get(f"/issuer/authorize{passed.headers['location']}")
-    assert claims_in((await visit.tokens(for_code(back)))["access_token"])["roles"] == ["secretary"]
-    assert 'name="address"' in (await visit.browser.get(authorize(**anew))).text
-    assert (await visit.browser.get(authorize(max_age="3600"))).is_redirect
+    assert claims_in((await visit.tokens(code_exchange_form(back)))["access_token"])["roles"] == [
+        "secretary"
+    ]
+    assert 'name="address"' in (await visit.browser.get(authorization_url(**anew))).text
+    assert (await visit.browser.get(authorization_url(max_age="3600"))).is_redirect

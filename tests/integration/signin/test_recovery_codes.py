@@ -14,14 +14,14 @@ from typer.testing import CliRunner
 
 from deploy.cli import app
 from services.signin.by_mail import create_provider
-from services.signin.codes import MAILS_FROM_ONE_PLACE, TRIES
+from services.signin.codes import MAX_CODE_TRIES, MAX_EMAILS_PER_NETWORK
 from tests.integration.signin.test_second_factor import (
-    WITH_NUMBERS,
+    SETTINGS_WITH_2FA,
     Browser,
     Installation,
-    app_with,
     set_up,
     shows_secret,
+    totp_from_page,
 )
 from tests.integration.signin.test_sign_in_by_mail import LI, mail
 from tests.support.mailbox import mailbox
@@ -51,7 +51,7 @@ class Office(Installation):
 
     def start(self, **changes: object) -> None:
         self.told: list[str] = []
-        suite, api = WITH_NUMBERS.model_copy(update=changes), httpx.MockTransport(self._answer)
+        suite, api = SETTINGS_WITH_2FA.model_copy(update=changes), httpx.MockTransport(self._answer)
         self.app = create_provider(self.key_file, suite, mail(self.mails.url), api)
 
     def _answer(self, request: httpx.Request) -> httpx.Response:
@@ -73,21 +73,21 @@ def codes_on(page: httpx.Response) -> list[str]:
     return re.findall(r"<code>(\d{4} \d{4} \d{4})</code>", page.text)
 
 
-async def with_sheet(office: Office) -> tuple[Browser, list[str]]:
+async def set_up_with_recovery_codes(office: Office) -> tuple[Browser, list[str]]:
     browser, phone, now = await set_up(office)
     return browser, codes_on(await browser.send("POST", PAGE, number=phone.at(now + 30)))
 
 
-async def test_a_session_alone_prints_nothing(office: Office) -> None:
-    browser, sheet = await with_sheet(office)
-    for typed in ("", "123", sheet[0]):
+async def test_generating_recovery_codes_requires_a_totp_code(office: Office) -> None:
+    browser, recovery_codes = await set_up_with_recovery_codes(office)
+    for typed in ("", "123", recovery_codes[0]):
         refused = await browser.send("POST", PAGE, number=typed)
         assert (refused.status_code, codes_on(refused)) == (422, [])
     assert (await browser.send("POST", PAGE, colleague=ENTRY["id"])).status_code == 422
-    assert (len(sheet), office.told) == (10, ["printed"])
+    assert (len(recovery_codes), office.told) == (10, ["printed"])
 
 
-async def test_no_codes_are_shown_unless_all_can_hear_of_it(office: Office) -> None:
+async def test_recovery_codes_are_not_issued_if_the_api_cannot_record_it(office: Office) -> None:
     browser, phone, now = await set_up(office)
     office.is_full = True
     refused = await browser.send("POST", PAGE, number=phone.at(now + 30))
@@ -95,21 +95,23 @@ async def test_no_codes_are_shown_unless_all_can_hear_of_it(office: Office) -> N
     assert "You have none" in (await browser.send("GET", PAGE)).text
 
 
-async def test_a_new_phone_counts_only_when_all_can_hear_of_it(office: Office) -> None:
-    old, sheet = await with_sheet(office)
+async def test_new_authenticator_is_activated_only_after_the_api_records_it(office: Office) -> None:
+    old, recovery_codes = await set_up_with_recovery_codes(office)
     browser = office.browser()
     await browser.type_code()
-    phone = app_with(await browser.send("POST", number=sheet[0], new_phone="on"))
+    phone = totp_from_page(await browser.send("POST", number=recovery_codes[0], new_phone="on"))
     office.is_full = True
     refused = await browser.type_number(phone.now())
-    assert (refused.status_code, app_with(refused).secret) == (503, phone.secret)
+    assert (refused.status_code, totp_from_page(refused).secret) == (503, phone.secret)
     assert await old.roles(await old.send("GET")) == ["secretary"]
     office.is_full = False
     assert await browser.roles(await browser.type_number(phone.now())) == ["secretary"]
     assert (await old.roles(await old.send("GET")), office.told[1:]) == (None, ["new_phone"])
 
 
-async def test_all_hear_once_of_the_phone_after_the_command_of_the_operator(office: Office) -> None:
+async def test_authenticator_reset_by_the_operator_is_reported_to_the_api_once(
+    office: Office,
+) -> None:
     await set_up(office)
     CliRunner().invoke(app, ["new-phone", "--key-file", str(office.key_file), LI])
     office.is_full = True
@@ -122,29 +124,31 @@ async def test_all_hear_once_of_the_phone_after_the_command_of_the_operator(offi
     assert (office.told, list(office.key_file.parent.glob("ended-apps/*"))) == (["new_phone"], [])
 
 
-async def test_two_printed_codes_are_not_enough(office: Office) -> None:
-    _, sheet = await with_sheet(office)
+async def test_recovery_codes_cannot_replace_both_factors(office: Office) -> None:
+    _, recovery_codes = await set_up_with_recovery_codes(office)
     office.mails.refusals["DATA"] = "554 No"
     thief = office.browser()
     assert "printed codes" in (await thief.send("POST", address=LI)).text
-    assert "must come from your phone" in (await thief.send("POST", code=sheet[0])).text
-    refused = await thief.send("POST", number=sheet[1], new_phone="on")
+    assert "must come from your phone" in (await thief.send("POST", code=recovery_codes[0])).text
+    refused = await thief.send("POST", number=recovery_codes[1], new_phone="on")
     assert (refused.status_code, shows_secret(refused)) == (422, False)
 
     office.start(second_factor=False)
     await thief.send("POST", address=LI)
-    assert (await thief.send("POST", code=sheet[1])).status_code == 422
+    assert (await thief.send("POST", code=recovery_codes[1])).status_code == 422
 
 
-async def test_strangers_have_few_guesses_and_do_not_block_the_officer(office: Office) -> None:
-    own, sheet = await with_sheet(office)
+async def test_recovery_code_guesses_are_limited_without_locking_out_the_officer(
+    office: Office,
+) -> None:
+    own, recovery_codes = await set_up_with_recovery_codes(office)
     office.mails.refusals["DATA"] = "554 No"
     stranger = office.browser()
-    for _ in range(MAILS_FROM_ONE_PLACE):
+    for _ in range(MAX_EMAILS_PER_NETWORK):
         await stranger.send("POST", address=LI)
-        for _ in range(TRIES):
+        for _ in range(MAX_CODE_TRIES):
             await stranger.send("POST", code="0" * 12)
     assert (await stranger.send("POST", address=LI)).status_code == 429
-    assert "no longer valid" in (await stranger.send("POST", code=sheet[0])).text
+    assert "no longer valid" in (await stranger.send("POST", code=recovery_codes[0])).text
     await own.send("POST", address=LI)
-    assert 'name="number"' in (await own.send("POST", code=sheet[0])).text
+    assert 'name="number"' in (await own.send("POST", code=recovery_codes[0])).text

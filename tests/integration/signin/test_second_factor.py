@@ -15,7 +15,7 @@ from typer.testing import CliRunner
 
 from deploy.cli import app
 from services.signin.by_mail import create_provider
-from services.signin.second_factor import TRIES
+from services.signin.second_factor import MAX_TOTP_TRIES
 from services.signin.signer import Signer
 from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
 from tests.support.mailbox import Mailbox, mailbox
@@ -24,7 +24,7 @@ from tests.support.other_page import CHALLENGE, VERIFIER
 pytestmark = pytest.mark.slow
 
 SIGN_IN = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
-WITH_NUMBERS = SUITE.model_copy(update={"second_factor": True})
+SETTINGS_WITH_2FA = SUITE.model_copy(update={"second_factor": True})
 WRONG = "12345"
 
 
@@ -37,7 +37,7 @@ class Installation:
         self.start()
 
     def start(self, **changes: object) -> None:
-        suite = WITH_NUMBERS.model_copy(update=changes)
+        suite = SETTINGS_WITH_2FA.model_copy(update=changes)
         self.app = create_provider(self.key_file, suite, mail(self.mails.url), NO_API)
 
     def browser(self) -> "Browser":
@@ -80,7 +80,7 @@ class Browser:
         return list(jwt.decode(token, options={"verify_signature": False}).get("roles", []))
 
 
-def app_with(page: httpx.Response) -> TOTP:
+def totp_from_page(page: httpx.Response) -> TOTP:
     """Return a TOTP generator for the secret that the enrollment page shows."""
     (secret,) = re.findall("<code>([A-Z2-7]{32})</code>", page.text)
     assert f"secret={secret}" in page.text
@@ -104,21 +104,21 @@ async def set_up(office: Installation) -> tuple[Browser, TOTP, float]:
     Return the browser, the TOTP generator and the time of the code that was used.
     """
     browser, now = office.browser(), time.time()
-    phone = app_with(await browser.type_code())
+    phone = totp_from_page(await browser.type_code())
     assert await browser.roles(await browser.type_number(phone.at(now))) == ["secretary"]
     return browser, phone, now
 
 
-async def test_an_officer_sets_up_an_app_once_and_then_types_its_numbers(
+async def test_officer_enrolls_an_authenticator_once_and_then_signs_in_with_totp(
     office: Installation,
 ) -> None:
     first = office.browser()
     page = await first.type_code()
     wrong = await first.type_number(WRONG)
-    assert (wrong.status_code, app_with(wrong).secret) == (422, app_with(page).secret)
+    assert (wrong.status_code, totp_from_page(wrong).secret) == (422, totp_from_page(page).secret)
     browser, phone, now = await set_up(office)
-    assert app_with(page).secret != phone.secret, "who saw an earlier page knows nothing"
-    late = await first.type_number(app_with(page).at(now))
+    assert totp_from_page(page).secret != phone.secret, "who saw an earlier page knows nothing"
+    late = await first.type_number(totp_from_page(page).at(now))
     assert (late.status_code, shows_secret(late)) == (422, False)
 
     office.start()
@@ -130,7 +130,7 @@ async def test_an_officer_sets_up_an_app_once_and_then_types_its_numbers(
     assert await another.roles(await another.type_number(phone.at(now + 30))) == ["secretary"]
 
 
-async def test_a_lost_phone_ends_the_session_and_the_next_one_gets_another_secret(
+async def test_authenticator_reset_ends_the_session_and_issues_a_new_secret(
     office: Installation,
 ) -> None:
     browser, phone, now = await set_up(office)
@@ -144,12 +144,14 @@ async def test_a_lost_phone_ends_the_session_and_the_next_one_gets_another_secre
 
     assert (await browser.send("GET")).status_code == 200, "the page that asks for an address"
     page = await browser.type_code()
-    assert app_with(page).secret != phone.secret
+    assert totp_from_page(page).secret != phone.secret
     assert (await browser.type_number(phone.at(now))).status_code == 422
-    assert await browser.roles(await browser.type_number(app_with(page).now())) == ["secretary"]
+    assert await browser.roles(await browser.type_number(totp_from_page(page).now())) == [
+        "secretary"
+    ]
 
 
-async def test_a_new_key_of_the_issuer_ends_all_that_the_old_one_made_and_locks_nobody_out(
+async def test_new_issuer_key_invalidates_all_credentials_but_allows_reenrollment(
     office: Installation,
 ) -> None:
     browser, phone, now = await set_up(office)
@@ -163,12 +165,14 @@ async def test_a_new_key_of_the_issuer_ends_all_that_the_old_one_made_and_locks_
     assert (await browser.send("POST", "/issuer/token", **token, **pair)).status_code == 401
 
     page = await browser.type_code()
-    assert app_with(page).secret != phone.secret
+    assert totp_from_page(page).secret != phone.secret
     assert (await browser.type_number(phone.at(now + 30))).status_code == 422
-    assert await browser.roles(await browser.type_number(app_with(page).now())) == ["secretary"]
+    assert await browser.roles(await browser.type_number(totp_from_page(page).now())) == [
+        "secretary"
+    ]
 
 
-async def test_without_the_number_nobody_is_signed_in(office: Installation) -> None:
+async def test_officer_is_not_signed_in_without_the_totp_code(office: Installation) -> None:
     _, phone, now = await set_up(office)
     browser, other = office.browser(), office.browser()
     await browser.type_code()
@@ -190,13 +194,13 @@ async def test_without_the_number_nobody_is_signed_in(office: Installation) -> N
     assert (await browser.send("GET")).status_code == 200, "an officer needs more than this session"
 
 
-async def test_a_number_that_is_wrong_too_often_is_logged(office: Installation) -> None:
+async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(office: Installation) -> None:
     _, phone, now = await set_up(office)
     browser = office.browser()
     with capture_logs() as lines:
         for _ in range(2):
             await browser.type_code()
-            answers = [await browser.type_number(WRONG) for _ in range(TRIES)]
+            answers = [await browser.type_number(WRONG) for _ in range(MAX_TOTP_TRIES)]
             assert ["no longer valid" in one.text for one in answers] == [False] * 4 + [True]
         await browser.type_code()
         refused = await browser.type_number(phone.at(now + 30))

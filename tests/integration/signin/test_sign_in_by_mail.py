@@ -19,7 +19,7 @@ from services.membership.settings import MembershipSettings
 from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import TOKEN
 from services.signin.by_mail import create_provider
-from services.signin.codes import MAILS_FROM_ONE_PLACE
+from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens import TokenVerifier
 from shared.kernel.actor import Actor, Role, Subject
 from shared.settings import SuiteSettings
@@ -44,7 +44,7 @@ async def no_mandates(_: Request) -> Response:
     return JSONResponse({"items": []})
 
 
-def seen_from_outside(provider: Starlette) -> httpx.ASGITransport:
+def gateway_transport(provider: Starlette) -> httpx.ASGITransport:
     """Return a transport that simulates the gateway. The hub can reach the gateway only by its internal host name."""
     api = Starlette(routes=[*provider.routes, Route("/v1/mandates", no_mandates)])
     inside = Starlette(routes=[Host("gateway", api)])
@@ -55,7 +55,7 @@ def seen_from_outside(provider: Starlette) -> httpx.ASGITransport:
 async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     async with mailbox() as mails:
         provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), NO_API)
-        gateway = seen_from_outside(provider)
+        gateway = gateway_transport(provider)
         async with httpx.AsyncClient(
             transport=gateway, base_url=URL, follow_redirects=True
         ) as visitor:
@@ -71,9 +71,11 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
             token = visitor.cookies[TOKEN]
 
             async with httpx.AsyncClient(transport=gateway, base_url=URL) as stranger:
-                times = range(MAILS_FROM_ONE_PLACE + 1)
+                times = range(MAX_EMAILS_PER_NETWORK + 1)
                 asked = [(await stranger.post(form, data={"address": LI})) for _ in times]
-            assert [answer.status_code for answer in asked] == [200] * MAILS_FROM_ONE_PLACE + [429]
+            assert [answer.status_code for answer in asked] == [200] * MAX_EMAILS_PER_NETWORK + [
+                429
+            ]
             again = await visitor.post(form, data={"address": LI})
             assert again.status_code == 200, "a stranger cannot lock an officer out"
     verifier = TokenVerifier(
@@ -88,11 +90,11 @@ async def test_an_officer_signs_in_behind_the_gateway(tmp_path: Path) -> None:
     assert await verifier.verify(token) == officer
 
 
-async def test_an_officer_who_is_named_twice_has_the_roles_of_both_entries(tmp_path: Path) -> None:
+async def test_officer_listed_twice_gets_the_roles_of_both_entries(tmp_path: Path) -> None:
     officers = f"{LI} secretary, wang@association.cn registrar, {LI.upper()} registrar"
     suite = SUITE.model_copy(update={"officers": officers})
     async with mailbox() as mails:
-        gateway = seen_from_outside(
+        gateway = gateway_transport(
             create_provider(tmp_path / "key.json", suite, mail(mails.url), NO_API)
         )
         async with httpx.AsyncClient(transport=gateway, base_url=URL, follow_redirects=True) as li:
@@ -103,12 +105,12 @@ async def test_an_officer_who_is_named_twice_has_the_roles_of_both_entries(tmp_p
     assert sorted(claims["roles"]) == ["registrar", "secretary"]
 
 
-async def test_it_does_not_start_without_a_mail_server(tmp_path: Path) -> None:
+async def test_provider_does_not_start_without_a_mail_server(tmp_path: Path) -> None:
     with pytest.raises(SystemExit, match="NOTIFICATIONS_SMTP_URL"):
         create_provider(tmp_path / "key.json", SUITE, NotificationsSettings())
 
 
-async def test_a_mail_server_that_is_down_is_said(tmp_path: Path) -> None:
+async def test_sign_in_page_reports_a_mail_server_outage(tmp_path: Path) -> None:
     provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
     query = f"redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as visitor:

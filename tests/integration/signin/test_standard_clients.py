@@ -18,7 +18,7 @@ from tests.integration.signin.test_sign_in_by_mail import NO_API, SUITE, mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.node import FOLDER, node_with
-from tests.support.other_page import PORTAL, authorize, for_code
+from tests.support.other_page import PORTAL, authorization_url, code_exchange_form
 from tests.support.ports import free_port
 
 pytestmark = pytest.mark.slow
@@ -37,9 +37,13 @@ async def algorithm_of(visit: Visit, tokens: dict, client: str) -> str:
     return key.algorithm_name
 
 
-async def test_only_the_new_client_gets_rs256_and_its_key_has_its_own_file(visit: Visit) -> None:
+async def test_only_the_rs256_client_gets_rs256_and_the_rsa_key_has_its_own_file(
+    visit: Visit,
+) -> None:
     before = visit.key_file.read_bytes()
-    tokens = await visit.tokens(for_code(await visit.type_code(ZHAO, client_id="pages-rs256")))
+    tokens = await visit.tokens(
+        code_exchange_form(await visit.type_code(ZHAO, client_id="pages-rs256"))
+    )
     assert await algorithm_of(visit, await visit.renew(tokens), "pages-rs256") == "RS256"
     assert jwt.get_unverified_header(tokens["access_token"])["alg"] == "EdDSA"
     assert await algorithm_of(visit, await visit.open_window(), "pages") == "EdDSA"
@@ -51,7 +55,7 @@ async def test_only_the_new_client_gets_rs256_and_its_key_has_its_own_file(visit
     assert visit.key_file.with_name("issuer-rsa.json").stat().st_mode & 0o077 == 0
 
 
-async def test_a_damaged_rsa_key_stops_no_client(visit: Visit) -> None:
+async def test_corrupt_rsa_key_is_logged_and_does_not_block_sign_in(visit: Visit) -> None:
     visit.key_file.with_name("issuer-rsa.json").write_text("{")
     with capture_logs() as lines:
         assert await algorithm_of(visit, await visit.sign_in(), "pages") == "EdDSA"
@@ -67,7 +71,9 @@ async def test_listed_redirect_uris_match_exactly(visit: Visit) -> None:
     back = await visit.type_code(ZHAO, redirect_uri=f"{CALLBACK}?tenant=1")
     assert httpx.URL(back.headers["location"]).params.keys() == {"tenant", "code"}
     for other in (*ignored, f"{CALLBACK}/", f"{CALLBACK}?tenant=2", f"{APPLICATION}/signed-in"):
-        assert (await visit.browser.get(authorize(redirect_uri=other))).status_code == 400, other
+        assert (
+            await visit.browser.get(authorization_url(redirect_uri=other))
+        ).status_code == 400, other
 
 
 async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:
@@ -87,7 +93,7 @@ async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:
     assert allowed["access-control-allow-headers"] == "Authorization"
 
 
-async def test_a_form_of_another_site_signs_out(visit: Visit) -> None:
+async def test_sign_out_works_with_a_cross_site_post(visit: Visit) -> None:
     tokens = await visit.sign_in()
     form = {"post_logout_redirect_uri": PORTAL, "state": "7", "id_token_hint": tokens["id_token"]}
     without_cookie = await visit.page.post("/issuer/sign-out", data=form)
@@ -96,8 +102,10 @@ async def test_a_form_of_another_site_signs_out(visit: Visit) -> None:
     assert await visit.renew(tokens) == REFUSED
 
 
-async def test_the_token_endpoint_names_the_scope_and_unknown_grant_types(visit: Visit) -> None:
-    form = for_code(await visit.type_code(ZHAO, scope="openid profile email"))
+async def test_token_endpoint_returns_the_scope_and_rejects_unknown_grant_types(
+    visit: Visit,
+) -> None:
+    form = code_exchange_form(await visit.type_code(ZHAO, scope="openid profile email"))
     assert await visit.tokens({"grant_type": "password"}) == {"error": "unsupported_grant_type"}
     del form["grant_type"]  # optional, for compatibility with released clients
     assert (await visit.tokens(form))["scope"] == "openid"

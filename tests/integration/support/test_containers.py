@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.containers import Machine
-from tests.support.containers.compose_file import Refused, interpolated, settings_in
+from tests.support.containers.compose_file import ComposeError, interpolate, parse_env_file
 from tests.support.eventually import eventually
 
 pytestmark = pytest.mark.slow
@@ -79,7 +79,9 @@ def test_only_containers_that_have_changed_are_replaced(machine: Machine, folder
     assert "OTHER=changed" in shown.splitlines()
 
 
-def test_a_job_that_fails_keeps_others_from_starting(machine: Machine, folder: Path) -> None:
+def test_failed_job_prevents_dependent_containers_from_starting(
+    machine: Machine, folder: Path
+) -> None:
     command = "CODE=3 docker compose up --detach"
     failed = machine.run(command, folder=folder)
     assert failed.returncode == 1
@@ -87,7 +89,7 @@ def test_a_job_that_fails_keeps_others_from_starting(machine: Machine, folder: P
     assert machine.run("docker compose ps", folder=folder).stdout == ""
 
 
-def test_a_container_has_its_own_user_files_and_names(machine: Machine, folder: Path) -> None:
+def test_container_has_its_own_user_file_system_and_network(machine: Machine, folder: Path) -> None:
     def inside(name: str, command: str) -> str:
         line = f"docker compose exec {name} sh -c '{command}' 2>&1"
         return machine.run(line, folder=folder).stdout.strip()
@@ -116,7 +118,7 @@ def test_volumes_stay_until_they_are_removed(machine: Machine, folder: Path) -> 
     assert run("cat /kept/file") == ""
 
 
-def test_what_it_does_not_know_is_an_error(machine: Machine, folder: Path) -> None:
+def test_unsupported_options_and_keys_are_rejected(machine: Machine, folder: Path) -> None:
     assert machine.run("docker compose up --detach --force-recreate", folder=folder).returncode != 0
     (folder / "docker-compose.yml").write_text(FILE + "    x: 1\n")
     file = FILE.replace("read_only:", "privileged:")
@@ -124,7 +126,7 @@ def test_what_it_does_not_know_is_an_error(machine: Machine, folder: Path) -> No
     assert "privileged" in machine.run("docker compose up --detach", folder=folder).stderr
 
 
-def test_variables_are_filled_in() -> None:
+def test_variables_are_interpolated() -> None:
     settings = {"A": "a", "EMPTY": ""}
     for text, expected in {
         "$A ${A} $$A": "a a $A",
@@ -132,9 +134,9 @@ def test_variables_are_filled_in() -> None:
         "${NONE:-x:${A:?needed}@y}/${NONE:-}": "x:a@y/",
         "[ $$status = 200 ]": "[ $status = 200 ]",
     }.items():
-        assert interpolated(text, settings) == expected
-    with pytest.raises(Refused, match="EMPTY is missing a value: run make-env"):
-        interpolated("${EMPTY:?run make-env}", settings)
+        assert interpolate(text, settings) == expected
+    with pytest.raises(ComposeError, match="EMPTY is missing a value: run make-env"):
+        interpolate("${EMPTY:?run make-env}", settings)
 
 
 def test_settings_are_read_from_env_files() -> None:
@@ -146,7 +148,7 @@ C='[1, "$A"]'
 D=smtp://a#b:$A@host
 E=
 """
-    assert settings_in(text, {}) == {
+    assert parse_env_file(text, {}) == {
         "A": "1",
         "B": "two 1 $A",
         "C": '[1, "$A"]',
@@ -155,7 +157,7 @@ E=
     }
 
 
-async def test_everything_ends_with_the_process_that_started_it() -> None:
+async def test_child_processes_exit_when_the_test_process_is_killed() -> None:
     script = (
         "from tests.support.containers import Machine\n"
         "with Machine() as machine: machine.run('sleep 1000.25')"

@@ -8,7 +8,7 @@ import pytest
 
 from services.notifications.service import notifications
 from shared.db.migrations import upgrade
-from tests.support.migrations import next_revision, steps
+from tests.support.migrations import migration_steps, next_revision
 from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow
@@ -26,4 +26,4 @@ def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: Te
     (tmp_path / "env.py").write_text("from shared.db.migrations import run\n\nrun()\n")
     url = postgres.clone("empty", lambda _url: None)
     upgrade(url, tmp_path)
-    assert asyncio.run(steps(url, service.tables)) == ("    pass", "    pass")
+    assert asyncio.run(migration_steps(url, service.tables)) == ("    pass", "    pass")

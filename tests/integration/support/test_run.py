@@ -63,7 +63,7 @@ def test_workers_grow_with_cores_as_far_as_memory_allows(
     assert workers_for(cores, memory * GIB) == workers
 
 
-def test_our_number_of_workers_comes_before_that_of_xdist(pytestconfig: pytest.Config) -> None:
+def test_worker_count_hook_takes_precedence_over_xdist(pytestconfig: pytest.Config) -> None:
     *_, first = pytestconfig.hook.pytest_xdist_auto_num_workers.get_hookimpls()
     assert first.plugin_name == "tests.support.run"
 
@@ -72,7 +72,7 @@ def test_our_number_of_workers_comes_before_that_of_xdist(pytestconfig: pytest.C
     ("environment", "result"),
     [({}, "1 failed, 3 skipped"), ({"CI": "true"}, "2 failed, 1 skipped, 1 error")],
 )
-def test_only_listed_skips_pass_in_ci_and_a_failure_is_named_at_once(
+def test_ci_allows_only_listed_skips_and_failures_are_reported_immediately(
     tmp_path: Path, environment: dict[str, str], result: str
 ) -> None:
     (tmp_path / "test_some.py").write_text(TESTS)
@@ -85,7 +85,7 @@ def test_only_listed_skips_pass_in_ci_and_a_failure_is_named_at_once(
     ("environment", "status", "result"),
     [({}, 0, "1 passed, 2 skipped"), ({"CI": "true"}, 1, "1 passed, 2 errors")],
 )
-def test_a_missing_rabbitmq_is_one_line_but_fails_in_ci(
+def test_missing_rabbitmq_skips_tests_locally_but_fails_in_ci(
     tmp_path: Path, environment: dict[str, str], status: int, result: str
 ) -> None:
     (tmp_path / "test_some.py").write_text(WITHOUT_RABBITMQ)

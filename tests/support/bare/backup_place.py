@@ -47,7 +47,7 @@ exec chroot root "$@"
 """
 
 
-class BackupPlace:
+class SftpServer:
     """An SFTP server for backups that stores its data in ``folder``.
 
     ``files`` is the home directory of the SFTP account. While ``on`` is false, the server closes every connection
@@ -58,7 +58,7 @@ class BackupPlace:
 
     def __init__(self, folder: Path, *, suite: str = system.SUITE) -> None:
         debian, packages = system.debian(suite), system.packages(suite, ["openssh-server"])
-        layer = system.made(f"{suite}-sftp", _LAYER, debian, packages) / "layer"
+        layer = system.build_cached(f"{suite}-sftp", _LAYER, debian, packages) / "layer"
         namespaces = ["--mount", "--net", "--pid", "--fork", "--kill-child"]
         self._inside = ["unshare", *namespaces, "sh", "-ec", _INSIDE, "sftp", f"{layer}:{debian}"]
         self._folder = folder
@@ -93,8 +93,8 @@ class BackupPlace:
     def change_key(self) -> None:
         """Generate a new SSH host key, as if another machine had replaced this one."""
         (self._folder / "keys/host_key").unlink(missing_ok=True)
-        draw = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/mnt/host_key"]
-        subprocess.run([*self._inside, *draw], cwd=self._folder, check=True)
+        keygen = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/mnt/host_key"]
+        subprocess.run([*self._inside, *keygen], cwd=self._folder, check=True)
 
     def _accept(self, listener: socket.socket) -> None:
         sshd = [*self._inside, "/usr/sbin/sshd", "-i", "-e"]

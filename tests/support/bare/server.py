@@ -29,7 +29,7 @@ BOOT_SECONDS = 60
 _PATH = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
 # Waits until the pipe closes, which happens when the test process exits, even if it is killed. A cgroup can be removed
 # only after its processes have exited.
-_CLEAR_AWAY = """
+_CLEANUP = """
 read -r _
 folder=$1
 shift
@@ -106,7 +106,7 @@ class BareServer:
             self._folder = Path(tempfile.mkdtemp(prefix="bare-"))
             unified, memory = (_new_cgroup(kind, self._folder.name) for kind in ("", "memory"))
             groups = [str(group or "") for group in (unified, memory)]
-            clear = ["sh", "-c", _CLEAR_AWAY, "clear", str(self._folder), *groups]
+            clear = ["sh", "-c", _CLEANUP, "clear", str(self._folder), *groups]
             stack.enter_context(
                 subprocess.Popen(clear, stdin=subprocess.PIPE, start_new_session=True)
             )
@@ -119,7 +119,9 @@ class BareServer:
                 "CGROUP": str(unified),
                 "MEMORY": str(memory or ""),
             }
-            _checked(self._machine.run(f"set -e\n{_COPY}", folder=self._folder, environment=places))
+            _assert_succeeded(
+                self._machine.run(f"set -e\n{_COPY}", folder=self._folder, environment=places)
+            )
             self.root = self._machine.root / self._folder.relative_to("/") / "root"
             if memory:
                 (memory / "memory.limit_in_bytes").write_text(str(MEMORY))
@@ -157,7 +159,7 @@ class BareServer:
         process = self.start(command)
         printed = process.communicate(input, timeout)
         done = subprocess.CompletedProcess(command, process.returncode, *printed)
-        return _checked(done) if check else done
+        return _assert_succeeded(done) if check else done
 
     def put(self, path: str, content: str | bytes) -> None:
         """Write a root-owned file on the server, creating its parent directories."""
@@ -177,13 +179,13 @@ class BareServer:
 
     def client(self, **options: Any) -> httpx.AsyncClient:
         """Return an HTTP client for ``https://HOST`` that verifies the certificate. ``options`` go to httpx."""
-        admission = self._folder / "https"
-        if not admission.exists():
+        socket_path = self._folder / "https"
+        if not socket_path.exists():
             with socket.create_server(
-                str(admission), family=socket.AF_UNIX, backlog=1024
+                str(socket_path), family=socket.AF_UNIX, backlog=1024
             ) as listener:
                 self._machine.forward(listener, 443)
-        transport = httpx.AsyncHTTPTransport(uds=str(admission), verify=self.authority.trusting())
+        transport = httpx.AsyncHTTPTransport(uds=str(socket_path), verify=self.authority.trusting())
         usual: dict[str, Any] = {"base_url": f"https://{HOST}", "timeout": 60, "trust_env": False}
         return httpx.AsyncClient(transport=transport, **(usual | options))
 
@@ -192,7 +194,7 @@ class BareServer:
         self.run("sudo systemctl poweroff", check=False)
         self._started[-1].wait(3 * BOOT_SECONDS)
         empty = "find /run/cgroup -mindepth 1 -depth -type d -exec rmdir {} +"
-        _checked(self._machine.run(empty))
+        _assert_succeeded(self._machine.run(empty))
         self._boot()
 
     def _furnish(self) -> None:
@@ -249,6 +251,6 @@ def _new_cgroup(controller: str, name: str) -> Path | None:
     return None
 
 
-def _checked(done: subprocess.CompletedProcess[str]) -> subprocess.CompletedProcess[str]:
+def _assert_succeeded(done: subprocess.CompletedProcess[str]) -> subprocess.CompletedProcess[str]:
     assert done.returncode == 0, f"{done.args}\n{done.stdout}{done.stderr}"
     return done

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.downloads import CACHE, alone_in
+from tests.support.downloads import CACHE, lock_folder
 
 FOLDER = CACHE.resolve() / "bare"
 SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - not a product setting
@@ -60,12 +60,12 @@ def debian(suite: str) -> Path:
     """Return the root directory of a fresh Debian system. Skip the test if root access or the tools are missing."""
     if os.geteuid() != 0 or not all(map(shutil.which, ["debootstrap", "systemd-nspawn", "ip"])):
         pytest.skip("needs root, and the packages debootstrap, systemd-container and iproute2")
-    return made(suite, _DEBIAN, suite) / "root"
+    return build_cached(suite, _DEBIAN, suite) / "root"
 
 
 def packages(suite: str, names: Iterable[str]) -> Path:
     """Return a local apt repository with the named packages and the dependencies that a fresh system needs."""
-    return made(f"{suite}-packages", _PACKAGES, debian(suite).parent, *sorted(names))
+    return build_cached(f"{suite}-packages", _PACKAGES, debian(suite).parent, *sorted(names))
 
 
 def wheels(source: Path, locks: Iterable[str]) -> Path:
@@ -78,7 +78,7 @@ def wheels(source: Path, locks: Iterable[str]) -> Path:
     folder = FOLDER / f"wheels-{python[1].replace('.', '') if python else 'none'}"
     # Join continuation lines, so that each requirement is one line.
     entries = {line for lock in locks for line in lock.replace("\\\n", "").splitlines()}
-    with alone_in(folder):
+    with lock_folder(folder):
         here = {hashlib.sha256(file.read_bytes()).hexdigest() for file in folder.glob("*.whl")}
         hashes = {entry: set(re.findall(r"sha256:(\w+)", entry)) for entry in entries}
         missing = {entry for entry, sums in hashes.items() if sums and not sums & here}
@@ -93,14 +93,14 @@ def wheels(source: Path, locks: Iterable[str]) -> Path:
     return folder
 
 
-def made(name: str, script: str, *arguments: str | Path) -> Path:
+def build_cached(name: str, script: str, *arguments: str | Path) -> Path:
     """Run a shell script in a cache directory and return the directory.
 
     The script runs only once for the same script text and arguments.
     """
     key = hashlib.sha256(repr((script, arguments)).encode()).hexdigest()[:12]
     folder = FOLDER / f"{name}-{key}"
-    with alone_in(folder):
+    with lock_folder(folder):
         if not (folder / "complete").exists():
             shutil.rmtree(folder)
             folder.mkdir()

@@ -11,9 +11,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from tests.support.containers import images
-from tests.support.containers.compose_file import ComposeFile, Refused, read
-from tests.support.containers.container import Container, existing
-from tests.support.containers.description import VOLUMES, described, for_one_command
+from tests.support.containers.compose_file import ComposeError, ComposeFile, read_compose_file
+from tests.support.containers.container import Container, existing_containers
+from tests.support.containers.description import VOLUMES, container_for_service, one_off_container
 from tests.support.containers.network import make_bridges
 
 COMPLETED, HEALTHY, STARTED = "service_completed_successfully", "service_healthy", "service_started"
@@ -29,7 +29,7 @@ class Compose:
 
     def build(self, given: Namespace) -> None:
         for name in given.names or self._file.services:
-            self._image(name, anew=True)
+            self._image(name, rebuild=True)
 
     def config(self, given: Namespace) -> None:
         """Emulate ``docker compose config``: print the service names with ``--services``, otherwise only the ``name:``
@@ -41,7 +41,7 @@ class Compose:
         """Emulate ``docker volume inspect``: fail if the volume does not exist, and print nothing."""
         project, _, name = given.name.partition("_")
         if project != PROJECT or not (VOLUMES / name).exists():
-            raise Refused(f"get {given.name}: no such volume")
+            raise ComposeError(f"get {given.name}: no such volume")
 
     def up(self, given: Namespace) -> None:
         names = self._file.chosen(given.names, alone=given.no_deps)
@@ -53,7 +53,7 @@ class Compose:
                 for need, how in self._file.needs(name).items()
                 if how == COMPLETED
             }
-            known = existing()
+            known = existing_containers()
             for name in names:
                 while not is_ready(known[name], COMPLETED if name in jobs else HEALTHY):
                     time.sleep(POLL_SECONDS)
@@ -64,45 +64,45 @@ class Compose:
         while not self._can_start(given.name, needed):
             time.sleep(POLL_SECONDS)
         image = self._image(given.name)
-        like = described(self._file, given.name, image)
-        container = for_one_command(like, image, given.command, given.user, given.volume)
+        like = container_for_service(self._file, given.name, image)
+        container = one_off_container(like, image, given.command, given.user, given.volume)
         sys.exit(container.run())
 
     def exec(self, given: Namespace) -> None:
-        container = existing().get(given.name)
+        container = existing_containers().get(given.name)
         if container is None or container.status != "running":
-            raise Refused(f'service "{given.name}" is not running')
+            raise ComposeError(f'service "{given.name}" is not running')
         command = container.further_process(given.command, given.user)
         os.execvpe(command[0], command, dict(container.environment))
 
     def stop(self, given: Namespace) -> None:
         """Stop the containers, each before the containers that it depends on."""
-        known = existing()
+        known = existing_containers()
         running = {n for n in given.names or known if known[n].status == "running"}
         while running:
             needed = {need for name in running for need in self._file.needs(name)}
-            end(known[name] for name in running - needed)
+            stop_containers(known[name] for name in running - needed)
             running &= needed
 
     def kill(self, given: Namespace) -> None:
         for name in given.names:
-            os.kill(existing()[name].first_pid, signal.SIGKILL)
+            os.kill(existing_containers()[name].first_pid, signal.SIGKILL)
         self.stop(given)
 
     def restart(self, given: Namespace) -> None:
         self.stop(given)
-        for name in given.names or existing():
-            existing()[name].start()
+        for name in given.names or existing_containers():
+            existing_containers()[name].start()
 
     def down(self, given: Namespace) -> None:
         self.stop(Namespace(names=[]))
-        for container in existing().values():
+        for container in existing_containers().values():
             container.remove()
         if given.volumes:
             shutil.rmtree(VOLUMES, ignore_errors=True)
 
     def ps(self, given: Namespace) -> None:
-        for name, container in existing().items():
+        for name, container in existing_containers().items():
             state, status = container.state, container.status
             if given.all or status == "running":
                 shown = {
@@ -115,28 +115,31 @@ class Compose:
                 print(json.dumps(shown) if given.format else "\t".join(map(str, shown.values())))
 
     def logs(self, given: Namespace) -> None:
-        for name in given.names or existing():
-            for line in existing()[name].log.splitlines():
+        for name in given.names or existing_containers():
+            for line in existing_containers()[name].log.splitlines():
                 print(f"{name}  | {line}")
 
-    def _image(self, name: str, *, anew: bool = False) -> images.Image:
+    def _image(self, name: str, *, rebuild: bool = False) -> images.Image:
         service = self._file.services[name]
-        known = None if anew else images.find(service["image"])
+        known = None if rebuild else images.find(service["image"])
         return known or images.build(service["image"], self._file.folder, service.get("build"))
 
     def _converge(self, names: Sequence[str], *, build: bool = False) -> dict[str, Container]:
         """Recreate the containers whose configuration has changed, then start those not running, in dependency
         order.
         """
-        wanted = [described(self._file, name, self._image(name, anew=build)) for name in names]
+        wanted = [
+            container_for_service(self._file, name, self._image(name, rebuild=build))
+            for name in names
+        ]
         make_bridges(self._file.networks)
-        known = existing()
+        known = existing_containers()
         changed = [
             known[new.name]
             for new in wanted
             if new.name in known and new.made_of != known[new.name].made_of
         ]
-        end(changed)
+        stop_containers(changed)
         for container in changed:
             container.remove()
         for container in wanted:
@@ -181,11 +184,11 @@ def is_ready(container: Container, how: str) -> bool:
     if fails:
         end = "\n".join(container.log.splitlines()[-20:])
         what = f"{status}, health: {state['health'] or 'none'}, exit status: {state['code']}"
-        raise Refused(f"container {container.name} failed ({what})\n{end}")
+        raise ComposeError(f"container {container.name} failed ({what})\n{end}")
     return bool(is_right)
 
 
-def end(containers: Iterable[Container]) -> None:
+def stop_containers(containers: Iterable[Container]) -> None:
     """Stop the containers concurrently and wait until they have exited."""
     stopping = list(containers)
     for container in stopping:
@@ -194,7 +197,7 @@ def end(containers: Iterable[Container]) -> None:
         container.wait_until_ended()
 
 
-def arguments() -> ArgumentParser:
+def build_parser() -> ArgumentParser:
     """Build the argument parser for the supported ``docker`` commands and options."""
     docker = ArgumentParser(prog="docker", allow_abbrev=False)
     groups = docker.add_subparsers(required=True)
@@ -237,8 +240,8 @@ def arguments() -> ArgumentParser:
 
 
 if __name__ == "__main__":
-    given = arguments().parse_args()
+    given = build_parser().parse_args()
     try:
-        getattr(Compose(read(Path.cwd(), os.environ)), given.do)(given)  # noqa: TID251 - as Compose does
-    except Refused as refusal:
+        getattr(Compose(read_compose_file(Path.cwd(), os.environ)), given.do)(given)  # noqa: TID251 - as Compose does
+    except ComposeError as refusal:
         sys.exit(str(refusal))

@@ -18,7 +18,7 @@ _SETTING = re.compile(
 )
 
 
-class Refused(Exception):
+class ComposeError(Exception):
     """Raised when Docker Compose would fail, or when a feature is not emulated."""
 
 
@@ -37,7 +37,7 @@ class ComposeFile:
         If ``names`` is empty, select all services of the active profiles.
         """
         if unknown := set(names) - self.services.keys():
-            raise Refused(f"no such service: {', '.join(sorted(unknown))}")
+            raise ComposeError(f"no such service: {', '.join(sorted(unknown))}")
         wanted = names or [name for name in self.services if self._is_active(name)]
         if alone:
             return list(wanted)
@@ -60,16 +60,16 @@ class ComposeFile:
         yield name
 
 
-def read(folder: Path, environment: Mapping[str, str]) -> ComposeFile:
+def read_compose_file(folder: Path, environment: Mapping[str, str]) -> ComposeFile:
     """Parse the compose file in ``folder``. Variables in ``environment`` override those in ``.env``.
 
     Raise ``ComposeError`` if a variable cannot be interpolated.
     """
     env_file = folder / ".env"
     text = env_file.read_text(encoding="utf-8") if env_file.exists() else ""
-    settings = {**settings_in(text, environment), **environment}
+    settings = {**parse_env_file(text, environment), **environment}
     content = yaml.safe_load((folder / FILE).read_text(encoding="utf-8"))
-    filled = _filled(content["services"], settings)
+    filled = _interpolate_all(content["services"], settings)
     # Drop services scaled to 0, so that no other service waits for them.
     services = {name: s for name, s in filled.items() if str(s.pop("scale", 1)) != "0"}
     for service in services.values():
@@ -87,7 +87,7 @@ def read(folder: Path, environment: Mapping[str, str]) -> ComposeFile:
     )
 
 
-def settings_in(text: str, environment: Mapping[str, str]) -> dict[str, str]:
+def parse_env_file(text: str, environment: Mapping[str, str]) -> dict[str, str]:
     """Parse the text of a ``.env`` file into a dict. Variables are interpolated, except in single-quoted values."""
     found: dict[str, str] = {}
     for line in _SETTING.finditer(text):
@@ -97,12 +97,12 @@ def settings_in(text: str, environment: Mapping[str, str]) -> dict[str, str]:
                 r"\\(.)", lambda sign: "$$" if sign[1] == "$" else sign[1], line["quoted"]
             )
         if line["exact"] is None:
-            value = interpolated(value, {**found, **environment})
+            value = interpolate(value, {**found, **environment})
         found[line["name"]] = line["exact"] or value
     return found
 
 
-def interpolated(text: str, settings: Mapping[str, str]) -> str:
+def interpolate(text: str, settings: Mapping[str, str]) -> str:
     """Expand ``$A``, ``${A}``, ``${A:-default}`` and ``${A:?error}`` in ``text``.
 
     A default can contain further variables. ``$$`` is a literal dollar sign.
@@ -112,9 +112,9 @@ def interpolated(text: str, settings: Mapping[str, str]) -> str:
         done += text[: found.start()]
         text = text[found.end() :]
         if found["wrong"] is not None:
-            raise Refused(f"invalid interpolation format: ${text}")
+            raise ComposeError(f"invalid interpolation format: ${text}")
         if found["braced"]:
-            rest, text = _until_closed(text)
+            rest, text = _split_at_closing_brace(text)
             done += _value(found["braced"], rest, settings)
         else:
             done += "$" if found["escaped"] else settings.get(found["name"], "")
@@ -126,25 +126,25 @@ def _value(name: str, rest: str, settings: Mapping[str, str]) -> str:
     if rest.startswith(":"):
         value, rest = value or None, rest[1:]
     if value is None and rest.startswith("?"):
-        raise Refused(f"required variable {name} is missing a value: {rest[1:]}")
+        raise ComposeError(f"required variable {name} is missing a value: {rest[1:]}")
     if rest and rest[0] not in "-?":
-        raise Refused(f"not known: ${{{name}{rest}}}")
-    return interpolated(rest[1:], settings) if value is None else value
+        raise ComposeError(f"not known: ${{{name}{rest}}}")
+    return interpolate(rest[1:], settings) if value is None else value
 
 
-def _until_closed(text: str) -> tuple[str, str]:
+def _split_at_closing_brace(text: str) -> tuple[str, str]:
     """Split ``text``, which follows an opening brace, into the parts before and after the matching closing brace."""
     depth = 1
     for at, sign in enumerate(text):
         depth += (sign == "{") - (sign == "}")
         if not depth:
             return text[:at], text[at + 1 :]
-    raise Refused(f"invalid interpolation format: {text}")
+    raise ComposeError(f"invalid interpolation format: {text}")
 
 
-def _filled(part: Any, settings: Mapping[str, str]) -> Any:
+def _interpolate_all(part: Any, settings: Mapping[str, str]) -> Any:
     if isinstance(part, dict):
-        return {name: _filled(value, settings) for name, value in part.items()}
+        return {name: _interpolate_all(value, settings) for name, value in part.items()}
     if isinstance(part, list):
-        return [_filled(value, settings) for value in part]
-    return interpolated(part, settings) if isinstance(part, str) else part
+        return [_interpolate_all(value, settings) for value in part]
+    return interpolate(part, settings) if isinstance(part, str) else part

@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.support.containers.images import Image
-from tests.support.containers.isolation import STATE, as_user, enclosed, inside
+from tests.support.containers.isolation import STATE, as_user, isolated_command, nsenter_prefix
 
 CONTAINERS = STATE / "containers"
 
@@ -135,7 +135,7 @@ class Container:
         for folder in (upper, work):
             folder.mkdir(exist_ok=True)
         layers = f"lowerdir={Image(self.digest).root},upperdir={upper},workdir={work}"
-        return enclosed(
+        return isolated_command(
             self.command,
             root=["mount", "-t", "overlay", "-o", layers, "overlay", str(at)],
             at=at,
@@ -154,7 +154,7 @@ class Container:
         The caller must run it with the container's ``environment``.
         """
         who = as_user(user or self.user, self.folder, has_rights=self.has_rights)
-        return [*inside(self.first_pid), *who, *command]
+        return [*nsenter_prefix(self.first_pid), *who, *command]
 
     def _keep(self, **options: Any) -> subprocess.Popen[bytes]:
         with ExitStack() as opened:
@@ -175,7 +175,7 @@ class Container:
             return process
 
 
-def existing() -> dict[str, Container]:
+def existing_containers() -> dict[str, Container]:
     """Return all containers by name, including those that have exited."""
     found: dict[str, Container] = {}
     for file in sorted(CONTAINERS.glob("*/made-of")):

@@ -9,15 +9,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from tests.support.containers.compose_file import ComposeFile, Refused
+from tests.support.containers.compose_file import ComposeError, ComposeFile
 from tests.support.containers.container import Container
 from tests.support.containers.images import Image
 from tests.support.containers.isolation import STATE, environment
 
 VOLUMES = STATE / "volumes"
 
-_ELSEWHERE = ("build", "depends_on", "image", "profiles")
-_WITHOUT_EFFECT = (
+_HANDLED_ELSEWHERE = ("build", "depends_on", "image", "profiles")
+_IGNORED_KEYS = (
     "logging",
     "security_opt",
     "shm_size",
@@ -25,12 +25,12 @@ _WITHOUT_EFFECT = (
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
-def described(file: ComposeFile, name: str, image: Image) -> Container:
+def container_for_service(file: ComposeFile, name: str, image: Image) -> Container:
     """Build the container configuration for the service ``name``. Raise ``ComposeError`` for unsupported Compose
     keys.
     """
     left = {**file.services[name]}
-    for known in (*_ELSEWHERE, *_WITHOUT_EFFECT):
+    for known in (*_HANDLED_ELSEWHERE, *_IGNORED_KEYS):
         left.pop(known, None)
     user = str(left.pop("user", image.user))
     volumes = [_volume(file, image, name, volume) for volume in left.pop("volumes", [])]
@@ -54,11 +54,11 @@ def described(file: ComposeFile, name: str, image: Image) -> Container:
         health=_health(left.pop("healthcheck", None)),
     )
     if left:
-        raise Refused(f"the stand-in does not know {', '.join(left)} of {name}")
+        raise ComposeError(f"the stand-in does not know {', '.join(left)} of {name}")
     return container
 
 
-def for_one_command(
+def one_off_container(
     like: Container,
     image: Image,
     command: Sequence[str],
@@ -71,7 +71,7 @@ def for_one_command(
         name=f"{like.name}-run-{os.getpid()}",
         command=[*image.entrypoint, *command] if command else like.command,
         user=user or like.user,
-        mounts=[*like.mounts, *(_bound(Path.cwd(), volume) for volume in volumes)],
+        mounts=[*like.mounts, *(_bind_mount(Path.cwd(), volume) for volume in volumes)],
         networks=dict.fromkeys(like.networks, ()),
         ports=(),
         restarts=False,
@@ -79,7 +79,7 @@ def for_one_command(
     )
 
 
-def _bound(folder: Path, volume: str) -> tuple[str, str, str]:
+def _bind_mount(folder: Path, volume: str) -> tuple[str, str, str]:
     source, place, *options = volume.split(":")
     path = folder / source
     if not path.exists():  # Docker creates a missing source as a directory
@@ -91,14 +91,14 @@ def _volume(file: ComposeFile, image: Image, name: str, volume: str) -> tuple[st
     if ":" not in volume:  # anonymous volume
         volume = f"{name}{volume.replace('/', '-')}:{volume}"
     elif volume.startswith((".", "/")):
-        return _bound(file.folder, volume)
+        return _bind_mount(file.folder, volume)
     source, place, *_ = volume.split(":")
     if not (VOLUMES / source).exists():  # a new volume starts with the image's files at that path
         given = image.root / place.lstrip("/")
         for folder in (given, VOLUMES):
             folder.mkdir(parents=True, exist_ok=True)
         subprocess.run(["cp", "--archive", given, VOLUMES / source], check=True)
-    return _bound(VOLUMES, volume)
+    return _bind_mount(VOLUMES, volume)
 
 
 def _networks(given: Any, name: str) -> dict[str, list[str]]:

@@ -16,13 +16,19 @@ from pathlib import Path
 from string import Template
 from typing import Any
 
-from tests.support.containers.compose_file import Refused
-from tests.support.containers.isolation import PATH, STATE, VENV, bare_root, enclosed
+from tests.support.containers.compose_file import ComposeError
+from tests.support.containers.isolation import (
+    PATH,
+    STATE,
+    VENV,
+    create_minimal_root,
+    isolated_command,
+)
 
 IMAGES = STATE / "images"
 SERVERS = Path(__file__).parent / "servers"
-_NAMES = STATE / "tags"
-_WITHOUT_EFFECT = {"ARG", "EXPOSE", "HEALTHCHECK"}
+_TAGS = STATE / "tags"
+_IGNORED_INSTRUCTIONS = {"ARG", "EXPOSE", "HEALTHCHECK"}
 """Dockerfile instructions that are ignored. The compose file defines its own health checks."""
 
 Step = tuple[str, str]
@@ -47,7 +53,7 @@ class Image:
 
 def find(name: str) -> Image | None:
     """Return the image with this name, or None if it has not been built."""
-    tag = _NAMES / name
+    tag = _TAGS / name
     return Image(**json.loads(tag.read_text())) if tag.exists() else None
 
 
@@ -65,10 +71,10 @@ def build(name: str, context: Path, how: Mapping[str, Any] | None) -> Image:
     image = Image(_digest(context, steps))
     is_new = not image.root.exists()
     if is_new:
-        bare_root(image.root)
+        create_minimal_root(image.root)
     for instruction, value in steps:
         _apply(image, context, instruction, value, arguments, is_new=is_new)
-    tag = _NAMES / name
+    tag = _TAGS / name
     tag.parent.mkdir(parents=True, exist_ok=True)
     tag.write_text(json.dumps(asdict(image)))
     return image
@@ -98,7 +104,7 @@ def _steps(
     if base in stages:
         yield from _steps(stages, base, arguments)
     for instruction, value in steps:
-        if instruction not in _WITHOUT_EFFECT:
+        if instruction not in _IGNORED_INSTRUCTIONS:
             is_filled = (
                 instruction == "COPY"
             )  # RUN is expanded by the shell, and ENV later, when earlier variables are known
@@ -155,14 +161,14 @@ def _apply(
         case "RUN":
             _run(image, value, arguments)
         case _:
-            raise Refused(f"unknown instruction in the Dockerfile: {instruction}")
+            raise ComposeError(f"unknown instruction in the Dockerfile: {instruction}")
 
 
 def _copy(image: Image, context: Path, words: list[str]) -> None:
     *sources, target = words
     if sources[0].startswith("--from="):
         if Path(target) != VENV:
-            raise Refused(f"only packages come from another stage, and not {target}")
+            raise ComposeError(f"only packages come from another stage, and not {target}")
         return
     place = image.root / Path(image.folder, target).relative_to("/")
     for source in sources:
@@ -177,7 +183,7 @@ def _copy(image: Image, context: Path, words: list[str]) -> None:
 
 def _run(image: Image, command: str, arguments: Mapping[str, str]) -> None:
     done = subprocess.run(
-        enclosed(
+        isolated_command(
             ["sh", "-ec", command],
             root=["mount", "--bind", str(image.root), str(image.root)],
             at=image.root,
@@ -190,4 +196,4 @@ def _run(image: Image, command: str, arguments: Mapping[str, str]) -> None:
     )
     if done.returncode:
         shutil.rmtree(image.root)
-        raise Refused(f"failed to build: {command}")
+        raise ComposeError(f"failed to build: {command}")

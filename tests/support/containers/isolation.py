@@ -20,7 +20,7 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 _SYSTEM = [path for path in map(Path, ("/usr", "/bin", "/sbin", "/lib", "/lib64")) if path.exists()]
 
 
-def provided() -> dict[Path, Path]:
+def host_mounts() -> dict[Path, Path]:
     """Return the host directories that are mounted read-only in every container, keyed by mount point."""
     python = Path(sys.base_prefix).resolve()
     folders = {path: path for path in _SYSTEM if not path.is_symlink()}
@@ -30,7 +30,7 @@ def provided() -> dict[Path, Path]:
     return folders | {VENV: Path(sys.prefix)} | ({TOOLS: tools} if tools.exists() else {})
 
 
-def bare_root(root: Path) -> None:
+def create_minimal_root(root: Path) -> None:
     """Create a minimal root file system for an image, which relies on the host's programs."""
     root.mkdir(parents=True)
     for path in _SYSTEM:
@@ -58,7 +58,7 @@ def bare_root(root: Path) -> None:
             subprocess.run(copy, check=False, stderr=subprocess.DEVNULL)
 
 
-def enclosed(
+def isolated_command(
     command: Sequence[str],
     *,
     root: Sequence[str],
@@ -77,9 +77,9 @@ def enclosed(
     (source or ``tmpfs``, mount point, options).
     """
     script = ["mkdir -p " + shlex.quote(str(at)), shlex.join(root)]
-    given = [(str(source), str(place), "ro") for place, source in provided().items()]
+    given = [(str(source), str(place), "ro") for place, source in host_mounts().items()]
     for source, place, options in [*given, ("/dev", "/dev", "rw"), *mounts]:
-        script += _mounting(source, f"{at}{place}", options)
+        script += _mount_commands(source, f"{at}{place}", options)
     script.append(shlex.join(["mount", "-t", "proc", "proc", f"{at}/proc"]))
     script.append(shlex.join(["mount", "-t", "tmpfs", "tmpfs", f"{at}/dev/shm"]))
     if read_only:
@@ -105,12 +105,12 @@ def as_user(user: str, folder: str, *, has_rights: bool) -> list[str]:
     return ["env", f"--chdir={folder}", "setpriv", *ids, *rights, "--"]
 
 
-def inside(pid: int) -> list[str]:
+def nsenter_prefix(pid: int) -> list[str]:
     """Return a command prefix that runs a command inside the container whose main process is ``pid``."""
     return ["nsenter", f"--target={pid}", "--mount", "--pid", "--ipc", "--net", "--uts", "--root"]
 
 
-def _mounting(source: str, place: str, options: str) -> list[str]:
+def _mount_commands(source: str, place: str, options: str) -> list[str]:
     target = shlex.quote(place)
     if source == "tmpfs":
         return [f"mkdir -p {target}", f"mount -t tmpfs -o {options} tmpfs {target}"]

@@ -14,11 +14,11 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
-from tests.support.containers.container import Container, existing
-from tests.support.containers.network import Names, connect, forward, named
+from tests.support.containers.container import Container, existing_containers
+from tests.support.containers.network import DnsServer, connect, dns_record_files, forward
 
-FIRST_PAUSE, LONGEST_PAUSE = 0.1, 60.0
-SHORTEST_INTERVAL = 0.2
+FIRST_PAUSE, MAX_PAUSE = 0.1, 60.0
+MIN_INTERVAL = 0.2
 
 
 class Keeper:
@@ -53,11 +53,11 @@ class Keeper:
         hosts.parent.mkdir(parents=True, exist_ok=True)
         hosts.write_text(f"127.0.0.1 localhost\n{own} {container.hostname}\n")
         await asyncio.get_running_loop().create_datagram_endpoint(
-            lambda: Names(container.networks), ("127.0.0.11", 53)
+            lambda: DnsServer(container.networks), ("127.0.0.11", 53)
         )
         for listener, (_, _, port) in zip(self._ports, container.ports, strict=True):
             await forward(listener, own, port)
-        names = list(named(container.networks, addresses))
+        names = list(dns_record_files(container.networks, addresses))
         for name in names:
             name.touch()
         return names
@@ -82,12 +82,12 @@ class Keeper:
             if not self.container.restarts:
                 return
             await asyncio.wait({stopping}, timeout=pause)
-            pause = min(2 * pause, LONGEST_PAUSE)
+            pause = min(2 * pause, MAX_PAUSE)
 
     async def _end(self, ended: "asyncio.Task[int]") -> None:
         """Send the stop signal to the container's main process, and kill it after the grace period."""
         while not (self.container.place / "pid").exists() and not ended.done():
-            await asyncio.wait({ended}, timeout=SHORTEST_INTERVAL)  # the process is still starting
+            await asyncio.wait({ended}, timeout=MIN_INTERVAL)  # the process is still starting
         for how in (self.container.stop_signal, "SIGKILL"):
             if not ended.done():
                 os.kill(self.container.first_pid, signal.Signals[how])
@@ -98,16 +98,16 @@ class Keeper:
         health = self.container.health
         if health is None:
             return
-        asked = started = time.monotonic()
+        checked_at = started = time.monotonic()
         failed = 0
         self._tell(health="starting")
         while True:
             is_starting = self._state["health"] == "starting"
             # Check more often during startup so that tests wait less, but not so often that the checks take most of the
             # CPU.
-            soon = max(SHORTEST_INTERVAL, time.monotonic() - asked)
+            soon = max(MIN_INTERVAL, time.monotonic() - checked_at)
             await asyncio.sleep(soon if is_starting else health["interval"])
-            asked = time.monotonic()
+            checked_at = time.monotonic()
             if await self._succeeds(health["command"], health["timeout"]):
                 failed = 0
                 self._tell(health="healthy")
@@ -119,21 +119,21 @@ class Keeper:
     async def _succeeds(self, command: Sequence[str], timeout: float) -> bool:
         environment = dict(self.container.environment)
         with suppress(OSError, TimeoutError):  # the container may have just ended
-            asking = await asyncio.create_subprocess_exec(
+            check = await asyncio.create_subprocess_exec(
                 *self.container.further_process(command),
                 env=environment,
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
             )
             try:
-                return await asyncio.wait_for(asking.wait(), timeout) == 0
+                return await asyncio.wait_for(check.wait(), timeout) == 0
             finally:
                 with suppress(ProcessLookupError):
-                    asking.kill()
+                    check.kill()
         return False
 
-    def _tell(self, **news: Any) -> None:
-        self._state |= news
+    def _tell(self, **changes: Any) -> None:
+        self._state |= changes
         draft = self.container.place / "state.new"
         draft.write_text(json.dumps(self._state))
         draft.rename(self.container.place / "state")
@@ -142,4 +142,4 @@ class Keeper:
 if __name__ == "__main__":
     name, *numbers = sys.argv[1:]
     listening = [socket.socket(fileno=int(number)) for number in numbers]
-    sys.exit(asyncio.run(Keeper(existing()[name], listening).keep()))
+    sys.exit(asyncio.run(Keeper(existing_containers()[name], listening).keep()))

@@ -16,7 +16,7 @@ from typing import Any
 from tests.support.containers.isolation import STATE
 
 _BRIDGES, _NAMES = STATE / "bridges", STATE / "names"
-_IS_ADDRESS, _ANSWERED, _NO_SUCH_NAME = 1, 0x8180, 0x8183
+_TYPE_A, _ANSWERED, _NO_SUCH_NAME = 1, 0x8180, 0x8183
 
 
 def make_bridges(networks: Mapping[str, Mapping[str, Any]]) -> None:
@@ -54,7 +54,7 @@ def _ip(*arguments: str, within: Iterable[str] = ()) -> None:
     subprocess.run([*within, "ip", *arguments], check=True)
 
 
-class Names(asyncio.DatagramProtocol):
+class DnsServer(asyncio.DatagramProtocol):
     """A container's DNS server. It resolves the containers in the same networks and the names in ``/etc/hosts``."""
 
     def __init__(self, networks: Iterable[str]) -> None:
@@ -74,7 +74,7 @@ class Names(asyncio.DatagramProtocol):
         records = [
             struct.pack(">HHHIH4s", 0xC00C, 1, 1, 600, 4, socket.inet_aton(address))
             for address in addresses
-            if kind == _IS_ADDRESS
+            if kind == _TYPE_A
         ]
         header = query[:2] + struct.pack(">HHHHH", flags, 1, len(records), 0, 0)
         self._transport.sendto(b"".join([header, query[12 : end + 5], *records]), sender)
@@ -86,7 +86,9 @@ class Names(asyncio.DatagramProtocol):
         return random.sample(sorted(found), len(found))
 
 
-def named(networks: Mapping[str, Iterable[str]], addresses: Mapping[str, str]) -> Iterator[Path]:
+def dns_record_files(
+    networks: Mapping[str, Iterable[str]], addresses: Mapping[str, str]
+) -> Iterator[Path]:
     """Yield the paths of the marker files that register a container's DNS names for its address in each network."""
     for network, names in networks.items():
         for name in names:

@@ -126,6 +126,6 @@ def a_counted_ballot(
     return CountedBallot(ballot, record, [r.model_dump(mode="json") for r in receipts])
 
 
-def recounted(record: dict[str, Any], **evidence: Any) -> Verdict:
+def verify_record(record: dict[str, Any], **evidence: Any) -> Verdict:
     """Serialize ``record`` to JSON, as another program would, and return the verdict of ``gongyue verify`` on it."""
     return verify(read(json.dumps(record).encode()), **evidence)

@@ -63,7 +63,7 @@ Section 2 – Means It tests tea, and publishes the results.
 Article Two – Board
 Section 1 – Seats The board has five seats.
 """
-LETTERS_THAT_RUN_ON = """\
+LETTERS_WITH_CONTINUOUS_NUMBERS = """\
 A. Interpretation
 1. This code binds all members.
 2. It applies to services in this country.
@@ -73,7 +73,7 @@ B. Privacy
 C. Complaints
 6. Anybody can complain.
 """
-LETTERS_THAT_BEGIN_ANEW = """\
+LETTERS_WITH_RESTARTING_NUMBERS = """\
 A. Interpretation
 1. This code binds all members.
 B. Privacy
@@ -250,7 +250,9 @@ LIST_OF_NAMES = """\
 """
 FORMAL = "第壹章 总则\n第一条 为规范行业秩序，制定本公约。\n第贰章 附则\n第二条 本公约自公布之日起施行。\n"
 NO_SPACES = "第一章总则\n第一条不得：\n1.夸大宣传；\n2.诋毁同业。\n情节严重的，取消资格。\n第二条会费见附件一。\n附件一 会费\n每年一万元。\n"
-ANEW = "第一章 安全\n第一条 船长清点人数。\n第二条 乘客穿救生衣。\n第二章 票价\n第一条 票价公开。\n"
+NUMBERS_RESTART_PER_CHAPTER = (
+    "第一章 安全\n第一条 船长清点人数。\n第二条 乘客穿救生衣。\n第二章 票价\n第一条 票价公开。\n"
+)
 
 CODES = {
     "decimals": (DECIMALS, 0, "art_1 _1 _2 _2_1 _2_2 _3 art_2 _1 _2"),
@@ -261,8 +263,16 @@ CODES = {
     ),
     "articles with sections": (ARTICLES_WITH_SECTIONS, 0, "art_1 _1 _2 art_2 _1 _2 _2_1 _2_2"),
     "sections on one line": (SECTIONS_ON_ONE_LINE, 0, "art_1 _1 _2 art_2 _1"),
-    "letters that run on": (LETTERS_THAT_RUN_ON, 1, "ch_1 art_1 art_2 ch_2 art_3 art_5 ch_3 art_6"),
-    "letters that begin anew": (LETTERS_THAT_BEGIN_ANEW, 0, "art_1 _1 art_2 _1 _2 art_3 _1"),
+    "letters that run on": (
+        LETTERS_WITH_CONTINUOUS_NUMBERS,
+        1,
+        "ch_1 art_1 art_2 ch_2 art_3 art_5 ch_3 art_6",
+    ),
+    "letters that begin anew": (
+        LETTERS_WITH_RESTARTING_NUMBERS,
+        0,
+        "art_1 _1 art_2 _1 _2 art_3 _1",
+    ),
     "names": (NAMES, 0, "art_1 art_2 _1 _2 _901 art_3"),
     "names in parts": (NAMES_IN_PARTS, 0, "ch_1 art_1 art_2 ch_2 art_3 _1 _2 _3 art_4"),
     "preamble and annex": (PREAMBLE_AND_ANNEX, 2, "art_901 art_1 art_2 art_2-1 anx_1"),
@@ -278,7 +288,7 @@ CODES = {
     "list of names": (LIST_OF_NAMES, 5, "ch_1 art_1 ch_901 art_2 anx_1"),
     "formal numerals": (FORMAL, 0, "ch_1 art_1 ch_2 art_2"),
     "no spaces": (NO_SPACES, 0, "ch_1 art_1 _1 _2 art_2 anx_1"),
-    "numbers anew in each chapter": (ANEW, 0, "art_1 _1 _2 art_2 _1"),
+    "numbers anew in each chapter": (NUMBERS_RESTART_PER_CHAPTER, 0, "art_1 _1 _2 art_2 _1"),
 }
 """Test cases by numbering style: the text, the number of lines that need manual review, and the expected provision ids.
 

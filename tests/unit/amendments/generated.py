@@ -6,7 +6,7 @@ from hypothesis.strategies import DrawFn
 from services.amendments.convention.domain.headings import Number, ProvisionKind
 from services.amendments.convention.domain.provision import (
     ConventionText,
-    Place,
+    ParsedProvisionId,
     Provision,
     Wording,
 )
@@ -24,27 +24,29 @@ def texts(draw: DrawFn) -> ConventionText:
     provisions: list[Provision] = []
     article = 0
     for chapter in range(1, draw(st.integers(1, 3)) + 1):
-        provisions.append(_provision(draw, Place(ProvisionKind.CHAPTER, Number(chapter)), None))
+        provisions.append(
+            _provision(draw, ParsedProvisionId(ProvisionKind.CHAPTER, Number(chapter)), None)
+        )
         parent = f"ch_{chapter}"
         for section in range(draw(st.integers(0, 2)) + 1):
             if section:
-                place = Place(ProvisionKind.SECTION, Number(section), f"ch_{chapter}")
+                place = ParsedProvisionId(ProvisionKind.SECTION, Number(section), f"ch_{chapter}")
                 provisions.append(_provision(draw, place, place.parent))
                 parent = place.id
             for _ in range(draw(st.integers(1, 2))):
                 article += 1
-                place = Place(ProvisionKind.ARTICLE, Number(article))
+                place = ParsedProvisionId(ProvisionKind.ARTICLE, Number(article))
                 provisions += _with_items(draw, place, parent)
     for annex in range(1, draw(st.integers(0, 2)) + 1):
-        provisions += _with_items(draw, Place(ProvisionKind.ANNEX, Number(annex)), None)
+        provisions += _with_items(draw, ParsedProvisionId(ProvisionKind.ANNEX, Number(annex)), None)
     return ConventionText(tuple(provisions), {"zh": "示例公约", "en": "Example Convention"})
 
 
-def _with_items(draw: DrawFn, place: Place, parent: str | None) -> list[Provision]:
+def _with_items(draw: DrawFn, place: ParsedProvisionId, parent: str | None) -> list[Provision]:
     items = [
         _provision(
             draw,
-            Place(ProvisionKind.ITEM, Number(item), place.id),
+            ParsedProvisionId(ProvisionKind.ITEM, Number(item), place.id),
             place.id,
             is_translated=draw(st.booleans()),
         )
@@ -54,7 +56,7 @@ def _with_items(draw: DrawFn, place: Place, parent: str | None) -> list[Provisio
 
 
 def _provision(
-    draw: DrawFn, place: Place, parent: str | None, *, is_translated: bool = True
+    draw: DrawFn, place: ParsedProvisionId, parent: str | None, *, is_translated: bool = True
 ) -> Provision:
     texts: Wording = {"zh": draw(wordings), "en": draw(translations) if is_translated else None}
     return Provision(place.id, place.kind, str(place.number), parent, texts)

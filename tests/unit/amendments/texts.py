@@ -2,7 +2,7 @@
 
 from services.amendments.convention.domain.provision import (
     ConventionText,
-    Place,
+    ParsedProvisionId,
     Provision,
     Wording,
 )
@@ -15,7 +15,7 @@ def wording(zh: str, en: str | None = None) -> Wording:
 
 def provision(provision_id: str, parent: str | None, texts: Wording) -> Provision:
     """A provision. Its kind and number come from its id."""
-    place = Place.of(provision_id)
+    place = ParsedProvisionId.of(provision_id)
     return Provision(provision_id, place.kind, str(place.number), parent, texts)
 
 

@@ -34,7 +34,7 @@ def test_p99_is_the_99th_percentile() -> None:
     assert p99([*range(101)]) == 99
 
 
-async def test_variants_are_measured_in_turns() -> None:
+async def test_measurements_of_variants_are_interleaved() -> None:
     turns: list[str] = []
 
     async def ours() -> float:
@@ -59,7 +59,7 @@ def test_the_table_shows_both_medians_the_ratio_and_the_target() -> None:
     ]
 
 
-def test_figures_without_a_peer_are_shown_as_medians() -> None:
+def test_measurements_without_a_baseline_are_shown_as_medians() -> None:
     shown = plain_figures([Figure("recount", "s", [9, 10, 80]), Figure("import", "ms", [142])])
     assert shown.splitlines() == ["recount    10 s", "import   142 ms"]
 

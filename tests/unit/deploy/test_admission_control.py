@@ -9,15 +9,15 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Receive, Scope, Send
 
-from deploy.whole.admission import MOST_OPEN, AdmissionControl, visitor_of
-from deploy.whole.slots import MOST_WAITING, Busy, Slots
-from shared.http.server.framing import MOST_BYTES, SMALL
+from deploy.whole.admission import MAX_OPEN_REQUESTS, AdmissionControl, client_address
+from deploy.whole.slots import MAX_WAITING_CLIENTS, Busy, Slots
+from shared.http.server.framing import MAX_DRAIN_BYTES, MAX_KEEP_ALIVE_BODY_BYTES
 
 PERSON = {"Accept": "text/html"}
 LONG = 3600
 
 
-class Office:
+class RecordingApp:
     """An ASGI app that records the size of each complete request body in ``got``."""
 
     def __init__(self) -> None:
@@ -28,7 +28,7 @@ class Office:
         await Response()(scope, receive, send)
 
 
-def visitor(admission: AdmissionControl, address: str = "198.18.0.1") -> httpx.AsyncClient:
+def client_for(admission: AdmissionControl, address: str = "198.18.0.1") -> httpx.AsyncClient:
     transport = httpx.ASGITransport(admission, client=(address, 1))
     return httpx.AsyncClient(transport=transport, base_url="http://x.test")
 
@@ -52,82 +52,90 @@ async def stalling(size: int, reached: asyncio.Event | None = None) -> AsyncIter
         ("no address", True, "unknown"),
     ],
 )
-def test_only_programs_on_this_machine_are_not_counted(
+def test_only_direct_loopback_clients_are_exempt_from_rate_limits(
     client: str, is_passed_on: bool, counted_as: str | None
 ) -> None:
     headers = [(b"x-forwarded-for", b"any")] if is_passed_on else []
-    assert visitor_of({"client": (client, 1), "headers": headers}) == counted_as
+    assert client_address({"client": (client, 1), "headers": headers}) == counted_as
 
 
-def test_a_proxy_that_only_sends_forwarded_is_no_program_here_and_is_not_believed() -> None:
+def test_forwarded_header_is_not_trusted_and_removes_the_loopback_exemption() -> None:
     headers = [(b"forwarded", b'For="198.18.0.1:4711";proto=https')]
-    assert visitor_of({"client": ("127.0.0.1", 1), "headers": headers}) == "127.0.0.1"
+    assert client_address({"client": ("127.0.0.1", 1), "headers": headers}) == "127.0.0.1"
 
 
-@pytest.mark.parametrize("size", [0, 10, 3 * SMALL])
-async def test_a_body_arrives_whole_and_its_place_is_free_again(size: int) -> None:
+@pytest.mark.parametrize("size", [0, 10, 3 * MAX_KEEP_ALIVE_BODY_BYTES])
+async def test_body_is_passed_on_completely_and_the_slot_is_released(size: int) -> None:
     async def pieces() -> AsyncIterator[bytes]:
         for _ in range(4):
             yield b"x" * size
 
-    office = Office()
-    http = visitor(AdmissionControl(office, Slots(1, patience=0, lease=LONG)))
+    recording_app = RecordingApp()
+    http = client_for(AdmissionControl(recording_app, Slots(1, max_wait=0, lease=LONG)))
     for _ in range(2):
         assert (await http.post("/", content=pieces())).status_code == 200
-    assert office.got == [4 * size] * 2
+    assert recording_app.got == [4 * size] * 2
 
 
-@pytest.mark.parametrize("size", [10, 2 * SMALL])
-async def test_a_body_that_stops_is_refused_and_nothing_is_done(size: int) -> None:
-    office = Office()
-    http = visitor(AdmissionControl(office, body_seconds=0.01))
+@pytest.mark.parametrize("size", [10, 2 * MAX_KEEP_ALIVE_BODY_BYTES])
+async def test_stalled_body_gets_408_and_never_reaches_the_app(size: int) -> None:
+    recording_app = RecordingApp()
+    http = client_for(AdmissionControl(recording_app, body_seconds=0.01))
     answer = await http.post("/", content=stalling(size), headers=PERSON)
-    assert (answer.status_code, office.got) == (408, [])
+    assert (answer.status_code, recording_app.got) == (408, [])
     assert "Nothing was sent." in answer.text
 
 
-async def test_too_large_a_body_is_refused_whether_or_not_it_says_its_size() -> None:
-    office = Office()
-    http = visitor(AdmissionControl(office))
+async def test_oversized_body_gets_413_with_or_without_content_length() -> None:
+    recording_app = RecordingApp()
+    http = client_for(AdmissionControl(recording_app))
 
     async def endless() -> AsyncIterator[bytes]:
         while True:
             yield b"x" * 1024**2
 
-    text = await http.post("/", content=stalling(1), headers={"Content-Length": f"{MOST_BYTES}1"})
+    text = await http.post(
+        "/", content=stalling(1), headers={"Content-Length": f"{MAX_DRAIN_BYTES}1"}
+    )
     assert text.json() == {"type": "about:blank", "title": "Content Too Large", "status": 413}
     unsaid = await http.post("/", content=endless(), headers=PERSON)
-    assert (unsaid.status_code, office.got) == (413, [])
+    assert (unsaid.status_code, recording_app.got) == (413, [])
     assert "choose a smaller file" in unsaid.text
 
 
-async def test_slow_uploads_have_no_place_and_one_visitor_cannot_open_ever_more() -> None:
-    admission = AdmissionControl(Office(), Slots(1, patience=0, lease=LONG), body_seconds=LONG)
-    http, uploads = visitor(admission), []
-    for _ in range(MOST_OPEN):
+async def test_slow_uploads_hold_no_slot_and_are_limited_per_client() -> None:
+    admission = AdmissionControl(
+        RecordingApp(), Slots(1, max_wait=0, lease=LONG), body_seconds=LONG
+    )
+    http, uploads = client_for(admission), []
+    for _ in range(MAX_OPEN_REQUESTS):
         reached = asyncio.Event()
-        uploads.append(asyncio.ensure_future(http.post("/", content=stalling(2 * SMALL, reached))))
+        uploads.append(
+            asyncio.ensure_future(
+                http.post("/", content=stalling(2 * MAX_KEEP_ALIVE_BODY_BYTES, reached))
+            )
+        )
         await reached.wait()
     assert (await http.get("/")).status_code == 429
-    assert (await visitor(admission, "198.18.0.2").get("/")).status_code == 200
+    assert (await client_for(admission, "198.18.0.2").get("/")).status_code == 200
     for upload in uploads:
         upload.cancel()
     await asyncio.wait(uploads)
     assert (await http.get("/")).status_code == 200
 
 
-async def test_a_flood_is_stopped(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("deploy.whole.admission.REQUESTS", (2, LONG))
-    http = visitor(AdmissionControl(Office()))
+async def test_requests_over_the_rate_limit_get_429(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("deploy.whole.admission.REQUEST_RATE_LIMIT", (2, LONG))
+    http = client_for(AdmissionControl(RecordingApp()))
     assert [(await http.get("/")).status_code for _ in range(3)] == [200, 200, 429]
 
 
-async def test_without_a_place_a_form_is_not_sent_and_health_checks_are_answered() -> None:
-    office, slots = Office(), Slots(1, patience=0, lease=LONG)
-    http = visitor(AdmissionControl(office, slots))
+async def test_without_a_free_slot_forms_get_503_but_health_checks_succeed() -> None:
+    recording_app, slots = RecordingApp(), Slots(1, max_wait=0, lease=LONG)
+    http = client_for(AdmissionControl(recording_app, slots))
     taken = await slots.take("another")
     answer = await http.post("/", data={"a": "b"}, headers=PERSON)
-    assert (answer.status_code, office.got) == (503, [])
+    assert (answer.status_code, recording_app.got) == (503, [])
     assert "您填写的内容没有提交" in answer.text
     for path in ("/livez", "/readyz", "/pages/portal.css"):
         assert (await http.get(path)).status_code == 200
@@ -135,8 +143,8 @@ async def test_without_a_place_a_form_is_not_sent_and_health_checks_are_answered
     assert (await http.post("/", data={"a": "b"})).status_code == 200
 
 
-async def test_visitors_take_turns() -> None:
-    slots, served = Slots(1, patience=LONG, lease=LONG), []
+async def test_waiting_clients_are_served_round_robin() -> None:
+    slots, served = Slots(1, max_wait=LONG, lease=LONG), []
 
     async def visit(name: str) -> None:
         slot = await slots.take(name)
@@ -148,10 +156,10 @@ async def test_visitors_take_turns() -> None:
     assert "".join(served) == "aabcaa"
 
 
-async def test_a_full_line_refuses_at_once_and_who_gives_up_takes_no_place_along() -> None:
-    slots = Slots(1, patience=LONG, lease=LONG)
+async def test_full_queue_rejects_immediately_and_cancelled_waiters_leak_no_slot() -> None:
+    slots = Slots(1, max_wait=LONG, lease=LONG)
     taken = await slots.take("first")
-    line = [asyncio.ensure_future(slots.take(str(number))) for number in range(MOST_WAITING)]
+    line = [asyncio.ensure_future(slots.take(str(number))) for number in range(MAX_WAITING_CLIENTS)]
     await asyncio.sleep(0)
     with pytest.raises(Busy):
         await slots.take("late")
@@ -162,7 +170,7 @@ async def test_a_full_line_refuses_at_once_and_who_gives_up_takes_no_place_along
     (await slots.take("late")).leave()
 
 
-async def test_a_request_that_hangs_loses_its_place() -> None:
-    slots = Slots(1, patience=LONG, lease=0.01)
+async def test_hanging_request_loses_its_slot_when_the_lease_expires() -> None:
+    slots = Slots(1, max_wait=LONG, lease=0.01)
     await slots.take("hangs")
     (await slots.take("next")).leave()

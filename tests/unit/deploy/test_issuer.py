@@ -22,7 +22,7 @@ def development_issuer(key_file: Path | None = None) -> DevelopmentIssuer:
     return DevelopmentIssuer(key_file, issuer=ISSUER, environment="development")
 
 
-async def test_services_accept_its_tokens() -> None:
+async def test_services_accept_development_tokens() -> None:
     issuer = development_issuer()
     verifier = issuer.verifier()
     assert await verifier.verify(issuer.token(sub="u1")) == Actor(Subject(ISSUER, "u1"))
@@ -31,7 +31,7 @@ async def test_services_accept_its_tokens() -> None:
     ) == Actor(Subject(ISSUER, "u2"), frozenset({Role.REGISTRAR, Role.SECRETARY}))
 
 
-def test_its_tokens_have_the_claims_of_an_access_token() -> None:
+def test_tokens_have_the_standard_access_token_claims() -> None:
     issuer = development_issuer()
     first, second = (
         jwt.decode(issuer.token(sub="u1", client=name), options={"verify_signature": False})
@@ -42,13 +42,13 @@ def test_its_tokens_have_the_claims_of_an_access_token() -> None:
     assert (first["client_id"], second["client_id"]) == ("pages", "system-1")
 
 
-def test_an_access_token_is_no_proof_of_who_is_signed_in() -> None:
+def test_access_token_is_not_accepted_as_a_session() -> None:
     issuer = Signer(None, issuer=ISSUER, audience=ISSUER)
     assert issuer.proven(issuer.proof("u1", 60)) == "u1"
     assert issuer.proven(issuer.token(sub="u1")) == ""
 
 
-async def test_its_tokens_expire() -> None:
+async def test_tokens_expire() -> None:
     issuer = development_issuer()
     with pytest.raises(BadToken):
         await issuer.verifier().verify(issuer.token(sub="u1", now=lambda: 1_000_000_000))
@@ -59,7 +59,7 @@ async def test_tokens_of_another_issuer_are_rejected() -> None:
         await development_issuer().verifier().verify(development_issuer().token(sub="u1"))
 
 
-async def test_it_serves_only_its_public_key(tmp_path: Path) -> None:
+async def test_issuer_serves_only_its_public_key(tmp_path: Path) -> None:
     key_file = tmp_path / "key.json"
     app = create_issuer(key_file, ISSUER, "development")
     client = httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=ISSUER)
@@ -70,7 +70,7 @@ async def test_it_serves_only_its_public_key(tmp_path: Path) -> None:
     assert (await client.post(JWKS_PATH)).status_code == 405
 
 
-async def test_the_key_is_kept_over_restarts(tmp_path: Path) -> None:
+async def test_key_persists_across_restarts(tmp_path: Path) -> None:
     key_file = tmp_path / "new" / "folder" / "key.json"
     before = development_issuer(key_file).token(sub="u1")
     assert await development_issuer(key_file).verifier().verify(before)
@@ -106,7 +106,7 @@ def test_a_key_file_with_only_a_public_key_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("environment", ["production", "Production", " production "])
-def test_it_does_not_run_in_production(tmp_path: Path, environment: str) -> None:
+def test_development_issuer_does_not_run_in_production(tmp_path: Path, environment: str) -> None:
     key_file = tmp_path / "key.json"
     with pytest.raises(NotInProduction, match="does not run in production"):
         DevelopmentIssuer(key_file, issuer=ISSUER, environment=environment)
@@ -115,7 +115,7 @@ def test_it_does_not_run_in_production(tmp_path: Path, environment: str) -> None
     assert not key_file.exists()
 
 
-def test_it_signs_no_token_with_other_roles_or_a_long_lifetime() -> None:
+def test_issuer_rejects_non_staff_roles_and_invalid_lifetimes() -> None:
     issuer = development_issuer()
     with pytest.raises(ValueError, match="organ roles"):
         issuer.token(sub="u1", roles=[Role.REGISTRAR, Role.REPRESENTATIVE])

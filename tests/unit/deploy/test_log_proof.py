@@ -11,7 +11,16 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from typer.testing import CliRunner
 
 from deploy.cli import app
-from deploy.tools.log_proof import LOG, WITNESS, Damaged, Key, is_proof, key_of, root_of, run
+from deploy.tools.log_proof import (
+    LOG,
+    WITNESS,
+    Key,
+    VerificationError,
+    compute_root,
+    is_proof,
+    parse_key,
+    run,
+)
 from tests.unit.notifications.optional.test_public_log import ENTRIES, KNOWN
 
 KNOWN_PATHS = {
@@ -38,7 +47,7 @@ KNOWN_KEY = "PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW"
 """The example key of the Go package ``note``, which defines the key format."""
 
 ORIGIN, WITNESS_NAME = "log.example/v1/log/1", "witness.example"
-THING = b'{"id":"ntc_1"}'
+ORIGINAL = b'{"id":"ntc_1"}'
 NAME = "notice/ntc_1"
 SIGNED_AT = 1_800_000_000
 
@@ -70,7 +79,7 @@ def text_of(encoded: bytes) -> str:
 
 def a_proof(name: str = sha256(NAME.encode()).hexdigest(), *signers: Signer) -> str:
     """Return an inclusion proof for the first entry of a two-entry log."""
-    entry = f"{name} {sha256(THING).hexdigest()}".encode()
+    entry = f"{name} {sha256(ORIGINAL).hexdigest()}".encode()
     other = sha256(b"\0other").digest()
     root = sha256(b"\1" + sha256(b"\0" + entry).digest() + other).digest()
     text = f"{ORIGIN}\n2\n{text_of(root)}\n"
@@ -81,21 +90,21 @@ def a_proof(name: str = sha256(NAME.encode()).hexdigest(), *signers: Signer) -> 
 @pytest.mark.parametrize(("index", "size"), KNOWN_PATHS)
 def test_the_paths_of_the_known_tree_lead_to_its_roots(index: int, size: int) -> None:
     path = [bytes.fromhex(part) for part in KNOWN_PATHS[index, size]]
-    assert root_of(ENTRIES[index], index, size, path).hex() == KNOWN[size]
-    with pytest.raises(Damaged, match="too many"):
-        root_of(ENTRIES[index], index, size, [*path, bytes(32)])
+    assert compute_root(ENTRIES[index], index, size, path).hex() == KNOWN[size]
+    with pytest.raises(VerificationError, match="too many"):
+        compute_root(ENTRIES[index], index, size, [*path, bytes(32)])
 
 
 def test_a_known_key_is_read() -> None:
-    key = key_of(KNOWN_KEY)
+    key = parse_key(KNOWN_KEY)
     assert (key.name, key.kind, key.id.hex()) == ("PeterNeumann", LOG, "c74f20a3")
 
 
-def test_a_proof_names_who_has_signed_and_when() -> None:
-    is_proved, lines = run(a_proof().encode(), BOTH, THING, NAME)
+def test_report_lists_the_signers_and_the_witness_timestamp() -> None:
+    is_proved, lines = run(a_proof().encode(), BOTH, ORIGINAL, NAME)
     assert is_proved
     assert lines == [
-        f"{NAME} {sha256(THING).hexdigest()}",
+        f"{NAME} {sha256(ORIGINAL).hexdigest()}",
         f"This is entry 0 of 2 in the log {ORIGIN}.",
         f"The log {ORIGIN} has signed.",
         f"The witness {WITNESS_NAME} has signed at 2027-01-15 08:00:00 UTC.",
@@ -129,7 +138,7 @@ def test_the_report_says_what_was_not_checked() -> None:
     assert f"whether {ORIGIN} is the log of the association" in "\n".join(by_witness)
 
 
-def test_windows_may_have_changed_line_ends_and_encoding() -> None:
+def test_proof_with_windows_line_endings_or_encoding_is_accepted() -> None:
     text = a_proof().replace("\n", "\r\n")
     for saved in (
         text.encode(),
@@ -138,7 +147,7 @@ def test_windows_may_have_changed_line_ends_and_encoding() -> None:
         text[:-2].encode(),
     ):
         assert is_proof(saved)
-        assert run(saved, BOTH, THING, NAME)[0]
+        assert run(saved, BOTH, ORIGINAL, NAME)[0]
 
 
 def test_a_change_of_any_character_is_detected() -> None:
@@ -174,7 +183,7 @@ def test_a_proof_without_one_of_its_lines_is_refused() -> None:
         ("@v1", "@v12", "its lines are in another order"),
     ],
 )
-def test_the_report_names_the_damage(old: str, new: str, error: str) -> None:
+def test_report_explains_how_the_proof_is_corrupted(old: str, new: str, error: str) -> None:
     is_proved, lines = run(a_proof().replace(old, new, 1).encode(), BOTH)
     assert not is_proved
     assert error in lines[0]
@@ -187,10 +196,10 @@ def test_a_forged_signature_and_an_absurd_time_are_refused() -> None:
         assert "the signature of witness.example is wrong" in run(proof.encode(), BOTH)[1][0]
 
 
-def test_another_original_or_name_is_refused() -> None:
-    assert "another file" in run(a_proof().encode(), BOTH, THING + b"\n")[1][0]
-    assert "not about notice/ntc_2" in run(a_proof().encode(), BOTH, THING, "notice/ntc_2")[1][0]
-    assert run(a_proof("register/17").encode(), BOTH, THING, "register/17")[0]
+def test_mismatched_original_file_or_entry_name_is_rejected() -> None:
+    assert "another file" in run(a_proof().encode(), BOTH, ORIGINAL + b"\n")[1][0]
+    assert "not about notice/ntc_2" in run(a_proof().encode(), BOTH, ORIGINAL, "notice/ntc_2")[1][0]
+    assert run(a_proof("register/17").encode(), BOTH, ORIGINAL, "register/17")[0]
 
 
 @pytest.mark.parametrize("key", ["", "x", "a+b", KNOWN_KEY[:-1], KNOWN_KEY.replace("c7", "c8")])
@@ -200,10 +209,10 @@ def test_a_damaged_key_is_refused(key: str) -> None:
     assert "key" in lines[0]
 
 
-def test_the_command_tells_a_proof_from_a_ballot(tmp_path: Path) -> None:
+def test_command_distinguishes_log_proofs_from_ballot_records(tmp_path: Path) -> None:
     proof, original, ballot = (tmp_path / name for name in ("proof", "original", "ballot"))
     proof.write_text(a_proof())
-    original.write_bytes(THING)
+    original.write_bytes(ORIGINAL)
     ballot.write_text("{}")
     keys = [part for key in BOTH for part in ("--key", key)]
 

@@ -33,7 +33,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def association(folder: Path) -> Sealer:
+def set_up_sealer(folder: Path) -> Sealer:
     """Generate the authority's key pair, and return the association's ``Sealer`` for its public key."""
     name, _, public_key = gongyue("keys", "authority.pem").strip().partition("=")
     assert name == "CASES_AUTHORITY_KEY"
@@ -53,7 +53,7 @@ def save_reports(folder: Path, sealer: Sealer, code: str, *contents: dict[str, A
 
 
 def test_the_authority_opens_and_answers_reports(folder: Path) -> None:
-    sealer, code = association(folder), new_code()
+    sealer, code = set_up_sealer(folder), new_code()
     first = {"text": "未回避\x1b[2J", "member": "甲公司", "attachments": [HOSTILE]}
     save_reports(folder, sealer, code, first, {"complaint": "another form"})
     opened = gongyue("open", "reports.json", "--key", "authority.pem")
@@ -67,8 +67,8 @@ def test_the_authority_opens_and_answers_reports(folder: Path) -> None:
     assert sealer.open_answer(base64.b64decode(json.loads(body)["sealed"]), code) == "已受理"
 
 
-def test_an_answer_from_notepad_is_read_or_its_encoding_is_named(folder: Path) -> None:
-    sealer, code = association(folder), new_code()
+def test_answer_file_may_be_utf16_or_utf8_with_bom_but_not_gbk(folder: Path) -> None:
+    sealer, code = set_up_sealer(folder), new_code()
     save_reports(folder, sealer, code, {"text": "one"})
     command = ("answer", "reports.json", "ovs_0", "answer.txt", "--key", "authority.pem")
     for encoding in ("utf-16", "utf-8-sig"):
@@ -80,7 +80,7 @@ def test_an_answer_from_notepad_is_read_or_its_encoding_is_named(folder: Path) -
 
 
 def test_reports_for_another_key_are_skipped(folder: Path) -> None:
-    save_reports(folder, association(folder), new_code(), {"text": "one"}, {"text": "two"})
+    save_reports(folder, set_up_sealer(folder), new_code(), {"text": "one"}, {"text": "two"})
     gongyue("keys", "other.pem")
     opened = gongyue("open", "reports.json", "--key", "other.pem")
     assert opened.count("encrypted for another key") == 2
@@ -106,7 +106,7 @@ def test_an_existing_key_is_not_overwritten(folder: Path) -> None:
     assert (folder / "authority.pem").read_bytes() == key
 
 
-def test_the_file_runs_alone(folder: Path) -> None:
+def test_oversight_script_runs_standalone(folder: Path) -> None:
     """The authority can copy it to a machine that has only Python and ``cryptography``."""
     (folder / "oversight.py").write_bytes(Path(deploy.oversight.__file__).read_bytes())
     command = [sys.executable, "-I", "oversight.py", "keys", "authority.pem"]

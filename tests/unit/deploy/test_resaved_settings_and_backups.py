@@ -9,7 +9,7 @@ import pytest
 from deploy.backups.backup_file import BackupFile
 from deploy.small import checks, settings
 from deploy.small.system import RELEASE, Stop
-from tests.support.packing import packed_again
+from tests.support.packing import repack_zip
 
 TEXT = "NOTIFICATIONS_MAIL_FROM='协会 <a@b.cn>'\n# 备注\nPOSTGRES_PASSWORD=ab\n"
 VALUES = {"NOTIFICATIONS_MAIL_FROM": "协会 <a@b.cn>", "POSTGRES_PASSWORD": "ab"}
@@ -31,24 +31,26 @@ def test_a_small_server_reads_settings_and_writes_them_for_systemd(
     file = tmp_path / "env"
     file.write_bytes(content)
     assert settings.read(file) == VALUES
-    (warning,) = checks.of_settings(file)
+    (warning,) = checks.check_settings(file)
     assert f"{file} was saved in a format of Windows" in str(warning)
     settings.write(VALUES, file)
-    assert (file.read_bytes(), list(checks.of_settings(file))) == (TEXT.encode(), [])
+    assert (file.read_bytes(), list(checks.check_settings(file))) == (TEXT.encode(), [])
     assert file.stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.parametrize(
     "content", ["A=1".encode("utf-16-le"), "A=Société".encode("cp1252"), "A=協會".encode("big5")]
 )
-def test_an_unclear_encoding_is_not_guessed(content: bytes, tmp_path: Path) -> None:
+def test_ambiguous_encoding_is_rejected(content: bytes, tmp_path: Path) -> None:
     (tmp_path / "env").write_bytes(content)
     with pytest.raises(Stop, match=r"env is unclear.*UTF-8"):
         settings.read(tmp_path / "env")
 
 
 @pytest.mark.parametrize("name", SAVED)
-def test_make_env_keeps_the_secrets_or_names_the_encoding(name: str, tmp_path: Path) -> None:
+def test_make_env_keeps_secrets_or_reports_an_unsupported_encoding(
+    name: str, tmp_path: Path
+) -> None:
     file = tmp_path / "env"
     file.write_bytes(SAVED[name])
     command = ["sh", str(RELEASE / "deploy/docker/make-env"), "demo"]
@@ -70,16 +72,14 @@ def packed(file: Path, *tops: str) -> Path:
 
 @pytest.mark.parametrize("slash", ["/", "\\"])
 @pytest.mark.parametrize("top", ["", "./", "备份/", "Desktop/gongyue (1)/"])
-def test_a_backup_that_was_packed_again_has_its_entries(
-    top: str, slash: str, tmp_path: Path
-) -> None:
-    again = packed_again(packed(tmp_path / "first.zip", ""), tmp_path / "again.zip", top, slash)
+def test_rezipped_backup_has_the_original_entries(top: str, slash: str, tmp_path: Path) -> None:
+    again = repack_zip(packed(tmp_path / "first.zip", ""), tmp_path / "again.zip", top, slash)
     with BackupFile(again) as archive:
         assert [(name, archive.read(name)) for name in archive.namelist()] == list(ENTRIES.items())
         assert archive.testzip() is None
 
 
 @pytest.mark.parametrize("tops", [(), ("monday/", "tuesday/")])
-def test_a_file_needs_exactly_one_backup(tops: tuple[str, ...], tmp_path: Path) -> None:
+def test_archive_must_contain_exactly_one_backup(tops: tuple[str, ...], tmp_path: Path) -> None:
     with pytest.raises(BadZipFile):
         BackupFile(packed(tmp_path / "file.zip", *tops))

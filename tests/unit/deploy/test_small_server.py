@@ -9,7 +9,7 @@ from deploy.small import answers, checks, releases, settings
 from deploy.small.backups import outdated
 from deploy.small.mail import operators
 from deploy.small.system import Stop, run
-from shared.settings import mail_server
+from shared.settings import parse_smtp_url
 
 SECRET = "AGE-SECRET-KEY-1JYM83TKYMLUQGGF6D6AE78LY7NFETH0UPYAZPSVUMUZKVG5YM8XSW9CZ2Q"
 
@@ -30,7 +30,7 @@ def test_a_chinese_host_name_gets_its_ascii_form():
     "typed",
     ["", "47.1.2.3", "server", "a.example", "a.cn/b", "a.cn:8443", "a.cn {", "a..cn", "$x.cn"],
 )
-def test_what_gets_no_certificate_or_would_change_the_caddyfile_is_refused(typed):
+def test_host_names_unfit_for_a_certificate_or_the_caddyfile_are_rejected(typed):
     with pytest.raises(Stop, match="host name"):
         answers.host_name(typed)
 
@@ -48,25 +48,25 @@ def test_a_server_can_have_a_port():
     [(465, True), (994, True), *((port, False) for port in (25, 80, 587, 2525, 2587))],
 )
 def test_any_password_reaches_the_mail_server_as_it_was_typed(port, use_tls):
-    options = mail_server(answers.mail_url("smtp.qq.com", port, "li@qq.com", "a#b/c?d@e%20 '密"))
+    options = parse_smtp_url(answers.mail_url("smtp.qq.com", port, "li@qq.com", "a#b/c?d@e%20 '密"))
     assert (options["username"], options["password"]) == ("li@qq.com", "a#b/c?d@e%20 '密")
     assert options["use_tls"] is use_tls
 
 
-def test_the_password_of_the_backups_is_read_from_paper():
-    printed = " ".join(answers.in_groups(SECRET))
+def test_backup_password_tolerates_spaces_and_lookalike_characters():
+    printed = " ".join(answers.password_groups(SECRET))
     copied = printed.lower().replace("0", "O").replace("l", "1").replace("8", "B")
-    assert {answers.secret_of(typed) for typed in (printed, copied, SECRET)} == {SECRET}
+    assert {answers.age_key_from_password(typed) for typed in (printed, copied, SECRET)} == {SECRET}
 
 
-def test_the_authority_s_key_is_taken_as_its_program_prints_it():
+def test_authority_key_is_accepted_as_printed_by_the_oversight_tool():
     assert answers.authority_key(f"CASES_AUTHORITY_KEY={'AB' * 16} {'AB' * 16}") == "ab" * 32
     for typed in ("", "ab" * 31):
         with pytest.raises(Stop):
             answers.authority_key(typed)
 
 
-def test_a_file_of_settings_keeps_every_value(tmp_path):
+def test_settings_file_round_trips_special_characters(tmp_path):
     values = {"A": "o'neil@a.cn secretary", "B": 'a "b" \\n', "C": "协会 <a@b.cn> #1 ${A}", "D": ""}
     file = tmp_path / "etc" / "env"
     settings.write(values, file)
@@ -79,44 +79,47 @@ def test_a_file_of_settings_keeps_every_value(tmp_path):
 
 
 def test_a_second_installation_keeps_passwords_and_keys():
-    first = settings.completed({})
-    assert settings.completed(first) == first
-    assert settings.completed({})["CASES_RECEIPT_KEY"] != first["CASES_RECEIPT_KEY"]
+    first = settings.with_defaults({})
+    assert settings.with_defaults(first) == first
+    assert settings.with_defaults({})["CASES_RECEIPT_KEY"] != first["CASES_RECEIPT_KEY"]
 
 
-def test_a_new_server_takes_over_keys_and_officers_but_nothing_of_the_old_machine():
-    here = settings.completed(
+def test_new_server_restores_keys_and_officers_but_not_host_specific_settings():
+    here = settings.with_defaults(
         {
             "GONGYUE_OFFICERS": "li@a.cn operator, new@a.cn secretary",
             "NOTIFICATIONS_SMTP_URL": "new",
         }
     )
-    saved = settings.completed({"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"})
+    saved = settings.with_defaults({"GONGYUE_OFFICERS": "Li@a.cn registrar,wang@a.cn mediator"})
     saved |= {"NOTIFICATIONS_SMTP_URL": "old", "GONGYUE_ZONE": "Asia/Urumqi"}
     saved |= {"POSTGRES_PASSWORD": "x", "GONGYUE_BROKER_URL": "amqp://x", "GONGYUE_CA_FILE": "/x"}
     assert not settings.is_same_installation(here, saved)
-    assert settings.taken_over(here, saved) == {
+    assert settings.merge_restored(here, saved) == {
         **here,
         **{name: saved[name] for name in (*settings.GENERATED_KEYS, "GONGYUE_ZONE")},
         "GONGYUE_OFFICERS": "li@a.cn operator registrar, new@a.cn secretary, wang@a.cn mediator",
     }
 
 
-def test_only_a_new_installation_closes_sign_in_to_other_sites():
+def test_only_a_new_installation_disables_cross_origin_sign_in():
     prepared = {"GONGYUE_ZONE": "Europe/Berlin"}
-    assert settings.closed_if_new(prepared) == {**prepared, settings.SIGN_IN_ORIGINS: "none"}
-    installed = settings.completed(prepared)
-    assert settings.closed_if_new(installed) == installed
+    assert settings.restrict_sign_in_if_new(prepared) == {
+        **prepared,
+        settings.SIGN_IN_ORIGINS: "none",
+    }
+    installed = settings.with_defaults(prepared)
+    assert settings.restrict_sign_in_if_new(installed) == installed
 
 
-def test_other_sites_still_sign_people_in_after_a_move_to_a_new_server():
+def test_cross_origin_sign_in_survives_a_move_to_a_new_server():
     here, saved = {settings.SIGN_IN_ORIGINS: "none"}, {"GONGYUE_ALLOWED_ORIGINS": "https://a.cn"}
-    assert settings.SIGN_IN_ORIGINS not in settings.taken_over(here, saved)
-    assert settings.taken_over(here, {})[settings.SIGN_IN_ORIGINS] == "none"
-    assert settings.taken_over(here, saved | here)[settings.SIGN_IN_ORIGINS] == "none"
+    assert settings.SIGN_IN_ORIGINS not in settings.merge_restored(here, saved)
+    assert settings.merge_restored(here, {})[settings.SIGN_IN_ORIGINS] == "none"
+    assert settings.merge_restored(here, saved | here)[settings.SIGN_IN_ORIGINS] == "none"
 
 
-def test_a_server_knows_its_backups_after_a_key_was_replaced():
+def test_server_recognizes_its_backups_after_key_rotation():
     assert settings.is_same_installation(
         {"CASES_RECEIPT_KEY": "new,old"}, {"CASES_RECEIPT_KEY": "old"}
     )
@@ -140,7 +143,7 @@ def test_warnings_go_to_the_operators_or_else_to_the_office():
     assert operators({"GONGYUE_OFFICERS": "a@a.cn secretary, c@gov.cn authority"}) == ["a@a.cn"]
 
 
-def test_the_present_operators_are_warned_and_not_those_who_have_left() -> None:
+def test_warnings_go_to_current_operators_and_not_to_former_ones() -> None:
     rows = [
         {"id": "1", "subject": "i li@a.cn", "account": "li@a.cn", "roles": []},
         {"id": "2", "subject": "i he@a.cn", "account": "new@a.cn", "roles": ["operator"]},
@@ -167,16 +170,16 @@ def test_the_present_operators_are_warned_and_not_those_who_have_left() -> None:
 )
 def test_lines_that_systemd_reads_differently_are_reported(tmp_path, line, is_ambiguous):
     (tmp_path / "env").write_text(f"FIRST='secret'\n\n{line}\nLAST=2\n")
-    found = [str(error) for error in checks.of_settings(tmp_path / "env")]
+    found = [str(error) for error in checks.check_settings(tmp_path / "env")]
     assert [("line 3:" in one, "secret" in one) for one in found] == [(True, False)] * is_ambiguous
 
 
-def test_what_the_installer_writes_is_not_ambiguous(tmp_path):
+def test_installer_writes_no_ambiguous_settings_lines(tmp_path):
     settings.write({"A": "it's", "B": 'a\\n "b" $c #d', "C": "", "D": " 密 "}, tmp_path / "env")
     assert settings.ambiguous_lines(tmp_path / "env") == []
 
 
-def test_a_silent_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch):
+def test_unresponsive_git_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch):
     monkeypatch.setattr(releases, "SOURCE", tmp_path)
     monkeypatch.setattr(releases, "FETCH_SECONDS", 0.3)
     with socket.create_server(("127.0.0.1", 0)) as silent:
@@ -184,4 +187,4 @@ def test_a_silent_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch):
         remote = f"git://127.0.0.1:{silent.getsockname()[1]}/gongyue"
         run("git", "-C", tmp_path, "remote", "add", "origin", remote)
         with pytest.raises(Stop, match="git has not finished"):
-            releases.newer()
+            releases.find_newer_release()

@@ -10,13 +10,13 @@ from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import AccessionBasis, Cancellation, Moment
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import Wait
+from shared.kernel.terms import WaitingPeriod
 
 SHANGHAI = ZoneInfo("Asia/Shanghai")
 NOW = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
 TODAY = date(2026, 3, 10)
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
-AT_ONCE = Wait()
+AT_ONCE = WaitingPeriod()
 
 IDENTIFIER = "91110000600037341L"
 ANOTHER_IDENTIFIER = "91110108QTY458N227"

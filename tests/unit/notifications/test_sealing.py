@@ -16,29 +16,29 @@ def encoded(*keys: bytes) -> str:
 
 
 @given(st.binary(), st.text())
-def test_sealed_value_can_be_opened_for_its_row(value: bytes, row: str) -> None:
+def test_value_can_be_decrypted_for_its_row(value: bytes, row: str) -> None:
     keyring = Keyring([ONE])
     assert keyring.open(keyring.seal(value, row), row) == value
 
 
-def test_sealed_value_cannot_be_opened_for_another_row() -> None:
+def test_value_cannot_be_decrypted_for_another_row() -> None:
     """Write access to the table is not enough to give an endpoint the secret of another one."""
     keyring = Keyring([ONE])
     sealed = keyring.seal(b"secret", "whe_1")
     assert keyring.open(sealed, "whe_2") is None
 
 
-def test_sealed_value_cannot_be_opened_with_another_key() -> None:
+def test_value_cannot_be_decrypted_with_another_key() -> None:
     assert Keyring([OTHER]).open(Keyring([ONE]).seal(b"secret", "whe_1"), "whe_1") is None
 
 
-def test_replaced_key_opens_old_values_but_seals_no_new_ones() -> None:
+def test_rotated_key_decrypts_old_values_but_does_not_encrypt_new_ones() -> None:
     old, both = Keyring([ONE]), Keyring([OTHER, ONE])
     assert both.open(old.seal(b"secret", "whe_1"), "whe_1") == b"secret"
     assert old.open(both.seal(b"secret", "whe_1"), "whe_1") is None
 
 
-def test_sealing_a_value_twice_gives_different_bytes() -> None:
+def test_encrypting_a_value_twice_gives_different_ciphertexts() -> None:
     keyring = Keyring([ONE])
     first, second = (keyring.seal(b"secret", "whe_1") for _ in range(2))
     assert first != second
@@ -46,7 +46,7 @@ def test_sealing_a_value_twice_gives_different_bytes() -> None:
 
 
 @pytest.mark.parametrize("place", [0, 11, 12, 20, -1])
-def test_value_with_a_changed_bit_cannot_be_opened(place: int) -> None:
+def test_value_with_a_flipped_bit_cannot_be_decrypted(place: int) -> None:
     keyring = Keyring([ONE])
     sealed = bytearray(keyring.seal(b"secret", "whe_1"))
     sealed[place] ^= 1
@@ -54,7 +54,7 @@ def test_value_with_a_changed_bit_cannot_be_opened(place: int) -> None:
 
 
 @pytest.mark.parametrize("length", [0, 5, 12, 20])
-def test_truncated_value_cannot_be_opened(length: int) -> None:
+def test_truncated_value_cannot_be_decrypted(length: int) -> None:
     keyring = Keyring([ONE])
     assert keyring.open(keyring.seal(b"secret", "whe_1")[:length], "whe_1") is None
 
@@ -68,10 +68,10 @@ def test_keys_are_parsed_from_comma_separated_base64_or_hexadecimal(written: str
 @pytest.mark.parametrize(
     "text", ["", ",", "not base64!", "x" * 64, encoded(b"short"), encoded(ONE) + ","]
 )
-def test_invalid_keys_are_refused(text: str) -> None:
+def test_invalid_keys_are_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r"key|hexadecimal"):
         Keyring.parse(text)
 
 
-def test_drawn_keys_differ() -> None:
+def test_generated_keys_differ() -> None:
     assert Keyring.draw().open(Keyring.draw().seal(b"secret", "whe_1"), "whe_1") is None

@@ -16,7 +16,7 @@ from starlette.applications import Starlette
 
 from deploy.issuer import DevelopmentIssuer
 from services import portal
-from services.amendments.convention.domain.redline import between
+from services.amendments.convention.domain.redline import diff_texts
 from services.portal.api import MEMBER_HEADER, Visitor
 from services.portal.app import Portal
 from services.portal.sign_in import TOKEN, SignIn, own_path
@@ -48,7 +48,9 @@ def test_a_redline_can_be_read_without_colours_and_lines() -> None:
         "en": ("at least two thirds agree", "at least three quarters agree"),
     }
     runs = {
-        language: [{"kind": o.kind, "old": o.old_text, "new": o.new_text} for o in between(*texts)]
+        language: [
+            {"kind": o.kind, "old": o.old_text, "new": o.new_text} for o in diff_texts(*texts)
+        ]
         for language, texts in wordings.items()
     }
     parts = Environment(loader=FileSystemLoader(PAGES), autoescape=True).get_template("parts.html")

@@ -10,7 +10,7 @@ from services.portal import manual
 from services.portal.app import HERE
 from services.portal.pages import ALL_PAGES
 from services.portal.words import LANGUAGES
-from tests.support.pictures import OF_THE_MANUAL
+from tests.support.pictures import HELP_SCREENSHOTS
 from tests.unit.portal.test_no_jargon import JARGON
 
 each_language = pytest.mark.parametrize("language", LANGUAGES)
@@ -44,7 +44,7 @@ def test_the_pictures_are_those_that_are_taken_and_each_is_small_and_described(
 ) -> None:
     shown = re.findall(r"!\[.{6,}]\((\w+)\)", manual.source(language))
     files = {file.name: file.stat().st_size for file in HERE.glob(f"static/help/*.{language}.png")}
-    assert sorted(shown) == sorted(OF_THE_MANUAL)
+    assert sorted(shown) == sorted(HELP_SCREENSHOTS)
     assert files.keys() == {f"{name}.{language}.png" for name in shown}
     assert max(files.values()) < 100_000
 

@@ -6,10 +6,10 @@ import httpx
 import pytest
 from starlette.applications import Starlette
 
-from services.notifications.notices.wording import announcement_of
+from services.notifications.notices.wording import render_announcement
 from services.portal.app import Portal
 from shared.contracts.base import Event
-from tests.support.announcements import ANNOUNCED, announced
+from tests.support.announcements import NOTICE_EVENTS, example_event
 from tests.support.postgres import ZONE
 
 NOT_FOUND = httpx.Response(404, json={"title": "None"}, headers={"Content-Type": "problem+json"})
@@ -51,9 +51,9 @@ async def test_a_mandate_on_an_agenda_leads_to_its_member() -> None:
     assert answer.headers["location"] == "/zh/members/mem_1"
 
 
-@pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
+@pytest.mark.parametrize("type_", NOTICE_EVENTS, ids=lambda type_: type_.type)
 async def test_what_a_notice_is_about_has_a_page(type_: type[Event]) -> None:
-    link = urlsplit(announcement_of(announced(type_, f"mem_{'0' * 32}"), ZONE).link)
+    link = urlsplit(render_announcement(example_event(type_, f"mem_{'0' * 32}"), ZONE).link)
     answer = await ask(link.path.replace("/v1/", "/en/"))
     if "location" in answer.headers:
         answer = await ask(answer.headers["location"])

@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.origins import malformed_in, origins_in
+from shared.origins import malformed_origins, parse_origins
 
 
 @pytest.mark.parametrize(
@@ -18,8 +18,8 @@ from shared.origins import malformed_in, origins_in
         ("*", "*"),
     ],
 )
-def test_an_origin_is_spelled_as_browsers_spell_it(typed, sent):
-    assert (origins_in(typed)[0], malformed_in(typed)) == (sent, [])
+def test_origin_is_normalized_to_the_form_browsers_send(typed, sent):
+    assert (parse_origins(typed)[0], malformed_origins(typed)) == (sent, [])
 
 
 @pytest.mark.parametrize(
@@ -35,5 +35,5 @@ def test_an_origin_is_spelled_as_browsers_spell_it(typed, sent):
         "https://[::1",
     ],
 )
-def test_an_entry_that_no_browser_sends_is_found(typed):
-    assert malformed_in(f"https://other.example, {typed}") == [typed]
+def test_malformed_origin_is_reported(typed):
+    assert malformed_origins(f"https://other.example, {typed}") == [typed]

@@ -13,19 +13,19 @@ from services.amendments.convention.domain.headings import Number, ProvisionKind
 from services.amendments.convention.domain.provision import (
     LANGUAGES,
     ConventionText,
-    Place,
+    ParsedProvisionId,
     Provision,
     Wording,
-    is_wording,
+    is_valid_wording,
 )
-from services.amendments.convention.domain.rules import SetRule, check_articles, rulebook_with
+from services.amendments.convention.domain.rules import SetRule, apply_rule_changes, check_articles
 from services.amendments.convention.errors import ChangesNotApplicable, ProvisionUnknown
 from shared.kernel.chain import canonical
-from shared.kernel.provisions import WITHOUT_NUMBER
+from shared.kernel.provisions import UNNUMBERED_START
 from shared.kernel.rulebook import GivenBy, Rulebook
 from shared.kernel.text import Language
 
-HOLDERS: Mapping[ProvisionKind, Collection[ProvisionKind]] = {
+PARENT_KINDS: Mapping[ProvisionKind, Collection[ProvisionKind]] = {
     ProvisionKind.SECTION: (ProvisionKind.CHAPTER, ProvisionKind.SECTION),
     ProvisionKind.ARTICLE: (ProvisionKind.CHAPTER, ProvisionKind.SECTION),
     ProvisionKind.ITEM: (ProvisionKind.ARTICLE, ProvisionKind.ANNEX, ProvisionKind.ITEM),
@@ -138,7 +138,7 @@ class Base:
         changes: list[Change] = []
         for change in draft.changes:
             if isinstance(change, InsertProvision):
-                place = Place.of(change.id)
+                place = ParsedProvisionId.of(change.id)
                 place = replace(place, parent=moved.get(place.parent, place.parent))
                 while place.id in used:
                     place = replace(place, number=place.number.successor)
@@ -159,7 +159,7 @@ class Base:
             raise ChangesNotApplicable(reason="nothing changed", pointers=["/changes"])
         text = apply(self.text, draft.changes)
         check_articles(self.rulebook, draft.rule_changes, self.touched_by(draft))
-        return text, rulebook_with(self.rulebook, draft.rule_changes, BY_BALLOT)
+        return text, apply_rule_changes(self.rulebook, draft.rule_changes, BY_BALLOT)
 
 
 class _Outline:
@@ -184,7 +184,7 @@ class _Outline:
     def holders(self, parent: str | None = None) -> Iterator[str]:
         """Yield the ids of the chapters and sections, in document order."""
         for child in self.children.get(parent, ()):
-            if self.by_id[child].kind in HOLDERS[ProvisionKind.ARTICLE]:
+            if self.by_id[child].kind in PARENT_KINDS[ProvisionKind.ARTICLE]:
                 yield child
                 yield from self.holders(child)
 
@@ -195,7 +195,7 @@ def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
     for place, change in enumerate(changes):
         at = f"/changes/{place}"
         if change.id in changed:
-            raise _refused("twice", f"{at}/id")
+            raise _not_applicable("twice", f"{at}/id")
         changed.add(change.id)
         match change:
             case ReplaceProvision():
@@ -218,36 +218,38 @@ def changed_provisions(before: ConventionText, after: ConventionText) -> list[st
 
 def _replace(text: _Outline, change: ReplaceProvision, at: str) -> None:
     present = _in_force(text, change.id, at)
-    texts = _checked(change.texts, present.kind, text.binding, at)
+    texts = _validate_texts(change.texts, present.kind, text.binding, at)
     if texts[text.binding] == present.texts[text.binding]:
-        raise _refused("nothing changed", f"{at}/texts/{text.binding}")
+        raise _not_applicable("nothing changed", f"{at}/texts/{text.binding}")
     text.by_id[change.id] = present.reworded(texts)
 
 
 def _repeal(text: _Outline, change: RepealProvision, changed: set[str], at: str) -> None:
     repealed = _in_force(text, change.id, at)
-    fallen = {p.id: p for p in (repealed, *text.below(change.id)) if not p.is_repealed}
-    if not changed.isdisjoint(fallen.keys() - {change.id}):
-        raise _refused("twice", f"{at}/id")
-    changed.update(fallen)
+    affected = {p.id: p for p in (repealed, *text.below(change.id)) if not p.is_repealed}
+    if not changed.isdisjoint(affected.keys() - {change.id}):
+        raise _not_applicable("twice", f"{at}/id")
+    changed.update(affected)
     nothing: Wording = dict.fromkeys(LANGUAGES)
-    text.by_id |= {key: replace(p.reworded(nothing), is_repealed=True) for key, p in fallen.items()}
+    text.by_id |= {
+        key: replace(p.reworded(nothing), is_repealed=True) for key, p in affected.items()
+    }
 
 
 def _insert(text: _Outline, change: InsertProvision, at: str) -> None:
     try:
-        place = Place.of(change.id)
+        place = ParsedProvisionId.of(change.id)
     except ProvisionUnknown:
-        raise _refused("place", f"{at}/id") from None
+        raise _not_applicable("place", f"{at}/id") from None
     if change.id in text.by_id:
-        raise _refused("exists", f"{at}/id")
-    parent = _parent(text, place, _before(text, place, at), change.parent, at)
-    texts = _checked(change.texts, place.kind, text.binding, at)
-    text.children[parent].insert(_index(text, parent, place), change.id)
+        raise _not_applicable("exists", f"{at}/id")
+    parent = _parent(text, place, _predecessor(text, place, at), change.parent, at)
+    texts = _validate_texts(change.texts, place.kind, text.binding, at)
+    text.children[parent].insert(_insertion_index(text, parent, place), change.id)
     text.by_id[change.id] = Provision(change.id, place.kind, str(place.number), parent, texts)
 
 
-def _before(text: _Outline, place: Place, at: str) -> Provision | None:
+def _predecessor(text: _Outline, place: ParsedProvisionId, at: str) -> Provision | None:
     """Return the provision whose number precedes that of a new provision, or None if no predecessor is required.
 
     The predecessor may be repealed. Annexes need none, because several can be proposed at the same time and some of
@@ -258,31 +260,31 @@ def _before(text: _Outline, place: Place, at: str) -> Provision | None:
         return None
     before = text.by_id.get(replace(place, number=number).id)
     if before is None:
-        raise _refused("place", f"{at}/id")
+        raise _not_applicable("place", f"{at}/id")
     return before
 
 
 def _parent(
-    text: _Outline, place: Place, before: Provision | None, named: str | None, at: str
+    text: _Outline, place: ParsedProvisionId, before: Provision | None, named: str | None, at: str
 ) -> str | None:
     parent = place.parent
     if place.kind is ProvisionKind.ARTICLE:
         parent = named or (before.parent if before else None)
     if named not in (None, parent):
-        raise _refused("place", f"{at}/parent")
+        raise _not_applicable("place", f"{at}/parent")
     if parent is not None:
         holder = _in_force(text, parent, at)
         is_article = place.kind is ProvisionKind.ARTICLE
-        if holder.kind not in HOLDERS[place.kind]:
-            raise _refused("place", f"{at}/parent")
+        if holder.kind not in PARENT_KINDS[place.kind]:
+            raise _not_applicable("place", f"{at}/parent")
         if is_article and not _keeps_order(text, place.number, parent):
-            raise _refused("place", f"{at}/parent")
+            raise _not_applicable("place", f"{at}/parent")
     elif (
         place.kind is ProvisionKind.ARTICLE
         and not before
         and any(p.kind is ProvisionKind.CHAPTER for p in text.by_id.values())
     ):
-        raise _refused("place", f"{at}/parent")
+        raise _not_applicable("place", f"{at}/parent")
     return parent
 
 
@@ -295,34 +297,34 @@ def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
             continue
         for article in (text.by_id[child] for child in text.children.get(holder, ())):
             theirs = Number.parse(article.number)
-            counts = article.kind is ProvisionKind.ARTICLE and _are_alike(theirs, number)
+            counts = article.kind is ProvisionKind.ARTICLE and _are_comparable(theirs, number)
             if counts and (theirs < number) != is_before:
                 return False
     return True
 
 
-def _index(text: _Outline, parent: str | None, place: Place) -> int:
+def _insertion_index(text: _Outline, parent: str | None, place: ParsedProvisionId) -> int:
     """Return the index at which to insert a provision under ``parent``: after the last sibling with a lower number."""
     siblings = text.children[parent]
     for index in range(len(siblings), 0, -1):
         sibling = text.by_id[siblings[index - 1]]
         number = Number.parse(sibling.number)
-        counts = place.kind is ProvisionKind.ANNEX or _are_alike(number, place.number)
-        if counts and _order(sibling.kind, number) < _order(place.kind, place.number):
+        counts = place.kind is ProvisionKind.ANNEX or _are_comparable(number, place.number)
+        if counts and _sort_key(sibling.kind, number) < _sort_key(place.kind, place.number):
             return index
     return 0
 
 
-def _are_alike(one: Number, other: Number) -> bool:
+def _are_comparable(one: Number, other: Number) -> bool:
     """Check whether two provision numbers can be ordered: both are printed numbers, or both are synthetic.
 
     An unnumbered provision, such as a preamble, has a synthetic number in its id, which says nothing about its position
     among the numbered provisions.
     """
-    return (one.whole >= WITHOUT_NUMBER) == (other.whole >= WITHOUT_NUMBER)
+    return (one.whole >= UNNUMBERED_START) == (other.whole >= UNNUMBERED_START)
 
 
-def _order(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
+def _sort_key(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
     """Return the sort key of a provision. Annexes sort last."""
     return kind is ProvisionKind.ANNEX, number
 
@@ -330,23 +332,23 @@ def _order(kind: ProvisionKind, number: Number) -> tuple[bool, Number]:
 def _in_force(text: _Outline, provision_id: str, at: str) -> Provision:
     found = text.by_id.get(provision_id)
     if found is None:
-        raise _refused("unknown", f"{at}/id")
+        raise _not_applicable("unknown", f"{at}/id")
     if found.is_repealed:
-        raise _refused("repealed", f"{at}/id")
+        raise _not_applicable("repealed", f"{at}/id")
     return found
 
 
-def _checked(
+def _validate_texts(
     texts: Wording, kind: ProvisionKind, binding: Language, at: str
 ) -> dict[Any, str | None]:
     if texts.get(binding) is None:
-        raise _refused("wording", f"{at}/texts/{binding}")
+        raise _not_applicable("wording", f"{at}/texts/{binding}")
     for language in LANGUAGES:
         given = texts.get(language)
-        if given is not None and not is_wording(given, kind):
-            raise _refused("wording", f"{at}/texts/{language}")
+        if given is not None and not is_valid_wording(given, kind):
+            raise _not_applicable("wording", f"{at}/texts/{language}")
     return {language: texts.get(language) for language in LANGUAGES}
 
 
-def _refused(reason: str, *pointers: str) -> ChangesNotApplicable:
+def _not_applicable(reason: str, *pointers: str) -> ChangesNotApplicable:
     return ChangesNotApplicable(reason=reason, pointers=list(pointers))

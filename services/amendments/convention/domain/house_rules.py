@@ -12,15 +12,15 @@ from services.amendments.convention.domain.version import Version
 from shared.kernel.pending import Change
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import HOLIDAYS, REFERENCE_RULEBOOK, RETENTION, Rulebook
+from shared.kernel.rulebook import HOLIDAYS_PREFIX, REFERENCE_RULEBOOK, RETENTION_PREFIX, Rulebook
 from shared.kernel.terms import Term
 from shared.kernel.text import Text
 
-RULE_OF_TWO = "organ.four_eyes"
-NOTICE = timedelta(days=10)
+TWO_PERSON_RULE = "organ.four_eyes"
+NOTICE_PERIOD = timedelta(days=10)
 """The advance notice that members get before two-person approval is switched off."""
 
-MOST_REWORDED = 50
+MAX_REWORDED = 50
 """Maximum number of changed provisions to list for the officer who approves an import.
 
 With more changes, the import counts as a different text, which the approver reads in full.
@@ -35,7 +35,8 @@ def changed_keys(before: Rulebook, after: Rulebook) -> list[str]:
 def changes_between(before: Rulebook, after: Rulebook) -> tuple[Change, ...]:
     """Return the rules that differ between two rulebooks, with their old and new values formatted for display."""
     return tuple(
-        Change(key, _shown(before, key), _shown(after, key)) for key in changed_keys(before, after)
+        Change(key, _format_rule_value(before, key), _format_rule_value(after, key))
+        for key in changed_keys(before, after)
     )
 
 
@@ -48,13 +49,13 @@ def changes_of_import(
     digest.
     """
     found = [
-        Change("articles", _articles(replaced) if replaced else None, _articles(version)),
+        Change("articles", _article_count(replaced) if replaced else None, _article_count(version)),
         Change("text_digest", replaced.text.digest if replaced else None, version.text.digest),
     ]
     if replaced:
         found += _reworded(replaced, version)
     if before.sectors != after.sectors:
-        found.append(Change("sectors", _sectors(before), _sectors(after)))
+        found.append(Change("sectors", _sector_names(before), _sector_names(after)))
     return found
 
 
@@ -66,17 +67,19 @@ def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
     """
     old, new = ({p.id: p.law[0] for p in one.text.provisions} for one in (replaced, version))
     differing = [id for id in {**new, **old} if old.get(id) != new.get(id)]
-    for id in differing if len(differing) <= MOST_REWORDED else ():
+    for id in differing if len(differing) <= MAX_REWORDED else ():
         text = version.text if id in new else replaced.text
-        holders = [p for p in text.provisions if is_within(id, p.id)]
-        name = " ".join(text.label(p, text.binding) for p in holders).strip() or "–"
+        ancestors = [p for p in text.provisions if is_within(id, p.id)]
+        name = " ".join(text.label(p, text.binding) for p in ancestors).strip() or "–"
         yield Change(Text(name, name), old.get(id), new.get(id))
 
 
-def with_rule_of_two(rulebook: Rulebook) -> Rulebook:
+def with_two_person_approval(rulebook: Rulebook) -> Rulebook:
     """Return a copy of the rulebook, with the same version number, in which two-person approval is switched on."""
-    kept = replace(rulebook.entries[RULE_OF_TWO], value=REFERENCE_RULEBOOK.ratio(RULE_OF_TWO))
-    entries = {**rulebook.entries, RULE_OF_TWO: kept}
+    entry = replace(
+        rulebook.entries[TWO_PERSON_RULE], value=REFERENCE_RULEBOOK.ratio(TWO_PERSON_RULE)
+    )
+    entries = {**rulebook.entries, TWO_PERSON_RULE: entry}
     return Rulebook(rulebook.version, tuple(entries.values()), rulebook.sectors)
 
 
@@ -85,31 +88,31 @@ def ends_rule_of_two(before: Rulebook, after: Rulebook) -> bool:
     return before.has_four_eyes and not after.has_four_eyes
 
 
-def first_day(in_force: Rulebook, after: Rulebook, today: date) -> date:
+def earliest_effective_date(in_force: Rulebook, after: Rulebook, today: date) -> date:
     """Return the earliest date on which the rulebook ``after`` may take effect.
 
     This is today, or ten days later if ``after`` switches off two-person approval. The comparison is with the rulebook
     in force, not the newest one: each version includes all earlier changes, so any other change during the ten days
     would otherwise shorten the notice period.
     """
-    return today + NOTICE if ends_rule_of_two(in_force, after) else today
+    return today + NOTICE_PERIOD if ends_rule_of_two(in_force, after) else today
 
 
-def _sectors(rulebook: Rulebook) -> Text:
+def _sector_names(rulebook: Rulebook) -> Text:
     known = rulebook.sectors
     return Text("、".join(s.name_zh for s in known), ", ".join(s.name_en for s in known))
 
 
-def _articles(version: Version) -> str:
+def _article_count(version: Version) -> str:
     return str(len(list(version.text.of_kind(ProvisionKind.ARTICLE))))
 
 
-def _shown(rulebook: Rulebook, key: str) -> Text:
+def _format_rule_value(rulebook: Rulebook, key: str) -> Text:
     value = rulebook.entries[key].value
-    if key == RULE_OF_TWO or key.startswith(HOLIDAYS):
-        is_on = rulebook.has_four_eyes if key == RULE_OF_TWO else value != Term()
+    if key == TWO_PERSON_RULE or key.startswith(HOLIDAYS_PREFIX):
+        is_on = rulebook.has_four_eyes if key == TWO_PERSON_RULE else value != Term()
         return Text("是", "yes") if is_on else Text("否", "no")
-    if key.startswith(RETENTION) and value == Term():
+    if key.startswith(RETENTION_PREFIX) and value == Term():
         return Text("未设定", "not set")
     if isinstance(value, Ratio):
         share = f"{value.numerator}/{value.denominator}"

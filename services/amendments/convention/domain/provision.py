@@ -13,14 +13,14 @@ from services.amendments.convention.domain.headings import (
     Headings,
     Number,
     ProvisionKind,
-    written,
+    format_heading,
 )
-from services.amendments.convention.domain.labels import labels_of
+from services.amendments.convention.domain.labels import parse_labels
 from services.amendments.convention.errors import ProvisionUnknown
 from shared.kernel.actor import Subject
 from shared.kernel.chain import canonical
 from shared.kernel.provisions import PROVISION_ID_PATTERN
-from shared.kernel.text import Language, is_unseen
+from shared.kernel.text import Language, is_invisible
 
 LANGUAGES: tuple[Language, ...] = ("zh", "en")
 Wording = Mapping[Language, str | None]
@@ -37,8 +37,8 @@ def binding_text(texts: Wording) -> str | None:
     return texts.get("zh") or texts.get("en")
 
 
-WORDING_CHARACTERS = 20_000
-_WITHOUT_MEANING = frozenset({"Co", "Cn"})
+MAX_WORDING_LENGTH = 20_000
+_UNDEFINED_CATEGORIES = frozenset({"Co", "Cn"})
 
 _ID = re.compile(PROVISION_ID_PATTERN, re.ASCII)
 _DECIMALS = re.compile(r"(?:\d+\.)+(?=\{)")
@@ -46,7 +46,7 @@ _KINDS = {"ch": ProvisionKind.CHAPTER, "art": ProvisionKind.ARTICLE, "anx": Prov
 PREFIXES = {kind: prefix for prefix, kind in _KINDS.items()}
 
 
-def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
+def is_valid_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
     """Check whether ``text`` is valid as the text of a provision.
 
     It must have 1 to 20,000 visible characters, and each paragraph must be one non-empty line without surrounding
@@ -55,11 +55,12 @@ def is_wording(text: str, kind: ProvisionKind = ProvisionKind.ARTICLE) -> bool:
     """
     paragraphs = text.split("\n")
     return (
-        len(text) <= WORDING_CHARACTERS
+        len(text) <= MAX_WORDING_LENGTH
         and (len(paragraphs) == 1 or kind not in (ProvisionKind.CHAPTER, ProvisionKind.SECTION))
         and all(paragraph and paragraph == paragraph.strip() for paragraph in paragraphs)
         and not any(
-            is_unseen(c) or unicodedata.category(c) in _WITHOUT_MEANING for c in set(text) - {"\n"}
+            is_invisible(c) or unicodedata.category(c) in _UNDEFINED_CATEGORIES
+            for c in set(text) - {"\n"}
         )
     )
 
@@ -124,12 +125,12 @@ class Numbering:
         key, number = (provision.parent, provision.kind), Number.parse(provision.number)
         own = provision.labels.get(self._language)
         if own is not None:
-            ways = sorted(labels_of(f"{own} A"), key=lambda way: way.number != number)
-            self._lists[key] = ways[0].pattern if ways else ""
+            candidates = sorted(parse_labels(f"{own} A"), key=lambda way: way.number != number)
+            self._lists[key] = candidates[0].pattern if candidates else ""
             return own
         above = "".join(f"{part}." for part in provision.id.split("_")[1:-1])
         usual = self._usual[provision.kind]
-        return written(
+        return format_heading(
             self._lists.get(key, _DECIMALS.sub(above, usual) if above else usual), number
         )
 
@@ -234,7 +235,7 @@ class ConventionText:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class ParsedProvisionId:
     """A parsed provision id. ``parent`` is the id of the enclosing provision, and is set only for items and
     sections.
     """
@@ -244,7 +245,7 @@ class Place:
     parent: str | None = None
 
     @classmethod
-    def of(cls, provision_id: str) -> "Place":
+    def of(cls, provision_id: str) -> "ParsedProvisionId":
         """Parse an id such as ``ch_1``, ``art_9-1``, ``art_9_2_1`` or ``anx_1_2``. Raises ProvisionUnknown."""
         if not _ID.fullmatch(provision_id):
             raise ProvisionUnknown
@@ -262,7 +263,7 @@ class Place:
 
 def citation(provision_id: str) -> str:
     """Return the short citation of a provision: ``9(2)`` for ``art_9_2``, ``9``, ``chapter 1``, ``annex 1(2)``."""
-    place = Place.of(provision_id)
+    place = ParsedProvisionId.of(provision_id)
     if place.kind is ProvisionKind.SECTION:
         return f"{citation(str(place.parent))}, section {place.number}"
     if place.parent is not None:

@@ -19,12 +19,16 @@ from services.amendments.convention.domain.redline import (
 from services.amendments.convention.domain.version import Version, VersionHead, changed_in
 from services.amendments.convention.schemas.parts import WordingOut
 from shared.http.strict import Body, Prose
-from shared.http.views import View, sent
-from shared.kernel.provisions import LONGEST_ID, PROVISION_ID_PATTERN, SHALLOW_ID_PATTERN
+from shared.http.views import View, request_example
+from shared.kernel.provisions import (
+    MAX_PROVISION_ID_LENGTH,
+    PROVISION_ID_PATTERN,
+    SHALLOW_ID_PATTERN,
+)
 from shared.kernel.text import Language
 
 _FORMS = [
-    {"type": "string", "pattern": pattern, "maxLength": LONGEST_ID}
+    {"type": "string", "pattern": pattern, "maxLength": MAX_PROVISION_ID_LENGTH}
     for pattern in (SHALLOW_ID_PATTERN, PROVISION_ID_PATTERN)
 ]
 """The two JSON schemas that a provision id may match.
@@ -35,7 +39,7 @@ accepted.
 
 ProvisionId = Annotated[
     str,
-    StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=LONGEST_ID),
+    StringConstraints(pattern=PROVISION_ID_PATTERN, max_length=MAX_PROVISION_ID_LENGTH),
     WithJsonSchema({"anyOf": _FORMS}),
 ]
 IsOlder = Annotated[
@@ -49,7 +53,7 @@ IsOlder = Annotated[
 class Translate(Body):
     """A new English translation of a provision, with the reasons for the change."""
 
-    model_config = sent(
+    model_config = request_example(
         {
             "provision_id": "art_9_2",
             "text": "do not link to websites that carry harmful information;",
@@ -118,10 +122,10 @@ def provisions_out(
     are the rows of all current interpretations.
     """
     text, changed = version.text, changed_in(versions, version.number)
-    beside: dict[str, list[InterpretationBesideOut]] = {}
+    by_provision: dict[str, list[InterpretationBesideOut]] = {}
     for row in interpretations:
-        shown = InterpretationBesideOut.from_row(row, text=WordingOut.of(row.text))
-        beside.setdefault(row.provision_id, []).append(shown)
+        embedded = InterpretationBesideOut.from_row(row, text=WordingOut.of(row.text))
+        by_provision.setdefault(row.provision_id, []).append(embedded)
     return [
         ProvisionOut(
             id=provision.id,
@@ -134,7 +138,7 @@ def provisions_out(
             is_translation_older=provision.older_translation is not None,
             is_repealed=provision.is_repealed,
             changed_in=changed.get(provision.id, version.number),
-            interpretations=beside.get(provision.id, []),
+            interpretations=by_provision.get(provision.id, []),
         )
         for provision in provisions
     ]

@@ -21,7 +21,7 @@ from shared.kernel.names import problems_of_name
 from shared.kernel.rulebook import Basis, Rulebook
 
 PUBLICATION_TERM = "founding.publication_term"
-MOST_UNITS = 200
+MAX_INITIATING_UNITS = 200
 NAMES = ("legal_name_zh", "legal_name_en", "legal_representative")
 
 
@@ -189,28 +189,28 @@ class Founding:
         self.version += 1
 
 
-def begin(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> Founding:
+def create_founding(text_digest: str, units: Sequence[InitiatingUnit], now: datetime) -> Founding:
     """Validate the initiating units and create a founding. ``text_digest`` identifies the text that they will sign.
 
     Raises ``UnitNotAcceptable`` if the member register would reject a unit's details, and ``UnitsNotDistinct`` if the
     list is empty or has duplicates.
     """
     wrong: list[str] = []
-    twice: list[str] = []
+    duplicates: list[str] = []
     seen: set[str] = set()
     for place, unit in enumerate(units):
-        wrong += [f"/units/{place}/{field}" for field in faulty_fields(unit)]
+        wrong += [f"/units/{place}/{field}" for field in invalid_unit_fields(unit)]
         if unit.identifier in seen:
-            twice.append(f"/units/{place}/identifier")
+            duplicates.append(f"/units/{place}/identifier")
         seen.add(unit.identifier)
     if wrong:
         raise UnitNotAcceptable(pointers=wrong)
-    if twice or not units:
-        raise UnitsNotDistinct(pointers=twice)
+    if duplicates or not units:
+        raise UnitsNotDistinct(pointers=duplicates)
     return Founding(text_digest, units, now, now)
 
 
-def faulty_fields(unit: InitiatingUnit) -> Iterator[str]:
+def invalid_unit_fields(unit: InitiatingUnit) -> Iterator[str]:
     """Yield the names of the fields of ``unit`` that the member register would reject."""
     if identifier_error(unit.identifier):
         yield "identifier"

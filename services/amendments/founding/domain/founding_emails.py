@@ -10,7 +10,7 @@ from typing import Literal
 
 from services.amendments.founding.domain.founding import Founding, InitiatingUnit
 
-MOST_NAMED = 20
+MAX_LISTED_NAMES = 20
 
 Reason = Literal["asked", "text_changed", "entry_changed", "list_changed", "dropped"]
 
@@ -53,9 +53,9 @@ def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> 
         yield from _requests_to_sign(unit, before.get(unit.identifier))
     for unit in earlier:
         new = after.get(unit.identifier)
-        yield from (Email("dropped", address, unit) for address in _left_out(unit, new))
+        yield from (Email("dropped", address, unit) for address in _removed_addresses(unit, new))
         if is_changed and new and unit.signed_at and new.is_as(unit):
-            yield from _news_for_signatory(new, _names(dropped), _names(entered))
+            yield from _list_change_emails(new, _names(dropped), _names(entered))
 
 
 def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Iterator[Email]:
@@ -63,12 +63,12 @@ def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Itera
 
     If the unit had signed its ``old`` entry, the signatories of that entry are notified that it has changed.
     """
-    signed_at = old.signs_at if old and old.signed_at else ()
+    previous_signatories = old.signs_at if old and old.signed_at else ()
     for address in unit.signs_at:
-        yield Email("entry_changed" if address in signed_at else "asked", address, unit)
+        yield Email("entry_changed" if address in previous_signatories else "asked", address, unit)
 
 
-def _news_for_signatory(unit: InitiatingUnit, dropped: str, entered: str) -> Iterator[Email]:
+def _list_change_emails(unit: InitiatingUnit, dropped: str, entered: str) -> Iterator[Email]:
     """Yield the e-mails that tell a unit that had signed which other units have changed.
 
     If its signature has lapsed, the unit is asked to sign again.
@@ -78,7 +78,7 @@ def _news_for_signatory(unit: InitiatingUnit, dropped: str, entered: str) -> Ite
         yield Email(reason, address, unit, dropped, entered)
 
 
-def _left_out(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:
+def _removed_addresses(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:
     """Return the e-mail addresses that are no longer part of a unit's entry. ``new`` is None if the unit was removed.
 
     Replacing a signatory or the contact address takes control of the unit from those people, so they are notified as if
@@ -90,5 +90,5 @@ def _left_out(old: InitiatingUnit, new: InitiatingUnit | None) -> list[str]:
 
 def _names(units: Iterable[InitiatingUnit]) -> str:
     names = [str(unit.particulars["legal_name_zh"]) for unit in units]
-    more = f" … (+{len(names) - MOST_NAMED})" if names[MOST_NAMED:] else ""
-    return "; ".join(names[:MOST_NAMED]) + more
+    more = f" … (+{len(names) - MAX_LISTED_NAMES})" if names[MAX_LISTED_NAMES:] else ""
+    return "; ".join(names[:MAX_LISTED_NAMES]) + more

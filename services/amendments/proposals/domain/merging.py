@@ -6,7 +6,7 @@ The unit of merging is the paragraph, because two individually correct word chan
 from collections import defaultdict
 from difflib import SequenceMatcher, get_close_matches
 
-NEARBY = 10
+MATCH_WINDOW = 10
 """Number of original paragraphs to search when matching a rewritten paragraph to its original."""
 
 Edits = dict[int, list[str]]
@@ -16,7 +16,7 @@ Edits = dict[int, list[str]]
 """
 
 
-def joined(origin: str | None, ours: str | None, theirs: str | None) -> str | None:
+def merge_paragraphs(origin: str | None, ours: str | None, theirs: str | None) -> str | None:
     """Merge the changes that ``ours`` and ``theirs`` make to ``origin``, paragraph by paragraph.
 
     If both insert paragraphs at the same position, ours come first. Returns None if a text is missing, if both sides
@@ -46,19 +46,19 @@ def _edits(old: list[str], new: list[str]) -> Edits:
             edits[2 * a] = new[c:d]
         elif kind != "equal":
             edits.update({2 * n + 1: [] for n in range(a, b)})
-            for n, paragraph in zip(_replaced(old[a:b], new[c:d]), new[c:d], strict=True):
+            for n, paragraph in zip(_match_paragraphs(old[a:b], new[c:d]), new[c:d], strict=True):
                 edits[2 * (a + n) + 1].append(paragraph)
     return edits
 
 
-def _replaced(old: list[str], new: list[str]) -> list[int]:
+def _match_paragraphs(old: list[str], new: list[str]) -> list[int]:
     """Return, for each paragraph in ``new``, the index of the paragraph in ``old`` that it replaces.
 
     Paragraphs are matched by similarity or, if none are similar, by position.
     """
     places, at, found = [], 0, False
     for paragraph in new:
-        if similar := get_close_matches(paragraph, old[at : at + NEARBY], 1):
+        if similar := get_close_matches(paragraph, old[at : at + MATCH_WINDOW], 1):
             at, found = old.index(similar[0], at), True
         places.append(at)
     return places if found else [min(n, len(old) - 1) for n in range(len(new))]

@@ -38,15 +38,17 @@ def rivals_among(
     return stronger
 
 
-def first_of(proposal: Proposal, rivals: Iterable[Proposal], now: datetime) -> Proposal | None:
+def blocking_rival(
+    proposal: Proposal, rivals: Iterable[Proposal], now: datetime
+) -> Proposal | None:
     """Return the highest-ranked of ``rivals`` that ``proposal`` must wait for, or None.
 
     The rival must be resolved before ``proposal`` can be promulgated or its ballot can open.
     """
-    return min((r for r in rivals if _waits(proposal, r, now)), key=_rank, default=None)
+    return min((r for r in rivals if _must_wait_for(proposal, r, now)), key=_rank, default=None)
 
 
-def _waits(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
+def _must_wait_for(proposal: Proposal, rival: Proposal, now: datetime) -> bool:
     """Check whether ``proposal`` must wait for the conflicting proposal ``rival``.
 
     Ballots that are open at the same time compete by number of votes. No ballot opens on a text that the members have
@@ -78,7 +80,7 @@ def _rank(proposal: Proposal) -> tuple[int, datetime, str]:
     return -proposal.votes, proposal.created_at, proposal.id
 
 
-def wait(proposal: Proposal, until: datetime, now: datetime, zone: ZoneInfo) -> None:
+def postpone_stage(proposal: Proposal, until: datetime, now: datetime, zone: ZoneInfo) -> None:
     """Postpone the end of a proposal's current stage to ``until``, while it waits for another proposal."""
     proposal.due_at, proposal.updated_at = until, now
     proposal.version += 1
@@ -88,14 +90,14 @@ def wait(proposal: Proposal, until: datetime, now: datetime, zone: ZoneInfo) -> 
         proposal.roll = None  # Members can join and leave until the ballot opens.
 
 
-def what_waits(proposal: Proposal) -> Literal["ballot", "objections", "promulgation"]:
+def postponed_step(proposal: Proposal) -> Literal["ballot", "objections", "promulgation"]:
     """Return the name of the step that is delayed when the current stage of ``proposal`` is postponed."""
     if proposal.status is ADOPTED:
         return "promulgation"
     return "objections" if proposal.awaits_objections else "ballot"
 
 
-def first_days(proposal: Proposal, today: date, rulebook: Rulebook) -> tuple[date, date]:
+def effective_date_range(proposal: Proposal, today: date, rulebook: Rulebook) -> tuple[date, date]:
     """Return the earliest and latest dates on which an adopted amendment can take effect.
 
     A date specified in the proposal is binding. Otherwise, if two-person approval is enabled, a single officer cannot

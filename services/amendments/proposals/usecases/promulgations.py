@@ -4,14 +4,19 @@ from datetime import date
 
 from services.amendments.convention import store as convention
 from services.amendments.convention.domain.changes import BY_BALLOT
-from services.amendments.convention.domain.rules import rulebook_with
+from services.amendments.convention.domain.rules import apply_rule_changes
 from services.amendments.convention.domain.version import VersionHead, check_in_force_on
 from services.amendments.convention.usecases import publish_amended_rules, publish_version
 from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import PROPOSAL, ProposalAction
 from services.amendments.proposals.domain.promulgation import Promulgation
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rivalry import first_days, first_of, wait, what_waits
+from services.amendments.proposals.domain.rivalry import (
+    blocking_rival,
+    effective_date_range,
+    postpone_stage,
+    postponed_step,
+)
 from services.amendments.proposals.errors import OtherProposalFirst
 from services.amendments.proposals.store import proposals
 from services.amendments.proposals.store.rivals import rivals_of
@@ -19,7 +24,7 @@ from services.amendments.proposals.usecases.proposals import (
     end_proposal,
     is_overtaken,
     last_day,
-    title_of,
+    proposal_event_fields,
 )
 from shared.contracts.amendments import (
     ProposalPostponed,
@@ -46,10 +51,10 @@ async def promulgate(
     expected.check(proposal.version)
     PROPOSAL.after(proposal.status_at(tx.now), ProposalAction.PROMULGATION)
     (await proposals.involvement_of(tx, proposal_id, subject_of(actor))).check_may_promulgate()
-    if other := await waited_for(tx, proposal):
+    if other := await find_blocking_proposal(tx, proposal):
         raise OtherProposalFirst(proposal_id=other.id)
     promulgation = await _promulgation(tx, proposal)
-    first, last = first_days(proposal, tx.today, await rulebook_in_force(tx))
+    first, last = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
     day = in_force_on or first
     check_in_force_on(day, promulgation.first_day(first), promulgation.first_day(last))
     await _publish(tx, proposal, promulgation, day)
@@ -61,28 +66,28 @@ async def take_effect(tx: Transaction, proposal: Proposal) -> bool:
 
     ``proposal`` must be locked. Returns False if nothing was done.
     """
-    if other := await waited_for(tx, proposal):
+    if other := await find_blocking_proposal(tx, proposal):
         return await postpone(tx, proposal, other)
     if await is_overtaken(tx, proposal):
         await end_proposal(tx, proposal, ProposalAction.OVERTAKING)
         return True
-    late = {**title_of(proposal), "due_on": proposal.promulgate_by}
+    late = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
     await tx.publish(ProposalPromulgationOverdue.model_validate(late))
-    await publish_by_itself(tx, proposal)
+    await publish_automatically(tx, proposal)
     return True
 
 
-async def publish_by_itself(tx: Transaction, proposal: Proposal) -> None:
+async def publish_automatically(tx: Transaction, proposal: Proposal) -> None:
     """Publish an adopted amendment with its earliest possible effective date.
 
     ``proposal`` must be locked and must not be waiting for another proposal.
     """
     promulgation = await _promulgation(tx, proposal)
-    first, _ = first_days(proposal, tx.today, await rulebook_in_force(tx))
+    first, _ = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
     await _publish(tx, proposal, promulgation, promulgation.first_day(first))
 
 
-async def renew_term(tx: Transaction, proposal: Proposal) -> None:
+async def restart_publication_period(tx: Transaction, proposal: Proposal) -> None:
     """Start a new publication period for an adopted amendment that an earlier release left unpublished.
 
     This keeps the amendment from taking effect without warning. ``proposal`` must be locked.
@@ -96,14 +101,14 @@ async def renew_term(tx: Transaction, proposal: Proposal) -> None:
 
 async def remind_secretary(tx: Transaction, proposal: Proposal) -> None:
     """Remind the secretary to publish an adopted amendment, unless it is waiting for a conflicting proposal."""
-    if not await waited_for(tx, proposal):
-        due = {**title_of(proposal), "due_on": proposal.promulgate_by}
+    if not await find_blocking_proposal(tx, proposal):
+        due = {**proposal_event_fields(proposal), "due_on": proposal.promulgate_by}
         await tx.publish(ProposalPromulgationDue.model_validate(due))
 
 
-async def waited_for(tx: Transaction, proposal: Proposal) -> Proposal | None:
+async def find_blocking_proposal(tx: Transaction, proposal: Proposal) -> Proposal | None:
     """Return the conflicting proposal that must be resolved before ``proposal`` can proceed, or None."""
-    return first_of(proposal, await rivals_of(tx, proposal), tx.now)
+    return blocking_rival(proposal, await rivals_of(tx, proposal), tx.now)
 
 
 async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool:
@@ -113,13 +118,13 @@ async def postpone(tx: Transaction, proposal: Proposal, other: Proposal) -> bool
     """
     if other.due_at is None or other.due_at <= tx.now:
         return False
-    wait(proposal, other.due_at, tx.now, tx.zone)
+    postpone_stage(proposal, other.due_at, tx.now, tx.zone)
     await proposals.save_proposal(tx, proposal)
-    names = title_of(other)
+    names = proposal_event_fields(other)
     await tx.publish(
         ProposalPostponed(
-            **title_of(proposal),
-            waits=what_waits(proposal),
+            **proposal_event_fields(proposal),
+            waits=postponed_step(proposal),
             other_title_zh=names["title_zh"],
             other_title_en=names["title_en"],
             due_on=last_day(tx, other.due_at),
@@ -141,7 +146,7 @@ async def _publish(
 ) -> None:
     """Publish the versions of the convention that contain the amendment, and end conflicting proposals."""
     latest = promulgation.latest
-    rulebook = rulebook_with(latest.rulebook, proposal.draft.rule_changes, BY_BALLOT)
+    rulebook = apply_rule_changes(latest.rulebook, proposal.draft.rule_changes, BY_BALLOT)
     if rulebook is not latest.rulebook:
         await publish_amended_rules(tx, rulebook, day)
     head = VersionHead(
@@ -152,16 +157,16 @@ async def _publish(
         promulgated_at=tx.now,
         source=proposal.id,
     )
-    made, replaced = promulgation.made(head)
-    for version in made:
+    new_versions, replaced = promulgation.made(head)
+    for version in new_versions:
         await publish_version(tx, version, "amendment")
     for version in replaced:
         await convention.save_version(tx, version)
         await convention.set_reminder(tx, version.number, None)
-        await proposals.name_version(tx, version.source, version.replaced_by)
+        await proposals.set_convention_version(tx, version.source, version.replaced_by)
     proposal.promulgate(head.number, tx.now)
     await proposals.save_proposal(tx, proposal)
-    for other_id in await proposals.ids_reachable(tx, but=proposal.id):
+    for other_id in await proposals.ids_overtakable(tx, but=proposal.id):
         other = await proposals.lock_proposal(tx, other_id)
         if other.status_at(tx.now) is other.status and await is_overtaken(tx, other):
             await end_proposal(tx, other, ProposalAction.OVERTAKING)

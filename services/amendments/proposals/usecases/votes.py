@@ -45,16 +45,16 @@ async def take_votes(
         ballot = await votes.lock_ballot(tx, proposal_id)
     except NotFound as refusal:
         return [refusal] * len(casts)
-    asked = [(member_of(cast.actor), subject_of(cast.actor)) for cast in casts]
-    found = await votes.voters(tx, proposal_id, asked, ballot.at)
+    casters = [(member_of(cast.actor), subject_of(cast.actor)) for cast in casts]
+    found = await votes.voters(tx, proposal_id, casters, ballot.at)
     batch = _Batch(ballot)
-    answers = [
+    results = [
         batch.take(unit, by, voter, cast.choice)
-        for cast, (unit, by), voter in zip(casts, asked, found, strict=True)
+        for cast, (unit, by), voter in zip(casts, casters, found, strict=True)
     ]
     if ballot.chain is not None and batch.entered:
-        await votes.enter_votes(tx, proposal_id, ballot.chain, batch.entered, batch.replaced)
-    return answers
+        await votes.insert_votes(tx, proposal_id, ballot.chain, batch.entered, batch.replaced)
+    return results
 
 
 class _Batch:

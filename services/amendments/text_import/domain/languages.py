@@ -32,8 +32,8 @@ def by_language(lines: list[Line]) -> Parts:
 
 def _language(line: Line) -> Language:
     chinese, latin = len(CHINESE.findall(line.text)), len(re.findall("[A-Za-z]", line.text))
-    shown = line.labels[0].language if line.labels else None
-    return shown or ("zh" if chinese and chinese * 4 >= latin else "en")
+    label_language = line.labels[0].language if line.labels else None
+    return label_language or ("zh" if chinese and chinese * 4 >= latin else "en")
 
 
 def _split(lines: Sequence[Line]) -> Parts:
@@ -59,7 +59,7 @@ def _english_first(lines: list[Line], last_english: Line) -> Parts:
 
     The Chinese part starts at the first Chinese line after the last numbered English line.
     """
-    cut = next(n for n in _chinese_places(lines) if lines[n].number > last_english.number)
+    cut = next(n for n in _chinese_indexes(lines) if lines[n].number > last_english.number)
     return {"zh": lines[cut:], "en": lines[:cut]}
 
 
@@ -69,9 +69,9 @@ def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
     The Chinese part ends at the last Chinese line before the first English article.
     """
     begins = next((one for one in english if one.labels and one.labels[0].is_known), english[0])
-    cut = max(n for n in _chinese_places(lines) if lines[n].number < begins.number) + 1
+    cut = max(n for n in _chinese_indexes(lines) if lines[n].number < begins.number) + 1
     return {"zh": lines[:cut], "en": lines[cut:]}
 
 
-def _chinese_places(lines: Sequence[Line]) -> list[int]:
-    return [place for place, line in enumerate(lines) if _language(line) == "zh"]
+def _chinese_indexes(lines: Sequence[Line]) -> list[int]:
+    return [index for index, line in enumerate(lines) if _language(line) == "zh"]

@@ -132,7 +132,7 @@ class Takeover(ActionInput):
 
 
 @dataclass(frozen=True, slots=True)
-class TakingMediation(Takeover):
+class MediatorAssignment(Takeover):
     """Payload of a mediator's assignment to a dispute, with the declaration of no conflict of interest."""
 
     no_conflict: bool
@@ -204,12 +204,12 @@ class Accusation(ActionInput):
 
 
 @dataclass(frozen=True, slots=True)
-class Service(Accusation):
+class ServedAllegations(Accusation):
     """Payload of the entry that serves the allegations on the respondent, who must then answer them."""
 
 
 @dataclass(frozen=True, slots=True)
-class OfOfficer(ActionInput):
+class AboutOfficer(ActionInput):
     """Base class of payloads that refer to the officer who holds ``capacity`` in a case, such as the investigator."""
 
     capacity: Capacity
@@ -229,12 +229,12 @@ class Assignment(Takeover):
 
 
 @dataclass(frozen=True, slots=True)
-class Challenge(OfOfficer):
+class Challenge(AboutOfficer):
     """Payload of the respondent's challenge that an officer has a conflict of interest."""
 
 
 @dataclass(frozen=True, slots=True)
-class Rejection(OfOfficer):
+class Rejection(AboutOfficer):
     """Payload of the entry that rejects the respondent's conflict-of-interest challenge against an officer."""
 
 
@@ -387,7 +387,7 @@ class Audience:
 
 
 @dataclass(frozen=True, slots=True)
-class Question(ActionInput):
+class InspectionQuestion(ActionInput):
     """Payload of the entry that opens an inspection: the provisions to check, the audience and the due date.
 
     The audience is resolved against version ``register_version`` of the member register.
@@ -400,7 +400,7 @@ class Question(ActionInput):
 
 
 A = Action
-_EVERYWHERE: Mapping[Action, type[ActionInput]] = {
+_DEADLINE_INPUT_TYPES: Mapping[Action, type[ActionInput]] = {
     A.REMINDER: Due,
     A.MISSED: Due,
     A.EXTENSION: Extension,
@@ -409,7 +409,7 @@ INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     **{
         (kind, a): payload
         for kind in (DISPUTE, VIOLATION_CASE)
-        for a, payload in _EVERYWHERE.items()
+        for a, payload in _DEADLINE_INPUT_TYPES.items()
     },
     **{(kind, a): Due for kind in (REPORT, INSPECTION, ASSESSMENT) for a in (A.REMINDER, A.MISSED)},
     (DISPUTE, A.FILING): DisputeFiling,
@@ -418,14 +418,14 @@ INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     (DISPUTE, A.OFFER_REFUSAL): OfferRefusal,
     (DISPUTE, A.SETTLEMENT): Acceptance,
     (DISPUTE, A.PARTIAL_SETTLEMENT): Acceptance,
-    (DISPUTE, A.ASSIGNMENT): TakingMediation,
+    (DISPUTE, A.ASSIGNMENT): MediatorAssignment,
     (DISPUTE, A.ENDING): Due,
     (REPORT, A.FILING): Reporting,
     (REPORT, A.TIP): Reporting,
     (REPORT, A.ANSWER): Answer,
     (VIOLATION_CASE, A.OPENING): Accusation,
     (VIOLATION_CASE, A.ASSIGNMENT): Assignment,
-    (VIOLATION_CASE, A.SERVICE): Service,
+    (VIOLATION_CASE, A.SERVICE): ServedAllegations,
     (VIOLATION_CASE, A.RESPONSE): Statement,
     (VIOLATION_CASE, A.FINDINGS): Findings,
     (VIOLATION_CASE, A.DECISION): Decision,
@@ -442,6 +442,6 @@ INPUT_TYPES: Mapping[tuple[Procedure, Action], type[ActionInput]] = {
     (VIOLATION_CASE, A.CONFIRMATION): Confirmation,
     (VIOLATION_CASE, A.EXTENSION_REQUEST): ExtensionRequest,
     (VIOLATION_CASE, A.EXTENSION_REFUSAL): ExtensionRefusal,
-    (INSPECTION, A.OPENING): Question,
+    (INSPECTION, A.OPENING): InspectionQuestion,
 }
 """The payload class for each pair of procedure and action. Unlisted actions have only text and documents."""

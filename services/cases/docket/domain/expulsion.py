@@ -14,24 +14,24 @@ from shared.kernel.terms import civil_day
 ONE_DAY = timedelta(days=1)
 
 
-def proposed_day(rulebook: Rulebook, today: date) -> date:
+def proposed_effective_date(rulebook: Rulebook, today: date) -> date:
     """Return the suggested effective date of a cancellation decided today: the day after the reconsideration
     deadline.
     """
     return rulebook.last_day(RECONSIDERATION, today) + ONE_DAY
 
 
-def day_of_effect(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
+def cancellation_date(matter: Matter, rulebook: Rulebook, zone: ZoneInfo) -> date | None:
     """Return the effective date of the membership cancellation currently imposed in a case.
 
     Return None if there is no cancellation or if it took effect immediately. A date that was set after the
     reconsideration deadline stays after it, even if the case is suspended or the deadline moves.
     """
-    stands = matter.standing
-    day = stands.effective_on
-    if stands.measure != "cancellation" or day is None:
+    standing = matter.standing
+    day = standing.effective_on
+    if standing.measure != "cancellation" or day is None:
         return None
-    imposed, *later = matter.entries[stands.imposed_in - 1 :]
+    imposed, *later = matter.entries[standing.imposed_in - 1 :]
     is_early = day <= rulebook.term(RECONSIDERATION).last_day(civil_day(imposed.entered_at, zone))
     if is_early or any(isinstance(entry.payload, Effect) for entry in later):
         return day

@@ -193,7 +193,7 @@ A = Action
 TALKS = "consultation mediation"
 PARTIES = "party mediator"
 WITH_POOL = "party mediator mediator_pool"
-AT_WORK = "investigation hearing reconsideration"
+IN_PROGRESS = "investigation hearing reconsideration"
 ALWAYS = "investigation hearing decided published reconsideration"
 SIDES = "organ respondent"
 WITH_AUTHOR = "organ reporter informant"
@@ -240,10 +240,10 @@ REPORT = Procedure("report", "rpt", "reports", "violation", ReportStatus.RECEIVE
 VIOLATION_CASE = Procedure("violation_case", "cas", "violation-cases", "violation", CaseStatus.INVESTIGATION,
     # action                    from                                             to                 by              visible to                    starts                         meets
     (A.OPENING,                 "",                                              "",                "organ",        "organ",                      "investigation",               ""),
-    (A.ASSIGNMENT,              AT_WORK,                                         "",                "organ",        "organ",                      "",                            ""),
+    (A.ASSIGNMENT,              IN_PROGRESS,                                         "",                "organ",        "organ",                      "",                            ""),
     (A.SERVICE,                 "investigation",                                 "",                "investigator", SIDES,                        "response",                    ""),
-    (A.RESPONSE,                AT_WORK,                                         "",                "respondent",   SIDES,                        "",                            "response hearing reconsideration"),
-    (A.SESSION,                 AT_WORK,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
+    (A.RESPONSE,                IN_PROGRESS,                                         "",                "respondent",   SIDES,                        "",                            "response hearing reconsideration"),
+    (A.SESSION,                 IN_PROGRESS,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
     (A.NOTE,                    ALWAYS,                                          "",                "organ",        "organ",                      "",                            ""),
     (A.FINDINGS,                "investigation hearing",                         "hearing",         "investigator", SIDES,                        "hearing",                     ""),
     (A.RETURNING,               "hearing",                                       "investigation",   "decider",      "organ",                      "investigation",               ""),
@@ -257,13 +257,13 @@ VIOLATION_CASE = Procedure("violation_case", "cas", "violation-cases", "violatio
     (A.RECONSIDERATION_REQUEST, "decided published reconsideration",             "reconsideration", "respondent",   SIDES,                        "investigation",               "reconsideration publication"),
     (A.REOPENING,               "decided published",                             "reconsideration", "organ",        SIDES,                        "investigation response",      ""),
     (A.RECONSIDERATION,         "reconsideration",                               "decided",         "reviewer",     SIDES,                        "publication reconsideration", RUNNING),
-    (A.CHALLENGE,               AT_WORK,                                         "",                "respondent",   SIDES,                        "",                            ""),
-    (A.REJECTION,               AT_WORK,                                         "",                "organ",        SIDES,                        "",                            ""),
-    (A.CONFIRMATION,            AT_WORK,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
+    (A.CHALLENGE,               IN_PROGRESS,                                         "",                "respondent",   SIDES,                        "",                            ""),
+    (A.REJECTION,               IN_PROGRESS,                                         "",                "organ",        SIDES,                        "",                            ""),
+    (A.CONFIRMATION,            IN_PROGRESS,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
     (A.EXTENSION,               "investigation hearing decided reconsideration", "",                "organ",        "organ respondent authority", "",                            ""),
-    (A.EXTENSION_REQUEST,       AT_WORK,                                         "",                "respondent",   SIDES,                        "",                            ""),
-    (A.EXTENSION_REFUSAL,       AT_WORK,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
-    (A.REMINDER,                AT_WORK,                                         "",                "",             "respondent",                 "",                            ""),
+    (A.EXTENSION_REQUEST,       IN_PROGRESS,                                         "",                "respondent",   SIDES,                        "",                            ""),
+    (A.EXTENSION_REFUSAL,       IN_PROGRESS,                                         "",                OFFICERS,       SIDES,                        "",                            ""),
+    (A.REMINDER,                IN_PROGRESS,                                         "",                "",             "respondent",                 "",                            ""),
     (A.MISSED,                  ALWAYS,                                          "",                "",             "organ respondent authority", "",                            ""),
 )
 
@@ -289,7 +289,7 @@ ASSESSMENT = Procedure("assessment", "asm", "assessments", "inspection", Assessm
 HANDLERS = _capacities(f"{OFFICERS} screener mediator")
 """The capacities of the officers and mediators assigned to a matter."""
 
-NEEDED_IN: Mapping[CaseStatus, Capacity] = {
+REQUIRED_OFFICER: Mapping[CaseStatus, Capacity] = {
     CaseStatus.INVESTIGATION: Capacity.INVESTIGATOR,
     CaseStatus.HEARING: Capacity.DECIDER,
     CaseStatus.RECONSIDERATION: Capacity.REVIEWER,
@@ -332,7 +332,7 @@ DEADLINES: Mapping[str, DeadlineRule] = {
     ("dispute.mediation_term",         "party mediator mediator_pool", A.ENDING,      ""),
     ("violation.screening_term",       "organ",                       A.MISSED,       "received contested"),
     ("violation.objection_term",       "reporter",                    None,           ""),
-    ("violation.investigation_term",   "organ",                       A.MISSED,       AT_WORK),
+    ("violation.investigation_term",   "organ",                       A.MISSED,       IN_PROGRESS),
     ("violation.response_term",        "respondent",                  A.MISSED,       "investigation hearing"),
     ("violation.hearing_term",         "respondent",                  A.MISSED,       "hearing"),
     ("violation.publication_term",     "organ",                       A.MISSED,       "decided"),
@@ -346,13 +346,13 @@ ORGAN_DEADLINES = frozenset(r for r, d in DEADLINES.items() if Capacity.ORGAN in
 units.
 """
 
-WAITING = "violation.waiting"
+SUSPENSION_KEY = "violation.waiting"
 """The pseudo deadline key that an extension uses to suspend a whole case while waiting for a third party."""
 
 OPTIONAL_DEADLINES = frozenset(r for r, d in DEADLINES.items() if d.then is None)
 """Deadlines for optional actions of units. They trigger no reminder, and no docket entry when they expire."""
 
-ONLY_IN_TIME: Mapping[str, str] = {
+OPTIONAL_ACTION_DEADLINES: Mapping[str, str] = {
     A.OBJECTION: "violation.objection_term",
     A.RECONSIDERATION_REQUEST: "violation.reconsideration_term",
 }
@@ -362,16 +362,20 @@ ONLY_IN_TIME: Mapping[str, str] = {
 STORED_AS: Mapping[Action, Action] = {A.REOPENING: A.RECONSIDERATION_REQUEST}
 """Maps actions that earlier releases cannot read to the action stored in the docket in their place."""
 
-TAKES_PART = frozenset(
+DISQUALIFYING_ACTIONS = frozenset(
     {A.OPENING, A.SERVICE, A.PUBLICATION, A.ADDENDUM, A.RECONSIDERATION}
     | {A.REOPENING, STORED_AS[A.REOPENING]}
 )
 """The actions that disqualify an officer from deciding or reviewing the same violation case."""
 
-ENDED = frozenset({CaseStatus.PUBLISHED, *(s for s in CaseStatus if VIOLATION_CASE.is_final(s))})
+FINISHED_CASE_STATUSES = frozenset(
+    {CaseStatus.PUBLISHED, *(s for s in CaseStatus if VIOLATION_CASE.is_final(s))}
+)
 """The statuses in which a violation case is finished and needs no further action."""
 
-OVER = ENDED | {s for p in PROCEDURES.values() for s in p.states if p.is_final(s)}
+FINISHED_STATUSES = FINISHED_CASE_STATUSES | {
+    s for p in PROCEDURES.values() for s in p.states if p.is_final(s)
+}
 """The statuses in which a matter of any kind is finished and needs no further action."""
 
 

@@ -6,9 +6,9 @@ from datetime import date, datetime, timedelta
 from zoneinfo import ZoneInfo
 
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import OPENING, civil_day
+from shared.kernel.terms import OFFICE_OPENING_TIME, civil_day
 
-SOON = (0, 3, 7)
+REMINDER_DAYS_BEFORE = (0, 3, 7)
 """The numbers of days before a due date on which reminders are sent."""
 
 VACANT_DAYS, WEEK = 3, 7
@@ -32,7 +32,7 @@ class OpenWork:
     changed_at: datetime
 
 
-def mornings_for(
+def reminder_days_for(
     work: OpenWork, rulebook: Rulebook, today: date, zone: ZoneInfo
 ) -> Iterator[tuple[str, date]]:
     """Yield a ``(role, working day)`` pair for each notification about the pending ``work``.
@@ -42,12 +42,13 @@ def mornings_for(
     """
     role = "mediator" if work.in_disputes else "case_officer"
     days = {
-        civil_day(work.changed_at + later, zone) for later in (timedelta(), timedelta(1) - OPENING)
+        civil_day(work.changed_at + later, zone)
+        for later in (timedelta(), timedelta(1) - OFFICE_OPENING_TIME)
     }
     if work.is_stuck:
         days |= {today + timedelta(days=later - today.weekday()) for later in (0, WEEK)}
     else:
-        days |= {work.due_on - timedelta(days=before) for before in SOON}
+        days |= {work.due_on - timedelta(days=before) for before in REMINDER_DAYS_BEFORE}
     if work.vacant_since is not None:
         since = civil_day(work.vacant_since, zone)
         waited = range(VACANT_DAYS, (work.due_on - since).days + 1, WEEK)

@@ -44,7 +44,7 @@ def outcome_of(payload: ActionInput) -> Outcome | None:
     return None
 
 
-def term_of(changed: Sequence[Deadline], reminder: Due | None = None) -> Term | None:
+def deadline_name_of(changed: Sequence[Deadline], reminder: Due | None = None) -> Term | None:
     """Return the name of the deadline to mention in a unit's notification, or None.
 
     This is the deadline of ``reminder`` if given, otherwise the one selected by ``last_day_for_units``.

@@ -12,6 +12,7 @@ from typing import Any, Generic, TypeVar
 from services.cases.docket import errors
 from services.cases.docket.domain.acts import (
     AboutDeadline,
+    AboutOfficer,
     Acceptance,
     ActionInput,
     Assignment,
@@ -21,19 +22,18 @@ from services.cases.docket.domain.acts import (
     Extension,
     ExtensionRequest,
     Findings,
+    MediatorAssignment,
     OfferRefusal,
-    OfOfficer,
     Reconsideration,
     Rejection,
-    Service,
-    TakingMediation,
+    ServedAllegations,
 )
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
+    DISQUALIFYING_ACTIONS,
     REPORT,
-    TAKES_PART,
+    SUSPENSION_KEY,
     VIOLATION_CASE,
-    WAITING,
     Action,
     Capacity,
     CaseStatus,
@@ -47,12 +47,20 @@ from services.cases.docket.domain.review import (
     RESPONSE,
     Ruling,
     check_ruling,
-    has_asked,
-    terms_to_hear,
+    deadlines_to_await,
+    has_used_reconsideration,
 )
 from services.cases.docket.domain.settlement import has_consented, open_offer
-from services.cases.docket.domain.suspension import HELD_UP, check_day, check_does_not_wait
-from services.cases.docket.domain.terms import entries_since, last_day_if_refused, open_request
+from services.cases.docket.domain.suspension import (
+    BLOCKED_WHILE_SUSPENDED,
+    check_not_suspended,
+    check_suspension_end,
+)
+from services.cases.docket.domain.terms import (
+    due_date_if_refused,
+    entries_since,
+    pending_extension_request,
+)
 from shared.kernel.actor import Subject
 
 ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
@@ -64,7 +72,7 @@ ASSIGNABLE: Mapping[StrEnum, tuple[Capacity, ...]] = {
 OBJECTION = "violation.objection_term"
 
 S_co = TypeVar("S_co", bound=ActionInput, covariant=True)
-Of = TypeVar("Of", bound=OfOfficer)
+Of = TypeVar("Of", bound=AboutOfficer)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +91,7 @@ class Act(Generic[S_co]):
     is_from_outside: bool = False
 
 
-Holds = Callable[[Matter, Act[Any]], None]
+Precondition = Callable[[Matter, Act[Any]], None]
 """A precondition of an action: a function that raises a ``Refusal`` if the action is not allowed."""
 
 
@@ -103,7 +111,7 @@ def may_mediate(matter: Matter, person: Subject) -> bool:
 
     The current mediator, and a mediator who was merely replaced by a colleague during an absence, remain eligible.
     """
-    takeovers = (e for e in matter.all(TakingMediation) if e.payload.taken_over_from == person)
+    takeovers = (e for e in matter.all(MediatorAssignment) if e.payload.taken_over_from == person)
     harmless = {None, *(entry.entered_at for entry in takeovers)}
     own = (p for p in matter.participants if p.holder == str(person))
     return all(p.capacity is Capacity.MEDIATOR and p.until in harmless for p in own)
@@ -135,27 +143,27 @@ def once_per_capacity(matter: Matter, act: Act[Challenge]) -> None:
         raise errors.NothingToChallenge
 
 
-def deadline_moves_on(matter: Matter, act: Act[Extension | ExtensionRequest]) -> None:
+def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -> None:
     """Require that an extension moves a running deadline to a later date.
 
     If the respondent has requested an extension, the association may grant only part of it.
     """
     rule, until = act.payload.deadline, act.payload.until
-    if rule == WAITING:
-        check_day(matter, until, act.today)
+    if rule == SUSPENSION_KEY:
+        check_suspension_end(matter, until, act.today)
         return
     deadline = matter.deadlines.get(rule)
     if deadline is None or not deadline.is_running or deadline.ends_at <= act.now:
         raise errors.DeadlineNotRunning
-    if open_request(matter, rule):
-        is_later = until >= last_day_if_refused(matter, rule, act.today)
+    if pending_extension_request(matter, rule):
+        is_later = until >= due_date_if_refused(matter, rule, act.today)
     else:
         is_later = until > deadline.due_on
     if not is_later:
         raise errors.DeadlineNotRunning
 
 
-def once_per_term(matter: Matter, act: Act[ExtensionRequest]) -> None:
+def once_per_deadline(matter: Matter, act: Act[ExtensionRequest]) -> None:
     """Raise ``DoneBefore`` if the respondent has already requested an extension since the deadline last started."""
     payload = [
         e.payload for e in entries_since(matter, act.payload.deadline) if e.action is act.action
@@ -167,41 +175,41 @@ def once_per_term(matter: Matter, act: Act[ExtensionRequest]) -> None:
 def request_is_open(matter: Matter, act: Act[AboutDeadline]) -> None:
     """Require an unanswered extension request for a deadline that is still running."""
     deadline = matter.deadlines.get(act.payload.deadline)
-    if not (deadline and deadline.is_running and open_request(matter, deadline.rule)):
+    if not (deadline and deadline.is_running and pending_extension_request(matter, deadline.rule)):
         raise errors.NoRequestOpen
 
 
-def in_time(rule: str) -> Holds:
+def in_time(rule: str) -> Precondition:
     """Return a precondition that raises ``TermOver`` if the deadline with the key ``rule`` has expired."""
 
-    def holds(matter: Matter, act: Act[ActionInput]) -> None:
+    def precondition(matter: Matter, act: Act[ActionInput]) -> None:
         deadline = matter.deadlines[rule]
         if deadline.ends_at <= act.now:
             raise errors.TermOver(due_on=deadline.due_on.isoformat())
 
-    return holds
+    return precondition
 
 
 def allegations_are_served(matter: Matter, _act: Act[ActionInput]) -> None:
     """Raise ``NotServed`` if the allegations have not been sent to the respondent."""
-    if matter.last(Service) is None:
+    if matter.last(ServedAllegations) is None:
         raise errors.NotServed
 
 
-def heard_on(*rules: str) -> Holds:
+def heard_on(*rules: str) -> Precondition:
     """Return a precondition that requires the respondent to have been heard within each of the deadlines ``rules``.
 
     The respondent counts as heard once it has declared its statement complete or the deadline has expired.
     """
 
-    def holds(matter: Matter, act: Act[ActionInput]) -> None:
+    def precondition(matter: Matter, act: Act[ActionInput]) -> None:
         allegations_are_served(matter, act)
         terms = filter(None, map(matter.deadlines.get, rules))
         running = [term.due_on for term in terms if term.is_running and term.ends_at > act.now]
         if running:
             raise errors.NotHeardYet(due_on=max(running).isoformat())
 
-    return holds
+    return precondition
 
 
 def each_allegation_has_a_finding(matter: Matter, act: Act[Findings]) -> None:
@@ -221,11 +229,11 @@ def took_no_part(matter: Matter, act: Act[ActionInput]) -> None:
 
     This applies to an officer who opened, reopened or reviewed the case, wrote its allegations or published its result.
     """
-    if any(e.subject == act.subject and e.action in TAKES_PART for e in matter.entries):
+    if any(e.subject == act.subject and e.action in DISQUALIFYING_ACTIONS for e in matter.entries):
         raise errors.TookPart
 
 
-def judges_only_others(matter: Matter, act: Act[Assignment]) -> None:
+def assignee_is_independent(matter: Matter, act: Act[Assignment]) -> None:
     """Require that an officer being assigned as decider or reviewer has had no other capacity or part in the case.
 
     An external person cannot be assigned as investigator.
@@ -248,15 +256,18 @@ def there_is_a_decision(matter: Matter, _act: Act[ActionInput]) -> None:
 
 def nothing_is_unconfirmed(matter: Matter, _act: Act[ActionInput]) -> None:
     """Require that the served allegations and the findings were made, repeated or confirmed by non-recused officers."""
-    if entries := unconfirmed(matter):
+    if entries := unconfirmed_entries(matter):
         raise errors.EntriesUnconfirmed(entries=entries)
 
 
-def unconfirmed(matter: Matter) -> list[int]:
+def unconfirmed_entries(matter: Matter) -> list[int]:
     """Return the numbers of the unconfirmed entries by recused officers on which a decision would rely."""
     confirmation = matter.last(Confirmation)
     confirmed = confirmation.number if confirmation else 0
-    relied_on: tuple[Entry[Any] | None, ...] = (matter.last(Service), matter.last(Findings))
+    relied_on: tuple[Entry[Any] | None, ...] = (
+        matter.last(ServedAllegations),
+        matter.last(Findings),
+    )
     return [
         entry.number
         for entry in relied_on
@@ -269,7 +280,7 @@ def has_a_request_left(matter: Matter, _act: Act[ActionInput]) -> None:
 
     The respondent has one request, plus another after a review that holds something new against it.
     """
-    if has_asked(matter):
+    if has_used_reconsideration(matter):
         raise errors.DoneBefore
 
 
@@ -277,7 +288,7 @@ def heard_before_outcome(matter: Matter, act: Act[Reconsideration]) -> None:
     """Require that the respondent has been heard on its own request and on anything new that the review holds against
     it.
     """
-    heard_on(*terms_to_hear(matter, act.payload))(matter, act)
+    heard_on(*deadlines_to_await(matter, act.payload))(matter, act)
 
 
 def challenge_is_open(matter: Matter, act: Act[Rejection]) -> None:
@@ -312,24 +323,24 @@ def handles_no_opposite_case(
         raise errors.CrossReport
 
 
-RULES: Mapping[tuple[Procedure, Action], tuple[Holds, ...]] = {
+RULES: Mapping[tuple[Procedure, Action], tuple[Precondition, ...]] = {
     (DISPUTE, Action.ACCEPTANCE): (offer_is_open,),
     (DISPUTE, Action.OFFER_REFUSAL): (offer_is_open,),
     (DISPUTE, Action.MEDIATION_CONSENT): (mediation_is_open,),
     (DISPUTE, Action.CHALLENGE): (once_per_unit,),
-    (DISPUTE, Action.EXTENSION): (deadline_moves_on,),
+    (DISPUTE, Action.EXTENSION): (extension_is_valid,),
     (REPORT, Action.QUESTION): (has_reporter,),
     (REPORT, Action.RESPONSE): (speaks_for_reporter,),
     (REPORT, Action.OBJECTION): (once_per_unit, in_time(OBJECTION)),
-    (VIOLATION_CASE, Action.ASSIGNMENT): (capacity_fits_status, judges_only_others),
+    (VIOLATION_CASE, Action.ASSIGNMENT): (capacity_fits_status, assignee_is_independent),
     (VIOLATION_CASE, Action.RESPONSE): (allegations_are_served,),
     (VIOLATION_CASE, Action.CHALLENGE): (allegations_are_served, once_per_capacity),
     (VIOLATION_CASE, Action.REJECTION): (challenge_is_open,),
-    (VIOLATION_CASE, Action.EXTENSION): (deadline_moves_on,),
+    (VIOLATION_CASE, Action.EXTENSION): (extension_is_valid,),
     (VIOLATION_CASE, Action.EXTENSION_REQUEST): (
         allegations_are_served,
-        once_per_term,
-        deadline_moves_on,
+        once_per_deadline,
+        extension_is_valid,
     ),
     (VIOLATION_CASE, Action.EXTENSION_REFUSAL): (request_is_open,),
     (VIOLATION_CASE, Action.FINDINGS): (
@@ -357,7 +368,7 @@ RULES: Mapping[tuple[Procedure, Action], tuple[Holds, ...]] = {
 }
 
 
-def lent_to(is_from_outside: bool, action: Action) -> frozenset[Capacity]:
+def outsider_capacities(is_from_outside: bool, action: Action) -> frozenset[Capacity]:
     """Return the extra capacities granted to an external decider or reviewer for ``action``.
 
     An external person counts as the organ for the assignment action only.
@@ -372,12 +383,14 @@ def check(matter: Matter, act: Act[ActionInput], own: frozenset[Capacity]) -> St
     itself is acting, and only the status is checked.
     """
     rule = matter.procedure.rules[act.action]
-    if act.subject is not None and not rule.by & (own | lent_to(act.is_from_outside, act.action)):
+    if act.subject is not None and not rule.by & (
+        own | outsider_capacities(act.is_from_outside, act.action)
+    ):
         raise errors.WrongCapacity
     status: StrEnum = matter.procedure.after(matter.status, act.action)
     if act.subject is not None:
-        if act.action in HELD_UP:
-            check_does_not_wait(matter, act.today)
-        for holds in RULES.get((matter.procedure, act.action), ()):
-            holds(matter, act)
+        if act.action in BLOCKED_WHILE_SUSPENDED:
+            check_not_suspended(matter, act.today)
+        for precondition in RULES.get((matter.procedure, act.action), ()):
+            precondition(matter, act)
     return status

@@ -31,7 +31,7 @@ ORGAN = frozenset(
 READ_BY_ALL_MEMBERS = frozenset({Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION})
 """The actions whose texts all members can read in a published result or its supervision pack."""
 
-FEWEST_LETTERS, FEWEST_CHARACTERS = 6, 4
+MIN_ASCII_LENGTH, MIN_NON_ASCII_LENGTH = 6, 4
 """Minimum lengths for a shortened company name to count as a match: in ASCII characters, and in other scripts."""
 
 _LEGAL_FORM = re.compile(
@@ -39,10 +39,10 @@ _LEGAL_FORM = re.compile(
     r"|[\s,.]+(?:co|company|corp|corporation|group|inc|limited|llc|ltd|plc)\.?$"
 )
 _IN_BRACKETS = re.compile(r"[(\[【〔〖].*?[)\]】〕〗]")
-_TAKEN = "\0"
+_MASK = "\0"
 
 
-def leaves_the_organ(author: Capacity | None, readers: Collection[Capacity]) -> bool:
+def is_officer_text_for_others(author: Capacity | None, readers: Collection[Capacity]) -> bool:
     """Check whether an entry is written by an officer and visible to readers outside the association."""
     return author in ORGAN and not ORGAN.issuperset(readers)
 
@@ -64,18 +64,18 @@ def check_names(content: Any, secret: Collection[str], known: Collection[str] = 
     ``content`` is structured like a request body. ``known`` lists the names that the readers already know, which may
     contain a secret name or be part of one.
     """
-    secret_forms = {form: name for name in secret for form in forms_of(name)}
-    known_forms = {form for name in known for form in forms_of(name)}
+    secret_forms = {form: name for name in secret for form in name_variants(name)}
+    known_forms = {form for name in known for form in name_variants(name)}
     found = {
-        place: names
-        for place, text in _texts(content)
+        position: names
+        for position, text in _texts(content)
         if (names := _names_in(text, secret_forms, known_forms))
     }
     if found:
         raise NamesSecretUnit(names=sorted(set().union(*found.values())), pointers=list(found))
 
 
-def forms_of(name: str) -> set[str]:
+def name_variants(name: str) -> set[str]:
     """Return the normalized variants of a name, with and without bracketed parts and legal suffixes.
 
     Each variant is case-folded and has no spaces or punctuation.
@@ -91,7 +91,7 @@ def forms_of(name: str) -> set[str]:
 
 
 def _is_distinctive(form: str) -> bool:
-    return len(form) >= (FEWEST_LETTERS if form.isascii() else FEWEST_CHARACTERS)
+    return len(form) >= (MIN_ASCII_LENGTH if form.isascii() else MIN_NON_ASCII_LENGTH)
 
 
 def _texts(content: Any, pointer: str = "") -> Iterator[tuple[str, str]]:
@@ -115,7 +115,7 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
     folded, found = "".join(map(letters_of.__getitem__, text)), set[str]()
     if not any(form in folded for form in secret):
         return found
-    letters = [(letter, place) for place, c in enumerate(text) for letter in letters_of[c]]
+    letters = [(letter, position) for position, c in enumerate(text) for letter in letters_of[c]]
     for form in sorted({*secret, *known}, key=len, reverse=True):
         start = folded.find(form)
         while start >= 0:
@@ -123,14 +123,14 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
             if not (_in_a_word(letters, start) or _in_a_word(letters, end)):
                 if form not in known:
                     found.add(secret[form])
-                folded = folded[:start] + _TAKEN * len(form) + folded[end:]
+                folded = folded[:start] + _MASK * len(form) + folded[end:]
             start = folded.find(form, start + 1)
     return found
 
 
-def _in_a_word(letters: Sequence[tuple[str, int]], place: int) -> bool:
+def _in_a_word(letters: Sequence[tuple[str, int]], position: int) -> bool:
     """Check whether ``position`` lies inside a word, between two adjacent ASCII letters or digits."""
-    if not 0 < place < len(letters):
+    if not 0 < position < len(letters):
         return False
-    (before, at), (after, next_at) = letters[place - 1], letters[place]
+    (before, at), (after, next_at) = letters[position - 1], letters[position]
     return next_at - at <= 1 and before.isascii() and after.isascii()

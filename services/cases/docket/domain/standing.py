@@ -16,10 +16,10 @@ from services.cases.docket.domain.acts import (
     Findings,
     Measure,
     Reconsideration,
-    Service,
+    ServedAllegations,
 )
 
-BY_WEIGHT = (None, "circular", "cancellation")
+MEASURES_BY_SEVERITY = (None, "circular", "cancellation")
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,9 @@ class Standing:
 
     def is_heavier_than(self, before: "Standing") -> bool:
         """Check whether this state has a harsher sanction than ``before``, or a breach on an additional allegation."""
-        has_risen = BY_WEIGHT.index(self.measure) > BY_WEIGHT.index(before.measure)
+        has_risen = MEASURES_BY_SEVERITY.index(self.measure) > MEASURES_BY_SEVERITY.index(
+            before.measure
+        )
         return has_risen or not self.breaches.keys() <= before.breaches.keys()
 
     def adds_to(self, before: "Standing") -> bool:
@@ -80,36 +82,39 @@ class Standing:
     def after(self, payload: ActionInput, number: int = 0) -> "Standing":
         """Return the state of the case after applying ``payload``, the payload of docket entry ``number``."""
         match payload:
-            case Service():
+            case ServedAllegations():
                 return Standing(payload.allegations)
             case Findings() | Discontinuance():
                 findings = payload.findings if isinstance(payload, Findings) else ()
-                return _with(Standing(self.allegations), findings)
+                return _with_findings(Standing(self.allegations), findings)
             case Decision():
-                return _imposing(
-                    _with(self, payload.findings), payload.measure, number, payload.effective_on
+                return _with_measure(
+                    _with_findings(self, payload.findings),
+                    payload.measure,
+                    number,
+                    payload.effective_on,
                 )
             case Reconsideration(outcome="annulled"):
                 cleared = (replace(finding, breach=False) for finding in self.findings.values())
-                return _imposing(_with(self, cleared), None, number)
+                return _with_measure(_with_findings(self, cleared), None, number)
             case Reconsideration(outcome="replaced"):
-                stands = _with(self, payload.findings)
-                return _imposing(
-                    stands, _measure_after(stands, payload), number, payload.effective_on
+                standing = _with_findings(self, payload.findings)
+                return _with_measure(
+                    standing, _measure_after(standing, payload), number, payload.effective_on
                 )
         return self
 
 
-def _with(stands: Standing, findings: Iterable[Finding]) -> Standing:
+def _with_findings(standing: Standing, findings: Iterable[Finding]) -> Standing:
     """Return a copy of the case state with ``findings`` merged in. A finding without a provision keeps the current
     one.
     """
-    named = {one.number: stands.provision_of(one) for one in stands.allegations}
+    named = {one.number: standing.provision_of(one) for one in standing.allegations}
     new = (replace(f, provision=f.provision or named.get(f.allegation)) for f in findings)
-    return replace(stands, findings={**stands.findings, **{f.allegation: f for f in new}})
+    return replace(standing, findings={**standing.findings, **{f.allegation: f for f in new}})
 
 
-def _measure_after(stands: Standing, payload: Reconsideration) -> Measure | None:
+def _measure_after(standing: Standing, payload: Reconsideration) -> Measure | None:
     """Return the sanction that applies after a reconsideration with the outcome ``replaced``.
 
     An explicit measure takes precedence. If only findings change, the current measure remains as long as a finding
@@ -118,21 +123,21 @@ def _measure_after(stands: Standing, payload: Reconsideration) -> Measure | None
     if payload.measure is not None:
         return None if payload.measure == "none" else payload.measure
     if payload.findings:
-        return stands.measure if stands.allows_measure else None
-    return "circular" if stands.measure else None
+        return standing.measure if standing.allows_measure else None
+    return "circular" if standing.measure else None
 
 
-def _imposing(
-    stands: Standing, measure: Measure | None, number: int, day: date | None = None
+def _with_measure(
+    standing: Standing, measure: Measure | None, number: int, day: date | None = None
 ) -> Standing:
-    if measure == stands.measure:
-        return stands
-    return replace(stands, measure=measure, imposed_in=number, effective_on=day)
+    if measure == standing.measure:
+        return standing
+    return replace(standing, measure=measure, imposed_in=number, effective_on=day)
 
 
 def standing_of(entries: Iterable[tuple[int, ActionInput]]) -> Standing:
     """Replay docket entries, given as ``(number, payload)`` pairs, and return the resulting findings and sanction."""
-    stands = Standing()
+    standing = Standing()
     for number, payload in entries:
-        stands = stands.after(payload, number)
-    return stands
+        standing = standing.after(payload, number)
+    return standing

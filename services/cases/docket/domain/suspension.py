@@ -9,13 +9,13 @@ from datetime import date, timedelta
 from zoneinfo import ZoneInfo
 
 from services.cases.docket.domain.acts import Extension
-from services.cases.docket.domain.lifecycle import ORGAN_DEADLINES, WAITING, Action
+from services.cases.docket.domain.lifecycle import ORGAN_DEADLINES, SUSPENSION_KEY, Action
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
 from services.cases.docket.errors import CaseWaits, DeadlineNotRunning, WaitsTooLong
 from shared.kernel.actor import Subject
 from shared.kernel.terms import civil_day
 
-HELD_UP = frozenset(
+BLOCKED_WHILE_SUSPENDED = frozenset(
     {
         Action.DECISION,
         Action.DISCONTINUANCE,
@@ -29,47 +29,49 @@ HELD_UP = frozenset(
 statements.
 """
 
-LONGEST_ALONE = timedelta(days=366)
-WARNING = timedelta(days=7)
+MAX_SUSPENSION = timedelta(days=366)
+MIN_RESUMPTION_NOTICE = timedelta(days=7)
 """The minimum notice that a unit gets when a suspension ends early, since it relies on the announced due date."""
 
 
-def _waits(matter: Matter) -> list[Entry[Extension]]:
-    return [entry for entry in matter.all(Extension) if entry.payload.deadline == WAITING]
+def _suspensions(matter: Matter) -> list[Entry[Extension]]:
+    return [entry for entry in matter.all(Extension) if entry.payload.deadline == SUSPENSION_KEY]
 
 
-def goes_on(matter: Matter, today: date, before: int | None = None) -> date:
+def resumption_date(matter: Matter, today: date, before: int | None = None) -> date:
     """Return the date from which a matter's deadlines run: the end of its suspension, or ``today`` if not suspended.
 
     If ``before`` is given, only the suspensions recorded before that entry number are considered.
     """
-    days = [e.payload.until for e in _waits(matter) if before is None or e.number < before]
+    days = [e.payload.until for e in _suspensions(matter) if before is None or e.number < before]
     return max([today, *days[-1:]])
 
 
-def check_does_not_wait(matter: Matter, today: date) -> None:
+def check_not_suspended(matter: Matter, today: date) -> None:
     """Raise ``CaseWaits`` if the case is currently suspended."""
-    if (due_on := goes_on(matter, today)) > today:
+    if (due_on := resumption_date(matter, today)) > today:
         raise CaseWaits(due_on=due_on.isoformat())
 
 
-def check_day(matter: Matter, until: date, today: date) -> None:
+def check_suspension_end(matter: Matter, until: date, today: date) -> None:
     """Raise ``DeadlineNotRunning`` unless a suspension ends on a future date, or today to lift a current suspension."""
-    if until < today or until == today == goes_on(matter, today):
+    if until < today or until == today == resumption_date(matter, today):
         raise DeadlineNotRunning
 
 
-def time_added(matter: Matter, zone: ZoneInfo) -> Iterator[tuple[Entry[Extension], timedelta]]:
+def suspension_shifts(
+    matter: Matter, zone: ZoneInfo
+) -> Iterator[tuple[Entry[Extension], timedelta]]:
     """Yield each suspension entry with the time by which it shifted the case's deadlines.
 
     The time is negative if the entry shortened an earlier suspension.
     """
-    for entry in _waits(matter):
+    for entry in _suspensions(matter):
         entered_on = civil_day(entry.entered_at, zone)
-        yield entry, entry.payload.until - goes_on(matter, entered_on, entry.number)
+        yield entry, entry.payload.until - resumption_date(matter, entered_on, entry.number)
 
 
-def check_not_alone(
+def check_suspension_limit(
     matter: Matter, until: date, officer: Subject | None, today: date, zone: ZoneInfo
 ) -> None:
     """Raise ``WaitsTooLong`` if a suspension would exceed the one-year limit.
@@ -77,21 +79,21 @@ def check_not_alone(
     A single suspension lasts at most a year, and after a year in total another officer must renew it. This prevents one
     officer from shelving a case indefinitely.
     """
-    alone, since = timedelta(), goes_on(matter, today)
-    for entry, added in time_added(matter, zone):
+    alone, since = timedelta(), resumption_date(matter, today)
+    for entry, added in suspension_shifts(matter, zone):
         is_second_look = entry.subject != officer and added > timedelta()
         alone = timedelta() if is_second_look else max(alone + added, timedelta())
-    latest_on = min(today + LONGEST_ALONE, since + LONGEST_ALONE - alone)
+    latest_on = min(today + MAX_SUSPENSION, since + MAX_SUSPENSION - alone)
     if until > max(latest_on, since):
         raise WaitsTooLong(latest_on=max(latest_on, since).isoformat())
 
 
-def last_day_after(matter: Matter, deadline: Deadline, until: date, today: date) -> date:
+def due_date_after_suspension(matter: Matter, deadline: Deadline, until: date, today: date) -> date:
     """Return the new due date of a running deadline if the case is suspended from ``today`` to ``until``.
 
     The deadline keeps its remaining days.
     """
-    due_on = deadline.due_on + (until - goes_on(matter, today))
+    due_on = deadline.due_on + (until - resumption_date(matter, today))
     if deadline.rule in ORGAN_DEADLINES:
         return due_on
-    return max(due_on, min(deadline.due_on, today + WARNING))
+    return max(due_on, min(deadline.due_on, today + MIN_RESUMPTION_NOTICE))

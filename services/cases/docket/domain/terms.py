@@ -12,23 +12,31 @@ from services.cases.docket.domain.acts import (
     Extension,
     ExtensionRefusal,
     ExtensionRequest,
-    Question,
+    InspectionQuestion,
     Reconsideration,
     Statement,
 )
 from services.cases.docket.domain.lifecycle import (
-    ONLY_IN_TIME,
+    OPTIONAL_ACTION_DEADLINES,
     OPTIONAL_DEADLINES,
     ORGAN_DEADLINES,
     RUNNING,
-    WAITING,
+    SUSPENSION_KEY,
     Action,
     Capacity,
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
-from services.cases.docket.domain.review import RECONSIDERATION, can_ask_after, open_reopening
-from services.cases.docket.domain.settlement import agreed_last_day
-from services.cases.docket.domain.suspension import goes_on, last_day_after, time_added
+from services.cases.docket.domain.review import (
+    RECONSIDERATION,
+    open_reopening,
+    restarts_reconsideration_deadline,
+)
+from services.cases.docket.domain.settlement import agreed_due_date
+from services.cases.docket.domain.suspension import (
+    due_date_after_suspension,
+    resumption_date,
+    suspension_shifts,
+)
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.terms import civil_day, end_of, morning_of
 
@@ -52,21 +60,23 @@ def deadlines_after(
     """
     entered_on = civil_day(now, zone)
     running = {key: d for key, d in matter.deadlines.items() if d.is_running}
-    if isinstance(payload, Extension) and payload.deadline == WAITING:
+    if isinstance(payload, Extension) and payload.deadline == SUSPENSION_KEY:
         moved = {
-            key: rulebook.working_day(last_day_after(matter, deadline, payload.until, entered_on))
+            key: rulebook.working_day(
+                due_date_after_suspension(matter, deadline, payload.until, entered_on)
+            )
             for key, deadline in running.items()
             if deadline.ends_at > now  # the timer may not have marked it as missed yet
         }
         return list(_running(moved, payload.until, rulebook, zone))
-    today = goes_on(matter, entered_on)
+    today = resumption_date(matter, entered_on)
     met = _met_by(matter, action, payload, running)
-    last_days = _started_by(matter, action, payload, party, running, rulebook, today)
-    for key in (running.keys() & last_days) - met:
-        last_days[key] = max(last_days[key], running[key].due_on)
-    last_days |= _moved_by(matter, payload, party, rulebook, today)
+    due_dates = _started_by(matter, action, payload, party, running, rulebook, today)
+    for key in (running.keys() & due_dates) - met:
+        due_dates[key] = max(due_dates[key], running[key].due_on)
+    due_dates |= _moved_by(matter, payload, party, rulebook, today)
     changed = {key: replace(running[key], met_at=now) for key in met}
-    changed |= {d.rule: d for d in _running(last_days, today, rulebook, zone)}
+    changed |= {d.rule: d for d in _running(due_dates, today, rulebook, zone)}
     return list(changed.values())
 
 
@@ -96,7 +106,7 @@ def _started_by(
     started: Collection[str] = matter.procedure.rules[action].starts
     if RUNNING in started:
         started = () if _took_last_step(matter, party) else running
-    if isinstance(payload, Question) and payload.due_on:
+    if isinstance(payload, InspectionQuestion) and payload.due_on:
         return dict.fromkeys(started, payload.due_on)
     closed = _closed_remedies(matter, payload)
     return {key: rulebook.last_day(key, today) for key in started if key not in closed}
@@ -108,11 +118,17 @@ def _closed_remedies(matter: Matter, payload: ActionInput) -> set[str]:
     Each remedy is available once, unless a review holds something new against the respondent.
     """
     if isinstance(payload, Reconsideration):
-        closed = set() if can_ask_after(matter, payload) else {RECONSIDERATION}
+        closed = set() if restarts_reconsideration_deadline(matter, payload) else {RECONSIDERATION}
     else:
-        closed = {ONLY_IN_TIME[e.action] for e in matter.entries if e.action in ONLY_IN_TIME}
+        closed = {
+            OPTIONAL_ACTION_DEADLINES[e.action]
+            for e in matter.entries
+            if e.action in OPTIONAL_ACTION_DEADLINES
+        }
     if not matter.holders_of(Capacity.REPORTER):
-        closed.add(ONLY_IN_TIME[Action.OBJECTION])  # a tip has no reporter who could object
+        closed.add(
+            OPTIONAL_ACTION_DEADLINES[Action.OBJECTION]
+        )  # a tip has no reporter who could object
     return closed
 
 
@@ -122,22 +138,22 @@ def _moved_by(
     """Return the new due date, by deadline key, after an extension, an extension request or its refusal."""
     match payload:
         case Extension(deadline=key) if party:
-            agreed = agreed_last_day(matter, payload, party)
+            agreed = agreed_due_date(matter, payload, party)
             return {key: agreed} if agreed and agreed > matter.deadlines[key].due_on else {}
         case Extension(deadline=key) | ExtensionRequest(deadline=key):
             return {key: payload.until}
         case ExtensionRefusal(deadline=key):
-            left = rulebook.working_day(last_day_if_refused(matter, key, today))
+            left = rulebook.working_day(due_date_if_refused(matter, key, today))
             # If the unit requested a non-working day, the next working day would give it more time than it requested.
             return {key: min(left, matter.deadlines[key].due_on)}
     return {}
 
 
 def _running(
-    last_days: dict[str, date], today: date, rulebook: Rulebook, zone: ZoneInfo
+    due_dates: dict[str, date], today: date, rulebook: Rulebook, zone: ZoneInfo
 ) -> Iterator[Deadline]:
     """Yield a running ``Deadline`` for each due date, with any first reminder set halfway from ``today``."""
-    for key, due_on in last_days.items():
+    for key, due_on in due_dates.items():
         halfway = today + timedelta(days=_half_of((due_on - today).days, rulebook))
         remind_on = rulebook.working_day(halfway) if is_reminded_of(key) else None
         article = rulebook.basis(key).article
@@ -158,20 +174,22 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
     """
     rules = matter.procedure.rules
     own = {rule, RUNNING}
-    anew = [e for e in matter.all(Extension) if e.subject is None and e.payload.deadline == rule]
+    restarts = [
+        e for e in matter.all(Extension) if e.subject is None and e.payload.deadline == rule
+    ]
     starts = (
-        n for n, e in enumerate(matter.entries) if own & {*rules[e.action].starts} or e in anew
+        n for n, e in enumerate(matter.entries) if own & {*rules[e.action].starts} or e in restarts
     )
     return list(matter.entries[max(starts, default=0) :])
 
 
-def is_used(matter: Matter, rule: str) -> bool:
+def has_made_statement(matter: Matter, rule: str) -> bool:
     """Check whether the unit has submitted a statement since the deadline ``rule`` started."""
     rules, since = matter.procedure.rules, entries_since(matter, rule)
     return any(isinstance(e.payload, Statement) and rule in rules[e.action].meets for e in since)
 
 
-def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
+def pending_extension_request(matter: Matter, rule: str) -> ExtensionRequest | None:
     """Return the respondent's unanswered request to extend the deadline ``rule``, or None.
 
     Until the association answers, the deadline ends on the requested date.
@@ -183,32 +201,34 @@ def open_request(matter: Matter, rule: str) -> ExtensionRequest | None:
     return latest if isinstance(latest, ExtensionRequest) else None
 
 
-def last_day_if_refused(matter: Matter, rule: str, today: date) -> date:
+def due_date_if_refused(matter: Matter, rule: str, today: date) -> date:
     """Return the due date that a running deadline would have if the pending extension request were refused today.
 
     The unit keeps as many days as it had left when it made the request, and at least one.
     """
-    request, due_on = open_request(matter, rule), matter.deadlines[rule].due_on
+    request, due_on = pending_extension_request(matter, rule), matter.deadlines[rule].due_on
     if request is None:
         return due_on
-    return min(due_on, goes_on(matter, today) + timedelta(days=max(request.days_left, 1)))
+    return min(due_on, resumption_date(matter, today) + timedelta(days=max(request.days_left, 1)))
 
 
-def longest_extension(rule: str) -> str:
+def max_extension_key(rule: str) -> str:
     """Return the rulebook key that limits the total extension of the deadline ``rule``."""
     whose = "organ_" if rule in ORGAN_DEADLINES else ""
     return f"{rule.partition('.')[0]}.{whose}extension_term"
 
 
-def latest_last_day(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInfo) -> date:
+def latest_due_date(matter: Matter, rule: str, rulebook: Rulebook, zone: ZoneInfo) -> date:
     """Return the latest date to which the deadline ``rule`` can be extended. Suspensions do not count toward the
     limit.
     """
     start = entries_since(matter, rule)[0]
-    started_on = goes_on(matter, civil_day(start.entered_at, zone), start.number)
-    waits = (added for entry, added in time_added(matter, zone) if entry.number > start.number)
+    started_on = resumption_date(matter, civil_day(start.entered_at, zone), start.number)
+    waits = (
+        added for entry, added in suspension_shifts(matter, zone) if entry.number > start.number
+    )
     due_on = rulebook.working_day(rulebook.last_day(rule, started_on) + sum(waits, timedelta()))
-    return rulebook.last_day(longest_extension(rule), due_on)
+    return rulebook.last_day(max_extension_key(rule), due_on)
 
 
 def _half_of(days: int, rulebook: Rulebook) -> int:
@@ -222,7 +242,7 @@ def is_reminded_of(rule: str) -> bool:
     return rule not in ORGAN_DEADLINES | OPTIONAL_DEADLINES
 
 
-def reminded(deadline: Deadline, now: datetime, zone: ZoneInfo) -> Deadline:
+def with_next_reminder(deadline: Deadline, now: datetime, zone: ZoneInfo) -> Deadline:
     """Return the deadline with its next reminder scheduled, after a reminder has been sent.
 
     The first reminder is sent halfway through the period, and the second and final one on the due date.
@@ -231,7 +251,7 @@ def reminded(deadline: Deadline, now: datetime, zone: ZoneInfo) -> Deadline:
     return replace(deadline, remind_at=last_day if last_day > now else None)
 
 
-def moved(deadline: Deadline, due_on: date, zone: ZoneInfo) -> Deadline:
+def postpone_deadline(deadline: Deadline, due_on: date, zone: ZoneInfo) -> Deadline:
     """Return the deadline postponed to ``due_on`` because its due date became a non-working day.
 
     The reminder on the due date moves with it.
@@ -246,7 +266,7 @@ def reminders_of(deadline: Deadline, zone: ZoneInfo) -> Iterator[datetime]:
     """Yield the times of a deadline's upcoming reminders."""
     while deadline.remind_at is not None:
         yield deadline.remind_at
-        deadline = reminded(deadline, deadline.remind_at, zone)
+        deadline = with_next_reminder(deadline, deadline.remind_at, zone)
 
 
 def last_day_for_units(changed: list[Deadline]) -> date | None:

@@ -6,13 +6,13 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, URL
-from shared.http.views import View, shown
+from shared.http.views import View, response_example
 
 
 class DocumentOut(View):
     """An uploaded document. It is deleted after a day unless it is attached to a docket entry."""
 
-    model_config = shown(
+    model_config = response_example(
         {
             "id": "doc_019a0c5f3b7e7c4d8a21f0e5d6c7b8d1",
             "object": "document",

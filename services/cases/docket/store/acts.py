@@ -17,7 +17,7 @@ from shared.db.base import ValueJson
 
 S = TypeVar("S")
 _JSON = {kind: ValueJson(kind) for kind in (ActionInput, Conduct, *INPUT_TYPES.values())}
-_RARE: Mapping[type[ActionInput], tuple[str, ...]] = {
+_OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
@@ -31,7 +31,7 @@ Readers of the docket would otherwise misread them as "no findings" and "no meas
 def as_json(payload: ActionInput) -> dict[str, Any]:
     """Serialize an action payload to a JSON-compatible dict."""
     values: dict[str, Any] = _JSON[type(payload)].json_of(payload)
-    rare = _RARE.get(type(payload), ())
+    rare = _OMIT_IF_EMPTY.get(type(payload), ())
     return {name: value for name, value in values.items() if value or name not in rare}
 
 
@@ -47,11 +47,11 @@ def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None
     return payload
 
 
-def filled(kind: type[S], sent: Mapping[str, Any]) -> S:
+def build_payload(kind: type[S], sent: Mapping[str, Any]) -> S:
     """Build an instance of the ``domain.acts`` class ``kind`` from request fields. Raises ``TypeError`` for unknown
     fields.
     """
     if unknown := sent.keys() - {field.name for field in fields(kind)}:  # type: ignore[arg-type]  # a dataclass
         raise TypeError(f"{kind.__name__} has no {sorted(unknown)}")
-    made: S = _JSON[kind].value_of(sent)
-    return made
+    instance: S = _JSON[kind].value_of(sent)
+    return instance

@@ -6,8 +6,14 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, literal_column, text
 
-from services.cases.docket.domain.lifecycle import ENDED, HANDLERS, OVER, PROCEDURES, WAITING
-from services.cases.docket.store.outsiders import listed
+from services.cases.docket.domain.lifecycle import (
+    FINISHED_CASE_STATUSES,
+    FINISHED_STATUSES,
+    HANDLERS,
+    PROCEDURES,
+    SUSPENSION_KEY,
+)
+from services.cases.docket.store.outsiders import sql_literals
 from shared.db.rows import from_rows
 from shared.db.transaction import Reader, Transaction
 
@@ -32,7 +38,7 @@ _CONFLICTS = f"""
     FROM participants AS p JOIN matters AS m ON m.id = p.matter_id LEFT JOIN officers AS o ON o.subject = p.holder
     JOIN roster_mandates AS r ON r.member_id = ANY (m.units)
         AND r.subject IN (p.holder, split_part(p.holder, ' ', 1) || ' ' || o.account)
-    WHERE p.until IS NULL AND p.capacity IN ({listed(HANDLERS)}) AND m.status NOT IN ({listed(OVER)})
+    WHERE p.until IS NULL AND p.capacity IN ({sql_literals(HANDLERS)}) AND m.status NOT IN ({sql_literals(FINISHED_STATUSES)})
       AND coalesce(least(r.valid_until, r.removed_at), 'infinity') > p.since
 """  # noqa: S608 - only names of capacities and statuses
 """SQL query for conflicts of interest in open matters.
@@ -90,10 +96,10 @@ _OPEN_ALERTS = text(
           AND (e.action = 'note' AND e.subject <> c.holder OR e.action = 'session' AND c.capacity = 'mediator'))
     UNION
     SELECT m.id, 'violation.new_submission' FROM matters AS m
-    WHERE 'authority' = ANY (m.visible_to) AND m.status NOT IN ({listed(ENDED)})
+    WHERE 'authority' = ANY (m.visible_to) AND m.status NOT IN ({sql_literals(FINISHED_CASE_STATUSES)})
       AND CAST(timezone(:zone, procedure_now()) AS date) < (
         SELECT CAST(details ->> 'until' AS date) FROM docket_entries
-        WHERE matter_id = m.id AND action = 'extension' AND details ->> 'deadline' = '{WAITING}' ORDER BY number DESC LIMIT 1)
+        WHERE matter_id = m.id AND action = 'extension' AND details ->> 'deadline' = '{SUSPENSION_KEY}' ORDER BY number DESC LIMIT 1)
       AND (SELECT member_id FROM docket_entries
            WHERE matter_id = m.id AND subject IS NOT NULL ORDER BY number DESC LIMIT 1) IS NOT NULL
     """  # noqa: S608 - constants

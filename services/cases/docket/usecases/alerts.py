@@ -7,7 +7,7 @@ from services.cases.docket.domain.lifecycle import procedure_of
 from services.cases.docket.store.alerts import is_hidden_from_an_officer
 from services.cases.docket.store.matters import get_matter
 from shared.contracts.cases import AlertStage, OfficerAddressed, OfficersAlerted
-from shared.db.officers import copy_of
+from shared.db.officers import find_officer_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
@@ -30,13 +30,13 @@ async def notify_officers(
     if not await is_hidden_from_an_officer(tx, matter_ids):
         await tx.publish(OfficersAlerted(turn_id=new_id("trn"), role=role, stage=stage))
     for person in people:
-        await _write_to(tx, Actor(person, frozenset({Role(role)})), stage, matter_ids)
+        await _email_officer(tx, Actor(person, frozenset({Role(role)})), stage, matter_ids)
 
 
-async def _write_to(
+async def _email_officer(
     tx: Transaction, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
 ) -> None:
-    officer = await copy_of(tx, subject_of(person))
+    officer = await find_officer_copy(tx, subject_of(person))
     if officer is None or not is_mail_address(officer.account):
         return
     if officer.roles is not None and person.roles.isdisjoint(officer.roles):

@@ -24,13 +24,13 @@ from services.cases.docket.domain.lifecycle import (
     Rule,
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
-from services.cases.docket.domain.news import outcome_of, term_of
-from services.cases.docket.domain.reporters import addresses_to_tell
-from services.cases.docket.domain.rules import Act, check, lent_to
-from services.cases.docket.domain.secrecy import leaves_the_organ
-from services.cases.docket.domain.suspension import goes_on
+from services.cases.docket.domain.news import deadline_name_of, outcome_of
+from services.cases.docket.domain.reporters import addresses_to_notify
+from services.cases.docket.domain.rules import Act, check, outsider_capacities
+from services.cases.docket.domain.secrecy import is_officer_text_for_others
+from services.cases.docket.domain.suspension import resumption_date
 from services.cases.docket.domain.terms import deadlines_after, last_day_for_units
-from services.cases.docket.domain.watched_days import lines_in
+from services.cases.docket.domain.watched_days import parse_dated_lines
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json
@@ -38,8 +38,8 @@ from services.cases.docket.store.documents import Exhibit, add_exhibits
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.alerts import notify_officers
-from services.cases.docket.usecases.documents import checked_for_filing
-from services.cases.docket.usecases.expulsions import follow_case
+from services.cases.docket.usecases.documents import check_exhibits
+from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.contracts.cases import (
     DocketSealed,
@@ -117,7 +117,7 @@ async def open_matter(
     await matters.save_matter(tx, matter)
     for participant in taking_part:
         await matters.save_participant(tx, matter_id, participant)
-    return await carry_out(tx, matter, action, actor, content)
+    return await record_action(tx, matter, action, actor, content)
 
 
 async def enter(
@@ -147,17 +147,17 @@ async def act(
 ) -> Matter:
     """Check and take ``action`` on a matter that is already locked, and return the updated matter."""
     who = actor.subject, actor.member_id, is_from_outside(actor, matter.id)
-    asked = Act(action, content.payload, tx.now, tx.today, *who)
-    status = check(matter, asked, capacities_of(matter, actor))
-    return await carry_out(tx, replace(matter, status=status), action, actor, content)
+    requested = Act(action, content.payload, tx.now, tx.today, *who)
+    status = check(matter, requested, capacities_of(matter, actor))
+    return await record_action(tx, replace(matter, status=status), action, actor, content)
 
 
-async def enter_by_service(
+async def add_system_entry(
     tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput] = EMPTY
 ) -> Matter:
     """Add a system-generated docket entry without an author, triggered by another entry, a deadline or an event."""
     status = matter.procedure.after(matter.status, action)
-    return await carry_out(tx, replace(matter, status=status), action, None, content)
+    return await record_action(tx, replace(matter, status=status), action, None, content)
 
 
 async def lock_named_matter(tx: Transaction, matter_id: str, actor: Actor) -> Matter:
@@ -176,7 +176,7 @@ def capacities_of(matter: Matter, actor: Actor) -> frozenset[Capacity]:
     )
 
 
-async def carry_out(
+async def record_action(
     tx: Transaction,
     matter: Matter,
     action: Action,
@@ -193,12 +193,12 @@ async def carry_out(
     rule, number = instead or matter.procedure.rules[action], matter.version + 1
     subject, member_id = (actor.subject, actor.member_id) if actor else (None, None)
     own = capacities_of(matter, actor) & rule.by if actor else frozenset[Capacity]()
-    lent = lent_to(actor is not None and is_from_outside(actor, matter.id), action)
+    lent = outsider_capacities(actor is not None and is_from_outside(actor, matter.id), action)
     capacity = min(own | lent, default=None)
     readers = instead.visible_to if instead else matter.readers_of(action, content.payload)
-    if leaves_the_organ(capacity, readers):
+    if is_officer_text_for_others(capacity, readers):
         await check_secrecy(tx, matter, action, readers, content.as_sent())
-    checksums = await checked_for_filing(tx, matter, content.exhibits, actor)
+    checksums = await check_exhibits(tx, matter, content.exhibits, actor)
     salt = secrets.token_hex(16)
     details = {**as_json(content.payload), **content.more}
     digest = content_digest(salt, content.text, details, subject, member_id, checksums)
@@ -212,7 +212,7 @@ async def carry_out(
     rulebook = await rulebook_of(tx, matter)
     if matter.procedure is VIOLATION_CASE or instead:  # offers are tracked once accepted
         # Minutes begin with today's date.
-        lines = lines_in(content.text, tx.today + timedelta(days=1))
+        lines = parse_dated_lines(content.text, tx.today + timedelta(days=1))
         await watch_lines(tx, matter.id, number, lines, rulebook)
     changed = deadlines_after(
         matter, action, content.payload, rulebook, tx.now, tx.zone, party=member_id
@@ -229,7 +229,7 @@ async def carry_out(
         deadlines={**matter.deadlines, **{d.rule: d for d in changed}},
     )
     await matters.save_matter(tx, matter)
-    await follow_case(tx, before, matter, rulebook, action)
+    await sync_cancellation(tx, before, matter, rulebook, action)
     if in_dispute and DISPUTE.is_final(matter.status):
         await matters.delete_participant(tx, matter.id, matters.POOL)
     await _publish(tx, matter, readers, changed)
@@ -246,14 +246,14 @@ async def _publish(
     await tx.publish(DocketSealed(matter_id=matter.id, entry=entry.number, head=matter.head))
     if matter.procedure is INSPECTION:
         return  # inspections notify their audience separately
-    if entry.member_id and goes_on(matter, tx.today) > tx.today:
+    if entry.member_id and resumption_date(matter, tx.today) > tx.today:
         await _alert_to_submission(tx, matter)
-    for address in addresses_to_tell(matter, readers, entry.subject):
+    for address in addresses_to_notify(matter, readers, entry.subject):
         await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
     if recipients := matter.recipients_of(readers, entry.member_id):
         payload = entry.payload
         reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
-        await tell_units(tx, matter, recipients, payload, changed, reminder)
+        await notify_units(tx, matter, recipients, payload, changed, reminder)
 
 
 async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
@@ -270,7 +270,7 @@ async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
         await notify_officers(tx, "waiting_case_answered", [matter.id], *handlers)
 
 
-async def tell_units(
+async def notify_units(
     tx: Transaction,
     matter: Matter,
     recipients: Sequence[str],
@@ -283,7 +283,7 @@ async def tell_units(
     If the entry has an outcome or concerns a deadline, an event with those details is published first.
     """
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
-    outcome, term = outcome_of(payload), term_of(changed, reminder)
+    outcome, term = outcome_of(payload), deadline_name_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
         outcome = None  # a successor would think that the measure is against itself
     if outcome or term:

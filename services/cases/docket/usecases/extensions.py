@@ -3,10 +3,10 @@
 from dataclasses import replace
 
 from services.cases.docket.domain.acts import Extension, ExtensionRequest
-from services.cases.docket.domain.lifecycle import WAITING, Action
+from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action
 from services.cases.docket.domain.matter import Matter
-from services.cases.docket.domain.suspension import check_not_alone, goes_on
-from services.cases.docket.domain.terms import latest_last_day, longest_extension
+from services.cases.docket.domain.suspension import check_suspension_limit, resumption_date
+from services.cases.docket.domain.terms import latest_due_date, max_extension_key
 from services.cases.docket.errors import TooMuchTime
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.docket import Content, act, rulebook_of
@@ -24,7 +24,7 @@ async def ask_for_more_time(
     """
     matter = await lock_matter(tx, case_id, actor)
     deadline = matter.deadlines.get(content.payload.deadline)
-    left = (deadline.due_on - goes_on(matter, tx.today)).days if deadline else 0
+    left = (deadline.due_on - resumption_date(matter, tx.today)).days if deadline else 0
     content = replace(content, payload=replace(content.payload, days_left=left))
     asked = await act(tx, matter, Action.EXTENSION_REQUEST, actor, content)
     await _check_total(tx, matter, content.payload)
@@ -40,8 +40,8 @@ async def extend(
     """
     matter = await lock_matter(tx, matter_id, actor)
     extended = await act(tx, matter, Action.EXTENSION, actor, content)
-    if content.payload.deadline == WAITING:
-        check_not_alone(matter, content.payload.until, actor.subject, tx.today, tx.zone)
+    if content.payload.deadline == SUSPENSION_KEY:
+        check_suspension_limit(matter, content.payload.until, actor.subject, tx.today, tx.zone)
     else:
         await _check_total(tx, matter, content.payload)
     return extended
@@ -51,6 +51,6 @@ async def _check_total(
     tx: Transaction, matter: Matter, asked: Extension | ExtensionRequest
 ) -> None:
     rulebook = await rulebook_of(tx, matter)
-    latest_on = latest_last_day(matter, asked.deadline, rulebook, tx.zone)
+    latest_on = latest_due_date(matter, asked.deadline, rulebook, tx.zone)
     if asked.until > latest_on:
-        raise TooMuchTime(latest_on=latest_on.isoformat(), rule=longest_extension(asked.deadline))
+        raise TooMuchTime(latest_on=latest_on.isoformat(), rule=max_extension_key(asked.deadline))

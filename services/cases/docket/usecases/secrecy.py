@@ -6,7 +6,7 @@ from typing import Any
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.secrecy import READ_BY_ALL_MEMBERS, check_names, hides_respondent
-from services.cases.docket.domain.succession import buyers_in
+from services.cases.docket.domain.succession import successors_in
 from services.cases.docket.store.matters import reporters_in
 from services.cases.docket.store.roster import names_of
 from services.cases.docket.store.senders import reported_in_file_of, senders_in
@@ -27,12 +27,12 @@ async def check_secrecy(
     known = {p.holder for p in matter.participants if p.is_unit and p.capacity in readers}
     secret = reporters - known
     if action in READ_BY_ALL_MEMBERS:
-        secret |= buyers_in(matter)
+        secret |= successors_in(matter)
     if hides_respondent(matter, action):
         secret |= {p.holder for p in matter.participants if p.capacity is Capacity.RESPONDENT}
     if action in READ_BY_ALL_MEMBERS and matter.source_id:
         secret |= await reported_in_file_of(tx, matter.source_id) - known
-    await refuse_names(tx, secret, known - secret, content)
+    await check_unit_names(tx, secret, known - secret, content)
     senders = await senders_in(tx, matter.file_id, matter.source_id)
     own = senders.pop(matter.id, None)
     if hidden := {word for sender in senders.values() for word in sender.secrets}:
@@ -40,7 +40,7 @@ async def check_secrecy(
         check_names(content, hidden, set(own.secrets if own else ()).union(*names.values()))
 
 
-async def refuse_names(
+async def check_unit_names(
     tx: Transaction, secret: Collection[str], known: Collection[str], content: Any
 ) -> None:
     """Raise ``NamesSecretUnit`` if ``content`` contains a name of one of the ``secret`` units.

@@ -11,27 +11,27 @@ from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity, Rule
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.watched_days import (
-    closing,
-    lines_in,
+    closing_capacities,
+    parse_dated_lines,
+    reporting_capacities,
     settlements_known_to,
-    speaking,
 )
 from services.cases.docket.errors import DayUnknown, WrongCapacity
 from services.cases.docket.store.matters import get_matter, lock_matter, text_of
 from services.cases.docket.store.roster import members_among
 from services.cases.docket.store.watched_days import (
     WatchedDay,
-    days_of,
     matters_watching,
-    save_days,
+    save_watched_days,
     watch_lines,
+    watched_days_of,
 )
 from services.cases.docket.usecases.docket import (
     Content,
     capacities_of,
-    carry_out,
+    notify_units,
+    record_action,
     rulebook_of,
-    tell_units,
 )
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
@@ -42,14 +42,14 @@ S = TypeVar("S", bound=ActionInput)
 _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")
 
 
-async def watch_terms(tx: Transaction, matter: Matter, offer: int) -> None:
+async def watch_settlement_terms(tx: Transaction, matter: Matter, offer: int) -> None:
     """Start tracking the dated terms of the settlement in the latest docket entry.
 
     ``offer`` is the entry number of the accepted offer. A term whose date has passed since the offer is overdue
     immediately.
     """
     offered_on = civil_day(matter.entries[offer - 1].entered_at, tx.zone)
-    lines = lines_in(await text_of(tx, matter.id, offer), offered_on)
+    lines = parse_dated_lines(await text_of(tx, matter.id, offer), offered_on)
     await watch_lines(tx, matter.id, matter.version, lines, await rulebook_of(tx, matter))
 
 
@@ -68,27 +68,31 @@ async def review_day(
     disputes and cases. Raises ``WrongCapacity`` or ``DayUnknown``.
     """
     matter = await lock_matter(tx, matter_id, actor)
-    own = speaking(matter.procedure, capacities_of(matter, actor))
+    own = reporting_capacities(matter.procedure, capacities_of(matter, actor))
     if not own:
         raise WrongCapacity
-    closes = closing(matter.procedure, own)
-    days = (day for day in await days_of(tx, matter_id) if f"{day.number}.{day.line}" == line)
+    closes = closing_capacities(matter.procedure, own)
+    days = (
+        day for day in await watched_days_of(tx, matter_id) if f"{day.number}.{day.line}" == line
+    )
     day = next(days, None)
     if day is None or not (closes or own.intersection(day.visible_to)):
         raise DayUnknown
     if closes:
-        await save_days(tx, replace(day, closed_at=tx.now if is_done else None))
+        await save_watched_days(tx, replace(day, closed_at=tx.now if is_done else None))
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
-    return await carry_out(tx, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ()))
+    return await record_action(
+        tx, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ())
+    )
 
 
 async def remind_of_days(tx: Transaction, matter_id: str) -> bool:
     """Send units the due reminders for a matter's watched lines. Return True if any were due."""
     matter = await lock_matter(tx, matter_id)
-    due = [d for d in await days_of(tx, matter_id) if d.remind_at and d.remind_at <= tx.now]
-    await save_days(tx, *due)
-    await _tell(tx, matter, due)
+    due = [d for d in await watched_days_of(tx, matter_id) if d.remind_at and d.remind_at <= tx.now]
+    await save_watched_days(tx, *due)
+    await _notify(tx, matter, due)
     return bool(due)
 
 
@@ -98,13 +102,13 @@ async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
     Closed lines are moved too, because they can be reopened.
     """
     for id in await matters_watching(tx, list(moves)):
-        matter, days = await lock_matter(tx, id), await days_of(tx, id)
+        matter, days = await lock_matter(tx, id), await watched_days_of(tx, id)
         moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
-        await save_days(tx, *moved)
-        await _tell(tx, matter, [day for day in moved if not day.closed_at])
+        await save_watched_days(tx, *moved)
+        await _notify(tx, matter, [day for day in moved if not day.closed_at])
 
 
-async def _tell(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -> None:
+async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -> None:
     """Notify units of the given watched lines, with one notification per due date.
 
     A member that settled its part and left the dispute is still notified, because it remains bound by its terms.
@@ -113,17 +117,17 @@ async def _tell(tx: Transaction, matter: Matter, days: Collection[WatchedDay]) -
         p.holder: p.until for p in matter.participants if p.capacity is Capacity.PARTY and p.until
     }
     members = await members_among(tx, list(left)) if left else ()
-    told: dict[date, set[str]] = {}
+    units_by_date: dict[date, set[str]] = {}
     for day in days:
-        units = told.setdefault(day.due_on, set())
+        units = units_by_date.setdefault(day.due_on, set())
         units.update(matter.recipients_of(day.visible_to, None))
         units.update(u for u in members if matter.entries[day.number - 1].entered_at <= left[u])
-    for due_on, units in told.items():
+    for due_on, units in units_by_date.items():
         if units:
-            await tell_units(tx, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
+            await notify_units(tx, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
 
 
-async def quoting_settlement(
+async def with_earlier_settlements(
     tx: Transaction, content: Content[S], earlier: Matter, units: Collection[str]
 ) -> Content[S]:
     """Return a new dispute's claim with the settlements and broken terms of an earlier dispute added, for the mediator.
@@ -138,7 +142,7 @@ async def quoting_settlement(
     return replace(content, more={name: texts for name, texts in more.items() if texts})
 
 
-async def quoting_broken_terms(
+async def with_broken_terms(
     tx: Transaction, content: Content[S], actor: Actor, respondent: str
 ) -> Content[S]:
     """Return a report's content with the broken settlement terms of the disputes whose ids it mentions.
@@ -162,6 +166,6 @@ async def _broken_terms(tx: Transaction, dispute: Matter, units: Collection[str]
     agreed = {entry.number for entry in settlements_known_to(dispute, units)}
     return [
         day.words
-        for day in await days_of(tx, dispute.id)
+        for day in await watched_days_of(tx, dispute.id)
         if day.number in agreed and not day.closed_at and day.due_on < tx.today
     ]

@@ -24,7 +24,7 @@ class Conduct:
     has_result: bool
 
 
-def clearance_of(clearance_id: str, unit: Conduct, today: date) -> str:
+def build_clearance(clearance_id: str, unit: Conduct, today: date) -> str:
     """Build the canonical JSON of a clearance certificate. Raises ``HasResult`` if the unit has a published breach.
 
     The identifier is omitted if the unit has had several, because one that was later corrected may belong to another

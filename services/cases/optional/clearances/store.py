@@ -10,7 +10,7 @@ from shared.db.pagination import paginated
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.errors import NotFound
 
-OF_UNIT = paginated(
+UNIT_CLEARANCES = paginated(
     select(clearances).where(clearances.c.member_id == bindparam("member_id")),
     clearances.c.id,
     descending=True,

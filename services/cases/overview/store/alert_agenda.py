@@ -9,8 +9,8 @@ from sqlalchemy import ARRAY, Select, Text, any_, bindparam, or_, select
 
 from services.cases.docket.domain.lifecycle import DISPUTE, Capacity, procedure_of
 from services.cases.docket.store.alerts import open_alerts
-from services.cases.docket.store.views import IS_TAKEN, IS_TAKEN_BY_CALLER, title_for
-from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
+from services.cases.docket.store.views import IS_ASSIGNED, IS_ASSIGNED_TO_CALLER, title_for
+from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
 from services.cases.docket.tables import matters
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
@@ -20,15 +20,15 @@ from shared.kernel.terms import end_of
 
 
 @cache
-def _visible(sight: CallerTraits) -> Select[Any]:
+def _visible(traits: CallerTraits) -> Select[Any]:
     return select(
         *matters.c["id", "rulebook_version"],
-        or_(IS_TAKEN_BY_CALLER, ~IS_TAKEN).label("is_mine"),
-        title_for(sight, of_any_kind=True),
+        or_(IS_ASSIGNED_TO_CALLER, ~IS_ASSIGNED).label("is_mine"),
+        title_for(traits, of_any_kind=True),
     ).where(
         matters.c.id == any_(bindparam("ids", type_=ARRAY(Text))),
-        visible_to(sight, of_any_kind=True),
-        or_(~matters.c.id.startswith(DISPUTE.prefix), IS_TAKEN_BY_CALLER),
+        visible_to(traits, of_any_kind=True),
+        or_(~matters.c.id.startswith(DISPUTE.prefix), IS_ASSIGNED_TO_CALLER),
     )
 
 
@@ -40,7 +40,7 @@ async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
     if not alerts:
         return []
     ids = [alert.matter_id for alert in alerts]
-    rows = await db.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller(actor))
+    rows = await db.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller_params(actor))
     seen, ends_at = {row.id: row for row in rows}, end_of(await db.read_today(), db.zone)
     found = []
     for alert in (alert for alert in alerts if alert.matter_id in seen):

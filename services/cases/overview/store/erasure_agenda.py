@@ -8,7 +8,7 @@ from sqlalchemy import Select, and_, select
 from sqlalchemy.dialects.postgresql import distinct_on
 
 from services.cases.docket.domain.lifecycle import Capacity, procedure_of
-from services.cases.docket.store.visibility import CallerTraits, caller, visible_to
+from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
 from services.cases.docket.tables import docket_entries, documents, exhibits, matters
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW
@@ -22,7 +22,7 @@ _OF_EXHIBIT = and_(
 
 
 @cache
-def _requests(sight: CallerTraits) -> Select[Any]:
+def _requests(traits: CallerTraits) -> Select[Any]:
     """Build the query for the documents with a pending erasure request that the caller can see.
 
     Each document is selected once, with the first visible docket entry to which it is attached.
@@ -37,7 +37,7 @@ def _requests(sight: CallerTraits) -> Select[Any]:
         .join(matters, matters.c.id == exhibits.c.matter_id)
         .where(
             documents.c.erasure_waits_until > NOW,
-            visible_to(sight, docket_entries, of_any_kind=True),
+            visible_to(traits, docket_entries, of_any_kind=True),
         )
         .ext(distinct_on(documents.c.id))
         .order_by(documents.c.id, docket_entries.c.entered_at)
@@ -51,7 +51,7 @@ async def erasures_to_approve(db: Reader, actor: Actor) -> list[Due]:
     """
     if not actor.has(Role.CASE_OFFICER):
         return []
-    rows = await db.rows(_requests(CallerTraits.of(actor)), **caller(actor))
+    rows = await db.rows(_requests(CallerTraits.of(actor)), **caller_params(actor))
     if not rows:
         return []
     basis = replace((await rulebook_in_force(db)).basis("organ.four_eyes"), rule="erasure")

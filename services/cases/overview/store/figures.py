@@ -7,7 +7,7 @@ from sqlalchemy import Select, exists, func, select
 from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
-    ENDED,
+    FINISHED_CASE_STATUSES,
     ORGAN_DEADLINES,
     VIOLATION_CASE,
     Procedure,
@@ -26,7 +26,7 @@ def _number_of(procedure: Procedure, *conditions: Any) -> Select[int]:
     return counted.where(matters.c.id.startswith(f"{procedure.prefix}_"), *conditions)
 
 
-def _results_that_stand_as(verdict: Verdict) -> Select[int]:
+def _count_results_with(verdict: Verdict) -> Select[int]:
     counted = select(func.count()).select_from(results)
     is_new = (results.c.published_at >= SINCE) & (results.c.published_at < UNTIL)
     return counted.where(IS_LATEST, is_new, VERDICT.element == verdict)
@@ -34,7 +34,9 @@ def _results_that_stand_as(verdict: Verdict) -> Select[int]:
 
 FIGURES: Figures = {
     "cases_opened": _number_of(VIOLATION_CASE, _IS_NEW),
-    "cases_open_now": _number_of(VIOLATION_CASE, matters.c.status.not_in(sorted(ENDED))),
+    "cases_open_now": _number_of(
+        VIOLATION_CASE, matters.c.status.not_in(sorted(FINISHED_CASE_STATUSES))
+    ),
     "cases_late_now": _number_of(
         VIOLATION_CASE,
         exists().where(IS_OVERDUE, deadlines.c.rule.in_(sorted(ORGAN_DEADLINES))),
@@ -42,7 +44,7 @@ FIGURES: Figures = {
     "results_published": select(func.count())
     .select_from(results)
     .where(results.c.edition == 1, results.c.published_at >= SINCE, results.c.published_at < UNTIL),
-    "results_cleared": _results_that_stand_as("cleared"),
-    "results_discontinued": _results_that_stand_as("discontinued"),
+    "results_cleared": _count_results_with("cleared"),
+    "results_discontinued": _count_results_with("discontinued"),
     "disputes_opened": _number_of(DISPUTE, _IS_NEW),
 }

@@ -40,4 +40,4 @@ APPLICATION = Lifecycle("application", _S.SUBMITTED,
     (_A.REOPENING,    "refused",                     "submitted", "registrar"),
 )
 
-LIVE = frozenset({_S.SUBMITTED, _S.RETURNED, _S.APPROVED})
+IN_PROGRESS_STATUSES = frozenset({_S.SUBMITTED, _S.RETURNED, _S.APPROVED})

@@ -16,10 +16,10 @@ from services.membership.applications.errors import TooManyApplications
 from services.membership.applications.store import find_text_to_sign
 from services.membership.applications.usecases.news import (
     close_applications,
-    tell_applicant,
-    tell_registrars,
+    notify_applicant,
+    notify_registrars_of_application,
 )
-from services.membership.applications.usecases.returning import ask_about_return
+from services.membership.applications.usecases.returning import require_approval_to_rejoin
 from services.membership.members.domain.namesakes import check_no_namesake
 from services.membership.members.usecases import namesakes_of
 from services.membership.register.domain.member import Member
@@ -69,13 +69,13 @@ async def submit_application(
         accepts_rules=accepts_rules,
         entrusted=entrusted,
         remark=remark,
-        former=await members.lock_entity(tx, checked),
+        former=await members.lock_member_by_identifier(tx, checked),
         rulebook=rulebook,
         now=tx.now,
         zone=tx.zone,
     )
     await store.save_application(tx, application)
-    await tell_registrars(tx, application, "submitted")
+    await notify_registrars_of_application(tx, application, "submitted")
     return application
 
 
@@ -90,7 +90,7 @@ async def return_application(
     application = await _locked_application(tx, application_id, registrar, expected)
     application.return_to_applicant(subject_of(registrar), missing)
     await store.save_application(tx, application)
-    await tell_applicant(tx, application, "returned")
+    await notify_applicant(tx, application, "returned")
     return application
 
 
@@ -116,7 +116,7 @@ async def resubmit_application(
         remark=remark,
     )
     await store.save_application(tx, application)
-    await tell_registrars(tx, application, "resubmitted")
+    await notify_registrars_of_application(tx, application, "resubmitted")
     return application
 
 
@@ -136,7 +136,7 @@ async def name_successor(
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     application.name_successor(subject_of(applicant), checked.legal_representative, subject, due_on)
     await store.save_application(tx, application)
-    await tell_registrars(tx, application, "resubmitted")
+    await notify_registrars_of_application(tx, application, "resubmitted")
     return application
 
 
@@ -185,9 +185,9 @@ async def approve_application(
     if not is_confirmed:
         others = await namesakes_of(tx, application.identifier, asdict(application.particulars))
         check_no_namesake(others, is_registrar=True)
-    await ask_about_return(tx, application)
+    await require_approval_to_rejoin(tx, application)
     await store.save_application(tx, application)
-    await tell_applicant(tx, application, "approved", issuer)
+    await notify_applicant(tx, application, "approved", issuer)
     await close_applications(tx, [application.identifier], but=[application.id])
     return application
 
@@ -204,7 +204,7 @@ async def refuse_application(
     application = await _locked_application(tx, application_id, registrar, expected)
     application.refuse(subject_of(registrar), ground, reasons, tx.now)
     await store.save_application(tx, application)
-    await tell_applicant(tx, application, "refused")
+    await notify_applicant(tx, application, "refused")
     return application
 
 
@@ -215,19 +215,19 @@ async def close_application(
     application = await _locked_application(tx, application_id, registrar, expected)
     application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
     await store.save_application(tx, application)
-    await tell_applicant(tx, application, "closed")
+    await notify_applicant(tx, application, "closed")
     return application
 
 
 async def close_unsigned_applications(tx: Transaction) -> int:
     """Close the approved applications that were not signed by the deadline, and return how many there were."""
-    ids = await store.ids_unsigned(tx)
+    ids = await store.ids_past_signing_deadline(tx)
     for application_id in ids:
         application = await store.lock_application(tx, application_id)
         if application.waiting_for is not None:
             application.close(ClosingReason.NOT_SIGNED)
             await store.save_application(tx, application)
-            await tell_applicant(tx, application, "lapsed")
+            await notify_applicant(tx, application, "lapsed")
     return len(ids)
 
 
@@ -254,10 +254,10 @@ async def sign_instrument(
     application = await _locked_application(tx, application_id, signatory, expected)
     accession = application.sign(subject_of(signatory), tx.now, new_id("mem"))
     application.signed_text = await find_text_to_sign(tx)
-    member = await members.lock_entity(tx, application.identifier) or Member(
+    member = await members.lock_member_by_identifier(tx, application.identifier) or Member(
         accession.member_id, application.identifier
     )
-    happened = list(
+    member_facts = list(
         member.accede(
             new_id("per"),
             AccessionBasis.APPLICATION,
@@ -266,8 +266,8 @@ async def sign_instrument(
             particulars=application.particulars,
         )
     )
-    happened += member.appoint(new_id("rep"), accession.appointment, tx.now)
-    await register.enter((member, happened))
+    member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
+    await register.enter((member, member_facts))
     await store.save_application(tx, application)
     return application
 

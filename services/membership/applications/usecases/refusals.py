@@ -3,14 +3,14 @@
 from services.membership.applications import store
 from services.membership.applications.domain import refusals
 from services.membership.applications.domain.application import REVIEW_TERM, Application
-from services.membership.applications.usecases.news import tell_registrars
+from services.membership.applications.usecases.news import notify_registrars_of_application
 from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
 from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
-from shared.kernel.pending import Change, Question
+from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.text import Text
 from shared.kernel.versions import Expected
 
@@ -23,7 +23,7 @@ async def correct_refusal(
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
     title = Text("更正不予批准{}的理由", "Correct the reasons for refusing {}")
-    await _put_right(tx, application, title)
+    await _approve_and_save(tx, application, title)
     return application
 
 
@@ -33,21 +33,23 @@ async def reopen_application(
     """Revoke an application's refusal and restart the full review period."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
-    unit = await members.lock_entity(tx, application.identifier)
+    unit = await members.lock_member_by_identifier(tx, application.identifier)
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
     refusals.reopen(application, by, reasons, unit, due_on, tx.now)
-    await tell_registrars(tx, application, "submitted")
-    await _put_right(tx, application, Text("撤回不予批准{}的决定", "Take back the refusal of {}"))
+    await notify_registrars_of_application(tx, application, "submitted")
+    await _approve_and_save(
+        tx, application, Text("撤回不予批准{}的决定", "Take back the refusal of {}")
+    )
     return application
 
 
-async def _put_right(tx: Transaction, application: Application, title: Text) -> None:
+async def _approve_and_save(tx: Transaction, application: Application, title: Text) -> None:
     """Require a second registrar's approval of a corrected or revoked refusal, then save it and e-mail the applicant.
 
     ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
     """
     unit, earlier = application.particulars, application.earlier_refusals[-1]
-    question = Question(
+    question = ApprovalQuestion(
         title=Text(title.zh.format(unit.legal_name_zh), title.en.format(unit.legal_name_en)),
         changes=(
             Change("ground", earlier.ground, application.ground and application.ground.value),

@@ -5,11 +5,11 @@ Import reports store only the short English form of each problem, which is the l
 
 import re
 
-from services.membership.imports.domain.columns import DUPLICATE, MEMBER_ABOVE
+from services.membership.imports.domain.columns import DUPLICATE, MEMBER_ABOVE_HEADER
 from services.membership.members.domain.cells import GARBLED
 from services.membership.register import errors
 from shared.kernel.errors import errors_in
-from shared.kernel.list_columns import NAMES
+from shared.kernel.list_columns import COLUMN_ALIASES
 from shared.kernel.text import Text
 
 REASONS = {
@@ -56,7 +56,7 @@ REASONS = {
         "有两列表示此内容。请删除一列，或改列名。",
         "Two columns say this. Remove or rename one of them.",
     ),
-    MEMBER_ABOVE: Text(
+    MEMBER_ABOVE_HEADER: Text(
         "列名一行之上还有单位。请把列名移到最上面。",
         "A unit stands above the column names. Move the column names to the top.",
     ),
@@ -179,13 +179,13 @@ def _title_of(code: str) -> Text | None:
     return next((error.title for error in errors_of_rows if error.code == code), None)
 
 
-def explained(problem: str) -> tuple[str | None, Text]:
+def explain_problem(problem: str) -> tuple[str | None, Text]:
     """Translate a problem from an import report into a user-facing message.
 
     Returns a tuple of the affected column's key (None if the problem has no column) and the bilingual message.
     """
     column, _, reason = problem.partition(": ")
-    if column not in NAMES:
+    if column not in COLUMN_ALIASES:
         # The column may be an extra field, whose name can contain a colon.
         column, _, reason = problem.rpartition(": ")
         if problem in REASONS or reason not in REASONS:

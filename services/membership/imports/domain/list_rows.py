@@ -8,10 +8,17 @@ from collections.abc import Iterable, Iterator, Sequence
 from services.membership.imports.domain.cells import NumberedCells
 from services.membership.members.domain.cells import Cell, NotText
 from services.membership.register.errors import Problem
-from shared.kernel.list_columns import meaning_of
-from shared.kernel.list_rows import KEYS, LONGEST, FromAbove, is_no_unit, names_a_unit, repeats
+from shared.kernel.list_columns import column_for_header
+from shared.kernel.list_rows import (
+    KEY_COLUMNS,
+    MAX_EXAMINED_LENGTH,
+    MergedFromAbove,
+    is_non_data_row,
+    names_a_unit,
+    repeats_header,
+)
 
-MOST_NOTES, NOTE_LENGTH = 2_000, 200
+MAX_NOTES, NOTE_LENGTH = 2_000, 200
 
 
 def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
@@ -21,35 +28,42 @@ def texts_of(cells: Sequence[Cell] | Problem) -> list[str]:
     return [c if isinstance(c, str) else "#" if isinstance(c, NotText) else str(c) for c in cells]
 
 
-def note_of(line: int, cells: Sequence[Cell] | Problem) -> str:
+def describe_skipped_row(line: int, cells: Sequence[Cell] | Problem) -> str:
     """Describe a skipped row for the import report, as its line number followed by its text.
 
     Text repeated from a merged cell above is omitted.
     """
-    own = (cell.strip()[:LONGEST] for cell in texts_of(cells) if not isinstance(cell, FromAbove))
+    own = (
+        cell.strip()[:MAX_EXAMINED_LENGTH]
+        for cell in texts_of(cells)
+        if not isinstance(cell, MergedFromAbove)
+    )
     words = " ".join(" ".join(own).split())
     return f"{line}: {''.join(filter(str.isprintable, words[:NOTE_LENGTH]))}"
 
 
-def names_in_two_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str] | None:
+def merge_header_rows(upper: Sequence[str], lower: Sequence[str]) -> list[str] | None:
     """Combine a two-row header into one list of column names, or return None if ``lower`` is not a header row.
 
     In a two-row header, ``lower`` subdivides some headings of ``upper``, such as 电话 (phone) and 邮箱 (e-mail) below 联系方式
     (contact details).
     """
-    lower = ["" if isinstance(cell, FromAbove) else cell.strip() for cell in lower]
+    lower = ["" if isinstance(cell, MergedFromAbove) else cell.strip() for cell in lower]
     width = max(len(upper), len(lower))
     pairs = list(zip([*upper, *[""] * width][:width], [*lower, *[""] * width], strict=False))
-    is_named = any(meaning_of(below) or meaning_of(top + below) for top, below in pairs if below)
-    has_key = any(
-        below and meaning_of(top) in KEYS and not meaning_of(below) for top, below in pairs
+    is_named = any(
+        column_for_header(below) or column_for_header(top + below) for top, below in pairs if below
     )
-    if not is_named or has_key or names_a_unit(lower) or repeats(lower, upper):
+    has_key = any(
+        below and column_for_header(top) in KEY_COLUMNS and not column_for_header(below)
+        for top, below in pairs
+    )
+    if not is_named or has_key or names_a_unit(lower) or repeats_header(lower, upper):
         return None
     names, group = [], ""
     for top, below in pairs:
         group = top or group
-        is_enough = meaning_of(below) and not meaning_of(group + below)
+        is_enough = column_for_header(below) and not column_for_header(group + below)
         names.append(top if not below else below if is_enough else group + below)
     return names
 
@@ -69,14 +83,15 @@ def unit_rows(
     titles = " ".join(notes)
     for line, cells in rows:
         texts = texts_of(cells)
-        can_be_note = not isinstance(cells, Problem) and len(notes) < MOST_NOTES
-        if can_be_note and unit and _continues(texts, meanings):
+        can_be_note = not isinstance(cells, Problem) and len(notes) < MAX_NOTES
+        if can_be_note and unit and _is_continuation_row(texts, meanings):
             unit = _with_sectors(unit, texts, meanings)
-            notes.append(note_of(line, cells))
+            notes.append(describe_skipped_row(line, cells))
         elif can_be_note and (
-            any(repeats(texts, one) for one in headers) or is_no_unit(texts, meanings, titles)
+            any(repeats_header(texts, one) for one in headers)
+            or is_non_data_row(texts, meanings, titles)
         ):
-            notes.append(note_of(line, cells))
+            notes.append(describe_skipped_row(line, cells))
         else:
             if unit:
                 yield unit
@@ -85,13 +100,13 @@ def unit_rows(
         yield unit
 
 
-def _continues(texts: Sequence[str], meanings: Sequence[str]) -> bool:
+def _is_continuation_row(texts: Sequence[str], meanings: Sequence[str]) -> bool:
     """Check whether a row continues the unit above it, for example to list a second contact person.
 
     In such a row, the name and identifier cells are merged with those of the row above.
     """
-    keys = {m: text for m, text in zip(meanings, texts, strict=False) if m in KEYS and text}
-    return "identifier" in keys and all(isinstance(text, FromAbove) for text in keys.values())
+    keys = {m: text for m, text in zip(meanings, texts, strict=False) if m in KEY_COLUMNS and text}
+    return "identifier" in keys and all(isinstance(text, MergedFromAbove) for text in keys.values())
 
 
 def _with_sectors(
@@ -105,7 +120,7 @@ def _with_sectors(
     if isinstance(cells, Problem):
         return unit
     joined = list(cells)
-    for place, (meaning, cell, more) in enumerate(zip(meanings, cells, texts, strict=False)):
+    for index, (meaning, cell, more) in enumerate(zip(meanings, cells, texts, strict=False)):
         if meaning == "sectors" and more and more != cell and isinstance(cell, str):
-            joined[place] = f"{cell};{more}"
+            joined[index] = f"{cell};{more}"
     return line, joined

@@ -8,20 +8,20 @@ from typing import Any
 
 from services.membership.imports.domain.cells import NumberedCells
 from services.membership.imports.domain.columns import COLUMNS
-from services.membership.imports.domain.csv_files import MOST_COLUMNS, TOO_LARGE, TOO_LONG
+from services.membership.imports.domain.csv_files import MAX_COLUMNS, TOO_LARGE, TOO_LONG
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.usecases.limited_archive import NO_WORKBOOK, LimitedArchive
 from services.membership.members.domain.cells import Cell, NotText
 from services.membership.register.errors import Problem
-from shared.kernel.list_rows import Across, FromAbove
+from shared.kernel.list_rows import MergedAcross, MergedFromAbove
 
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
-MOST_CHARACTERS = 32_767
-MOST_EXACT = 10**15
+MAX_CELL_LENGTH = 32_767
+EXACT_NUMBER_LIMIT = 10**15
 LAST_SERIAL_DAY = 2_958_465
 """The Excel serial number of 31 December 9999. A date typed as eight digits (YYYYMMDD) is always larger."""
-ACROSS = 3
+MIN_WIDE_MERGE_COLUMNS = 3
 SEVERAL_SHEETS = "rows on several sheets: move them to the first one, or hide the others"
 
 
@@ -74,8 +74,8 @@ def _sheets(data: bytes, archive: LimitedArchive) -> Sequence[Any]:
 
 def _rows_of(sheet: Any, archive: LimitedArchive) -> Iterator[NumberedCells]:
     last = max(1, archive.last_lines[_part_of(sheet)])
-    rows = _values(sheet.iter_rows(max_row=last, max_col=MOST_COLUMNS))
-    return _rows(_unmerged(rows, archive.merged[_part_of(sheet)]))
+    rows = _values(sheet.iter_rows(max_row=last, max_col=MAX_COLUMNS))
+    return _rows(_fill_merged_cells(rows, archive.merged[_part_of(sheet)]))
 
 
 def _part_of(sheet: Any) -> str:
@@ -106,26 +106,26 @@ def _values(rows: Iterator[Sequence[Any]]) -> Iterator[list[Cell]]:
     return ([_cell(value_of(cell), cell.data_type) for cell in row] for row in rows)
 
 
-def _unmerged(rows: Iterator[list[Cell]], ranges: Sequence[str]) -> Iterator[list[Cell]]:
+def _fill_merged_cells(rows: Iterator[list[Cell]], ranges: Sequence[str]) -> Iterator[list[Cell]]:
     """Yield ``rows`` with the value of each vertically merged cell repeated in the non-blank rows that it spans."""
     from openpyxl.utils.cell import range_boundaries  # noqa: PLC0415
 
     beginning = defaultdict(list)
     for left, top, right, bottom in map(range_boundaries, ranges):
-        if left and top and right and bottom and left <= MOST_COLUMNS:
+        if left and top and right and bottom and left <= MAX_COLUMNS:
             beginning[top].append((left - 1, right - left + 1, bottom))
     reaching: dict[int, tuple[int, Cell]] = {}
     for line, cells in enumerate(rows, start=1):
         if any(cell != "" for cell in cells):
-            for place, (bottom, value) in reaching.items():
-                if line <= bottom and cells[place] == "":
-                    cells[place] = value
-        for place, width, bottom in beginning.get(line, ()):
-            value = cells[place]
+            for index, (bottom, value) in reaching.items():
+                if line <= bottom and cells[index] == "":
+                    cells[index] = value
+        for index, width, bottom in beginning.get(line, ()):
+            value = cells[index]
             # All rows share one copy of the text, however many the merged cell covers.
-            reaching[place] = bottom, FromAbove(value) if isinstance(value, str) else value
-            if width >= ACROSS and isinstance(value, str):
-                cells[place] = Across(value)
+            reaching[index] = bottom, MergedFromAbove(value) if isinstance(value, str) else value
+            if width >= MIN_WIDE_MERGE_COLUMNS and isinstance(value, str):
+                cells[index] = MergedAcross(value)
         yield cells
 
 
@@ -136,7 +136,7 @@ def _rows(rows: Iterator[list[Cell]]) -> Iterator[NumberedCells]:
             cells.pop()
         width = max(width, len(cells))
         cells.extend([""] * (width - len(cells)))
-        is_too_long = any(isinstance(c, str) and len(c) > MOST_CHARACTERS for c in cells)
+        is_too_long = any(isinstance(c, str) and len(c) > MAX_CELL_LENGTH for c in cells)
         yield line, TOO_LONG if is_too_long else cells
 
 
@@ -150,6 +150,6 @@ def _cell(value: object, data_type: str) -> Cell:
             return value.date()
         case date():
             return value
-        case int() | float() if abs(value) < MOST_EXACT:
+        case int() | float() if abs(value) < EXACT_NUMBER_LIMIT:
             return int(value) if value == int(value) else value
     return "" if value is None else NotText.NUMBER

@@ -25,10 +25,10 @@ from services.membership.mandates.schemas import (
     NamedRepresentativeOut,
     RepresentativeOut,
 )
-from services.membership.members.domain.extras import OF_UNIT
+from services.membership.members.domain.extras import UNIT_EDITABLE_EXTRAS
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.api import REGISTRAR, REGISTRAR_OF_PUBLIC, MemberId
-from services.membership.register.domain.rules import withheld_from_concerned
+from services.membership.register.domain.rules import withhold_on_conflict_of_interest
 from services.membership.register.errors import (
     MandateTermNotValid,
     NotMember,
@@ -60,7 +60,7 @@ BatchId = Annotated[str, id_path("clm")]
 COLUMNS = (
     *("legal_name_zh", "identifier", "legal_representative", "member_id", "code", "expires_at"),
     *("last_day", "legal_name_en", "contact_email", "contact_phone", "page"),
-    *OF_UNIT,
+    *UNIT_EDITABLE_EXTRAS,
 )
 """The columns of the claim code CSV file.
 
@@ -112,7 +112,7 @@ async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) ->
 
     A second registrar approves (releases) the whole batch at once.
     """
-    return await _issue(ctx, import_id=import_id)
+    return await _issue_as_csv(ctx, import_id=import_id)
 
 
 @router.post(
@@ -130,7 +130,7 @@ async def issue_missing_claim_codes(body: IssueClaimCodes, ctx: CurrentMandatesC
 
     A second registrar approves (releases) the whole batch at once.
     """
-    return await _issue(ctx, also_again=body.also_again, ends_earlier=body.ends_earlier)
+    return await _issue_as_csv(ctx, also_again=body.also_again, ends_earlier=body.ends_earlier)
 
 
 @router.get(
@@ -140,8 +140,8 @@ async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> 
     """Lists the batches of claim codes, newest first. Each item stands for codes that were issued together. The codes
     themselves are not included.
     """
-    own = await _concerning(ctx)
-    return await pager.page(ctx.db, store.BATCHES, lambda row: _batch(row, ctx, own))
+    own = await _conflicted_batch_ids(ctx)
+    return await pager.page(ctx.db, store.BATCHES, lambda row: _batch_view(row, ctx, own))
 
 
 @router.get(
@@ -151,7 +151,9 @@ async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> 
 )
 async def read_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
     """Returns who issued and approved a batch of claim codes, and the reasons for issuing it."""
-    return _batch(await store.get_batch(ctx.db, batch_id), ctx, await _concerning(ctx))
+    return _batch_view(
+        await store.get_batch(ctx.db, batch_id), ctx, await _conflicted_batch_ids(ctx)
+    )
 
 
 @router.get(
@@ -166,7 +168,9 @@ async def list_named_representatives(
     is approved (released).
     """
     await store.get_batch(ctx.db, batch_id)
-    return await pager.page(ctx.db, store.NAMED, _named, batch_id=batch_id, day=None)
+    return await pager.page(
+        ctx.db, store.NAMED_REPRESENTATIVES, _named_representative_view, batch_id=batch_id, day=None
+    )
 
 
 @router.post(
@@ -224,7 +228,7 @@ async def claim_membership(body: Claim, ctx: CurrentMandatesContext) -> Represen
     return ctx.representative(member, mandate, created=True)
 
 
-async def _issue(ctx: MandatesContext, **which: Any) -> Response:
+async def _issue_as_csv(ctx: MandatesContext, **which: Any) -> Response:
     lifetime = ctx.settings.claim_code_lifetime
     issued = await usecases.issue_claim_codes(ctx.tx, ctx.own_subject, lifetime, **which)
     rows = (
@@ -237,7 +241,7 @@ async def _issue(ctx: MandatesContext, **which: Any) -> Response:
                 unit.contact_phone,
                 f"{ctx.url}/zh/mandates",
             ),
-            *((unit.extras or {}).get(name) for name in OF_UNIT),
+            *((unit.extras or {}).get(name) for name in UNIT_EDITABLE_EXTRAS),
         )
         for unit, (code, text) in issued
     )
@@ -247,7 +251,7 @@ async def _issue(ctx: MandatesContext, **which: Any) -> Response:
     return Response(as_csv(COLUMNS, rows), 201, media_type=f"{CSV}; charset=utf-8", headers=headers)
 
 
-def _named(row: Row[Any]) -> NamedRepresentativeOut:
+def _named_representative_view(row: Row[Any]) -> NamedRepresentativeOut:
     return NamedRepresentativeOut.from_row(
         row,
         object="named_representative",
@@ -257,22 +261,22 @@ def _named(row: Row[Any]) -> NamedRepresentativeOut:
     )
 
 
-async def _concerning(ctx: MandatesContext) -> frozenset[str]:
+async def _conflicted_batch_ids(ctx: MandatesContext) -> frozenset[str]:
     """Return the ids of the claim code batches in which the calling registrar has a conflict of interest."""
     await ctx.read_rules()
     return (
-        await second_registrar.batches_about(ctx.db, list(ctx.interests))
+        await second_registrar.unreleased_batches_for(ctx.db, list(ctx.interests))
         if ctx.interests
         else frozenset()
     )
 
 
-def _batch(row: Row[Any], ctx: MandatesContext, own: frozenset[str]) -> ClaimCodesOut:
+def _batch_view(row: Row[Any], ctx: MandatesContext, own: frozenset[str]) -> ClaimCodesOut:
     is_empty = not row.codes and not row.addresses
     allowed, withheld = actions_on_codes(
         ctx.own_subject, row.issued_by, row.released_by, is_empty=is_empty
     )
-    allowed, withheld = withheld_from_concerned(
+    allowed, withheld = withhold_on_conflict_of_interest(
         "release", allowed, withheld, is_concerned=row.id in own
     )
     return ClaimCodesOut.from_row(

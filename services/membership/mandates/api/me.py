@@ -9,10 +9,10 @@ from pydantic import Field
 from services.membership.mandates import store
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
-from services.membership.register.domain.mandate import powers_of
+from services.membership.register.domain.mandate import effective_scopes
 from shared.http.access import SIGNED_IN
 from shared.http.route import ServiceRoute
-from shared.http.views import SUBJECT, SubjectOut, View, shown
+from shared.http.views import SUBJECT, SubjectOut, View, response_example
 from shared.kernel.actor import Actor, Role, Scope
 
 router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=ServiceRoute)
@@ -25,7 +25,7 @@ class OwnMandateOut(MandateOut):
     limited period.
     """
 
-    model_config = shown(_UNIT)
+    model_config = response_example(_UNIT)
 
     may_read: Annotated[
         Sequence[Scope], Field(description="The scopes in which you have read access.")
@@ -43,7 +43,7 @@ class MeOut(View):
     requires.
     """
 
-    model_config = shown(
+    model_config = response_example(
         {"object": "me", "subject": {**SUBJECT}, "name": "张磊", "roles": [], "mandates": [_UNIT]}
     )
 
@@ -80,7 +80,7 @@ async def read_me(ctx: CurrentContext) -> MeOut:
 
 
 def _mandate(row: Any, actor: Actor) -> OwnMandateOut:
-    reads, does = powers_of(
+    reads, does = effective_scopes(
         row.scopes, reads_all=row.reads_all, is_member=row.is_member, is_officer=bool(actor.roles)
     )
     return OwnMandateOut.from_row(

@@ -17,7 +17,7 @@ English names are not checked, because different companies can share one: 华兴
 
 
 @dataclass(frozen=True, slots=True)
-class Bearer:
+class NameHolder:
     """A unit that uses a particular name, as found by the duplicate name check.
 
     ``is_public`` is False while the name change is only scheduled, or while the unit is approved but has not yet
@@ -29,7 +29,7 @@ class Bearer:
     is_public: bool
 
 
-def namesake(bearers: Collection[Bearer], unit: str) -> Bearer | None:
+def namesake(bearers: Collection[NameHolder], unit: str) -> NameHolder | None:
     """Return another unit that already uses the name that ``unit`` wants, or None if there is no conflict.
 
     ``bearers`` are the units with that name, and ``unit`` is a member id or an identifier. There is no conflict if
@@ -40,7 +40,7 @@ def namesake(bearers: Collection[Bearer], unit: str) -> Bearer | None:
     return min(bearers, key=lambda bearer: (not bearer.is_public, bearer.identifier), default=None)
 
 
-def check_no_namesake(found: Iterable[Bearer], *, is_registrar: bool) -> None:
+def check_no_namesake(found: Iterable[NameHolder], *, is_registrar: bool) -> None:
     """Raise ``NameTaken`` if ``found`` contains another unit with the same name.
 
     Names that are not yet public count only for registrars, so that they are not revealed to others.

@@ -6,7 +6,7 @@ from typing import Any
 
 
 @dataclass(frozen=True, slots=True)
-class Causes:
+class UnreachableCauses:
     """The reasons why a unit is unreachable. The unit is marked as unreachable while any of them is true."""
 
     email_refused: bool = False
@@ -18,7 +18,7 @@ class Causes:
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class ReachabilityUpdate:
     """The effect that an update of a unit's details has on its reachability.
 
     - ``is_reached``: True if the current reasons for being unreachable are to be cleared.
@@ -31,14 +31,16 @@ class Finding:
     rest: Mapping[str, Any]
 
 
-def finding_in(changes: Mapping[str, Any], known: Causes, *, is_planned: bool) -> Finding:
+def reachability_update(
+    changes: Mapping[str, Any], known: UnreachableCauses, *, is_planned: bool
+) -> ReachabilityUpdate:
     """Work out how ``changes`` to a unit's details affect the ``known`` reasons why it is unreachable.
 
     ``is_planned`` is True if the changes take effect on a future date.
     """
     rest = dict(changes)
     returned = rest.pop("post_returned", known.post_returned)
-    return Finding(
+    return ReachabilityUpdate(
         is_reached=bool(known) and rest.get("unreachable") is False and not is_planned,
         post_returned=None if returned == known.post_returned else returned,
         rest=rest,

@@ -26,7 +26,11 @@ from services.membership.register.domain.mandate import (
     check_legal_representative_agrees,
     superseded_by,
 )
-from services.membership.register.domain.particulars import Particulars, ParticularsRow, begun_anew
+from services.membership.register.domain.particulars import (
+    Particulars,
+    ParticularsRow,
+    history_after_joining,
+)
 from services.membership.register.domain.period import (
     AccessionBasis,
     AnnouncedEnding,
@@ -55,9 +59,9 @@ from services.membership.register.errors import (
     WithdrawalDayTooEarly,
 )
 from shared.kernel.actor import Scope, Subject
-from shared.kernel.terms import Wait, start_of
+from shared.kernel.terms import WaitingPeriod, start_of
 
-NOTHING_TO_TAKE_BACK = {
+NOTHING_TO_RETRACT_ERRORS = {
     Ending.WITHDRAWN: NoWithdrawalPending,
     Ending.MERGED: NoMergerPending,
     Ending.DISSOLVED: NoDissolutionPending,
@@ -169,7 +173,7 @@ class Member:
             opened_at = max(opened_at, last.effective_at)
         if particulars is not None:
             row = ParticularsRow(day, at.register_version, particulars)
-            self.particulars = begun_anew(
+            self.particulars = history_after_joining(
                 self.particulars, row, last.effective_on if last else None
             )
         self.periods.append(
@@ -179,7 +183,7 @@ class Member:
         return (PeriodOpened(period_id, basis, application_id, day, at.register_version),)
 
     def announce_withdrawal(
-        self, ending_id: str, day: date | None, notice: Wait, at: Moment
+        self, ending_id: str, day: date | None, notice: WaitingPeriod, at: Moment
     ) -> tuple[Fact, ...]:
         """Withdraw the unit from the convention on ``day``, by default the earliest date that the notice period allows.
 
@@ -216,7 +220,7 @@ class Member:
         self.running(now)
         waiting = self.waiting(kind)
         if not waiting:
-            raise NOTHING_TO_TAKE_BACK[kind]
+            raise NOTHING_TO_RETRACT_ERRORS[kind]
         return self._call_off(waiting, EndingOutcome.RETRACTED, now)
 
     def let_merger_lapse(self, successor_id: str, now: datetime) -> tuple[Fact, ...]:
@@ -293,14 +297,14 @@ class Member:
         ``NotTheLegalRepresentative`` or an error from ``APPOINTMENT_RULES``.
         """
         period = self.running(now)
-        asked = replace(appointment, valid_from=max(appointment.valid_from, now))
+        requested = replace(appointment, valid_from=max(appointment.valid_from, now))
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
         for rule in APPOINTMENT_RULES:
-            rule(asked, held)
-        replaced = superseded_by(asked, held)
+            rule(requested, held)
+        replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
-        removals = [_end_mandate(m, asked.valid_from) for m in replaced]
-        given = Mandate.given(mandate_id, period.id, asked)
+        removals = [_end_mandate(m, requested.valid_from) for m in replaced]
+        given = Mandate.given(mandate_id, period.id, requested)
         self.mandates.append(given)
         self.version += 1
         return (*removals, MandateGiven(given))

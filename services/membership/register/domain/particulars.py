@@ -14,8 +14,8 @@ from services.membership.register.errors import (
     ParticularsNotValid,
     Problem,
 )
-from shared.kernel.addresses import address_in, is_mail_address
-from shared.kernel.names import composed, problems_of_name
+from shared.kernel.addresses import is_mail_address, normalize_email
+from shared.kernel.names import normalize_name, problems_of_name
 from shared.kernel.text import clean_text, normal_form
 
 _TELEPHONE = re.compile(
@@ -24,7 +24,7 @@ _TELEPHONE = re.compile(
 """Pattern for one or two phone numbers with an optional extension."""
 
 
-CAN_LACK = ("sectors", "legal_representative", "contact_email")
+OPTIONAL_IN_IMPORT = ("sectors", "legal_representative", "contact_email")
 """The fields that an imported member list may omit. They stay empty until filled in, and cannot be cleared
 afterwards.
 """
@@ -42,14 +42,14 @@ def check_name(field: str, text: str) -> Iterator[Problem]:
 
 def check_email(field: str, text: str) -> Iterator[Problem]:
     """Yield the validation errors of ``text`` as an e-mail address."""
-    address = address_in(text)
+    address = normalize_email(text)
     if not address:
         yield Problem(field, "missing")
     elif not is_mail_address(address):
         yield Problem(field, "not an address")
 
 
-def number_in(text: str) -> str:
+def normalize_phone(text: str) -> str:
     """Normalize a phone number for storage, using ASCII digits and hyphens."""
     plain = normal_form("NFKC", clean_text(text)).strip()
     return _DASHES.sub("-", plain)
@@ -57,7 +57,7 @@ def number_in(text: str) -> str:
 
 def check_phone(field: str, text: str) -> Iterator[Problem]:
     """Yield the validation errors of ``text`` as a phone number."""
-    if not _TELEPHONE.fullmatch(number_in(text)):
+    if not _TELEPHONE.fullmatch(normalize_phone(text)):
         yield Problem(field, "not a telephone number")
 
 
@@ -112,13 +112,13 @@ class Particulars:
         if problems:
             raise ParticularsNotValid(problems)
         return cls(
-            composed(legal_name_zh),
-            composed(legal_name_en),
+            normalize_name(legal_name_zh),
+            normalize_name(legal_name_en),
             tuple(sorted(set(sectors))),
-            composed(legal_representative),
-            address_in(contact_email),
-            number_in(contact_phone) if contact_phone else None,
-            composed(group) if group else None,
+            normalize_name(legal_representative),
+            normalize_email(contact_email),
+            normalize_phone(contact_phone) if contact_phone else None,
+            normalize_name(group) if group else None,
             unreachable,
         )
 
@@ -139,7 +139,7 @@ class ParticularsRow:
     by_registrar: bool = False
 
 
-def row_of(day: date, history: Sequence[ParticularsRow]) -> ParticularsRow:
+def particulars_row_on(day: date, history: Sequence[ParticularsRow]) -> ParticularsRow:
     """Return the version of a unit's details that is valid on ``day``, or the first version if ``day`` precedes them
     all.
     """
@@ -149,7 +149,7 @@ def row_of(day: date, history: Sequence[ParticularsRow]) -> ParticularsRow:
     return max(valid, key=_validity)
 
 
-FIELDS: Mapping[str, Sequence[str]] = {
+CHANGE_CATEGORIES: Mapping[str, Sequence[str]] = {
     "names": ("legal_name_zh", "legal_name_en"),
     "sectors": ("sectors",),
     "group": ("group",),
@@ -159,16 +159,16 @@ FIELDS: Mapping[str, Sequence[str]] = {
 """Maps each category of change that a unit is notified about to the fields that it covers."""
 
 
-def differences(before: Particulars, after: Particulars) -> list[str]:
+def changed_categories(before: Particulars, after: Particulars) -> list[str]:
     """Return the categories (keys of ``CHANGE_CATEGORIES``) in which two versions of a unit's details differ."""
     return [
-        what
-        for what, names in FIELDS.items()
+        category
+        for category, names in CHANGE_CATEGORIES.items()
         if any(getattr(before, name) != getattr(after, name) for name in names)
     ]
 
 
-def changed(
+def history_with_changes(
     history: Sequence[ParticularsRow],
     changes: Mapping[str, Any],
     *,
@@ -186,8 +186,8 @@ def changed(
     in_order = sorted(history, key=_validity)
     if valid_from < in_order[0].valid_from:
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
-    before = row_of(valid_from, history).particulars
-    lacking = [name for name in CAN_LACK if not getattr(before, name)]
+    before = particulars_row_on(valid_from, history).particulars
+    lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
     after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
     if after == before:
         raise NothingChanged
@@ -206,7 +206,7 @@ def changed(
     return corrected
 
 
-def begun_anew(
+def history_after_joining(
     history: Sequence[ParticularsRow], row: ParticularsRow, left_on: date | None
 ) -> list[ParticularsRow]:
     """Return the history of a unit's details with ``row`` appended as the details with which the unit joins.
@@ -223,7 +223,7 @@ def begun_anew(
     ]
 
 
-def in_effect(
+def effective_rows(
     history: Sequence[ParticularsRow], left_on: date | None = None
 ) -> Iterator[ParticularsRow]:
     """Yield the versions of a unit's details that have taken effect or will do so. ``history`` must be sorted by date.
@@ -237,7 +237,7 @@ def in_effect(
             yield row
 
 
-def handed_over(
+def history_after_handover(
     history: Sequence[ParticularsRow],
     mandate: Mandate,
     *,
@@ -249,10 +249,10 @@ def handed_over(
 
     Returns None if ``mandate`` is not a legal representative's, or if the name is unchanged.
     """
-    known = row_of(valid_from, history).particulars.legal_representative
+    known = particulars_row_on(valid_from, history).particulars.legal_representative
     if mandate.kind is not MandateKind.LEGAL_REPRESENTATIVE or mandate.name == known:
         return None
-    return changed(
+    return history_with_changes(
         history,
         {"legal_representative": mandate.name},
         valid_from=valid_from,

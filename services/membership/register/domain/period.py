@@ -18,7 +18,7 @@ class Ending(StrEnum):
     DISSOLVED = "dissolved"
 
 
-BY_REGISTRAR = (Ending.MERGED, Ending.DISSOLVED)
+REGISTRAR_ONLY_ENDINGS = (Ending.MERGED, Ending.DISSOLVED)
 """The kinds of termination that only a registrar can record.
 
 A registrar also records a withdrawal that a unit has declared in writing.
@@ -163,7 +163,7 @@ class AnnouncedEnding:
 
         The kind is checked too, because the first release did not store ``entered_by``.
         """
-        return self.entered_by is not None or self.kind in BY_REGISTRAR
+        return self.entered_by is not None or self.kind in REGISTRAR_ONLY_ENDINGS
 
     @property
     def is_unconfirmed(self) -> bool:

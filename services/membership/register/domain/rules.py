@@ -15,7 +15,7 @@ from services.membership.register.errors import (
     PeriodsWouldOverlap,
     ReadmissionDayMissing,
 )
-from shared.kernel.credit_code import identifier_error, normalised
+from shared.kernel.credit_code import identifier_error, normalize_code
 from shared.kernel.lifecycle import Withheld
 from shared.kernel.pending import OfficerIsConcerned
 
@@ -38,13 +38,13 @@ class Opening:
     today: date
 
 
-def no_period_is_running(opening: Opening) -> None:
+def check_no_active_period(opening: Opening) -> None:
     """Raise ``AlreadyMember`` if the unit has an active membership period."""
     if opening.earlier and opening.earlier[-1].is_running:
         raise AlreadyMember
 
 
-def check_day_has_come(opening: Opening) -> None:
+def check_start_not_in_future(opening: Opening) -> None:
     """Raise ``DayInTheFuture`` if the new membership period would begin after today."""
     if opening.day > opening.today:
         raise DayInTheFuture(latest_on=opening.today.isoformat())
@@ -57,7 +57,7 @@ def check_follows_last_ending(opening: Opening) -> None:
         raise PeriodsWouldOverlap(earliest_on=last.effective_on.isoformat())
 
 
-OPENING_RULES = (no_period_is_running, check_day_has_come, check_follows_last_ending)
+OPENING_RULES = (check_no_active_period, check_start_not_in_future, check_follows_last_ending)
 
 
 def check_case_ended_a_period(annulment: Annulment, periods: Sequence[Period]) -> None:
@@ -78,7 +78,7 @@ def check_unit_has_not_left_again(annulment: Annulment, periods: Sequence[Period
         raise LeftAgainSince
 
 
-def a_readmission_names_its_day(annulment: Annulment, _periods: Sequence[Period]) -> None:
+def check_readmission_has_date(annulment: Annulment, _periods: Sequence[Period]) -> None:
     """Raise ``ReadmissionDayMissing`` if the annulment readmits the unit but gives no date."""
     if annulment.outcome is AnnulmentOutcome.READMITTED and annulment.readmitted_from is None:
         raise ReadmissionDayMissing
@@ -88,7 +88,7 @@ ANNULMENT_RULES = (
     check_case_ended_a_period,
     check_unit_has_left,
     check_unit_has_not_left_again,
-    a_readmission_names_its_day,
+    check_readmission_has_date,
 )
 
 
@@ -102,14 +102,14 @@ def checked_identifier(text: str, *pointers: str, is_confirmed: bool = False) ->
     ``pointers`` give the field's location in the request, for the error. Some certificates show a code with a wrong
     check digit, which is accepted if a registrar has confirmed it (``is_confirmed``).
     """
-    number = normalised(text)
+    number = normalize_code(text)
     reason = identifier_error(number)
     if reason is not None and not (is_confirmed and reason == "check digit"):
         raise IdentifierNotValid(reason=reason, pointers=pointers)
     return number
 
 
-def withheld_from_concerned(
+def withhold_on_conflict_of_interest(
     action: str, allowed: Sequence[str], withheld: Withheld, *, is_concerned: bool
 ) -> tuple[list[str], Withheld]:
     """Withhold the approval ``action`` from a registrar who has a conflict of interest (``is_concerned``).

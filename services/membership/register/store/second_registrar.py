@@ -12,7 +12,7 @@ from shared.db.transaction import Reader
 from shared.kernel.actor import Subject
 
 
-async def interests_of(db: Reader, officer: Subject) -> frozenset[str]:
+async def conflicts_of_interest(db: Reader, officer: Subject) -> frozenset[str]:
     """Return the ids of the units for which an officer has a conflict of interest.
 
     These are the units for which the officer holds a mandate, will hold one, or held one when the unit left.
@@ -29,7 +29,7 @@ async def interests_of(db: Reader, officer: Subject) -> frozenset[str]:
     return frozenset(row.member_id for row in rows)
 
 
-async def units_of_unreleased(db: Reader, batch_id: str) -> list[str]:
+async def units_with_unreleased_codes(db: Reader, batch_id: str) -> list[str]:
     """Return the ids of the units whose claim codes in this batch still await a second registrar's approval."""
     rows = await db.rows(
         "SELECT member_id FROM claim_codes WHERE batch_id = :batch_id AND released_by IS NULL AND superseded_at IS NULL",
@@ -38,7 +38,7 @@ async def units_of_unreleased(db: Reader, batch_id: str) -> list[str]:
     return [row.member_id for row in rows]
 
 
-async def batches_about(db: Reader, units: Sequence[str]) -> frozenset[str]:
+async def unreleased_batches_for(db: Reader, units: Sequence[str]) -> frozenset[str]:
     """Return the ids of the batches with a claim code for one of ``units`` that still awaits a second registrar's
     approval.
     """

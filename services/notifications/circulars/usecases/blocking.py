@@ -8,8 +8,8 @@ from typing import Any
 
 from services.notifications.circulars.domain.blocking import (
     Block,
+    blocked_text_placeholder,
     check_not_blocked,
-    instead_of_text,
 )
 from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.errors import RosterNotReady
@@ -20,7 +20,7 @@ from services.notifications.mail.store import emails
 from services.notifications.notices.domain.log_entry import entry_of_notice
 from services.notifications.notices.domain.notice import AudienceKind, Notice
 from services.notifications.notices.store import notices
-from shared.contracts.base import Event, units_by_event
+from shared.contracts.base import Event, batch_units
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
 from shared.db.pending import require_approval
@@ -29,11 +29,11 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.pending import Change, Question
+from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
-UNITS = 3_000
+MAX_UNITS_PER_EVENT = 3_000
 """Maximum number of units per event, so that the event still has room for reasons of the maximum length."""
 
 
@@ -42,7 +42,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
 
     This requires a second officer's approval.
     """
-    circular, editions = await _with_editions(tx, circular_id)
+    circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked)
     same = [
         one
@@ -50,7 +50,9 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
         if one.content.body == circular.content.body and not one.is_text_blocked
     ]
     ids = [one.id for one in editions], [one.id for one in same]
-    await blocking.erase_responses(tx, *ids, circular.content.body, instead_of_text(reasons))
+    await blocking.erase_responses(
+        tx, *ids, circular.content.body, blocked_text_placeholder(reasons)
+    )
     for one in same:
         if one.issued_at:
             digest = entry_of_notice(await blocking.notice_about(tx, one.id)).digest
@@ -58,7 +60,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
         one.block_text(reasons, tx.now)
         await blocking.erase_text(tx, one.id, one.content.body)
         await erase_slip(tx, one.id)
-    await _block(tx, circular, same, reasons, None)
+    await _finish_blocking(tx, circular, same, reasons, None)
     return circular
 
 
@@ -69,7 +71,7 @@ async def block_document(
 
     This requires a second officer's approval.
     """
-    circular, editions = await _with_editions(tx, circular_id)
+    circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
     file, same = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id), {}
     for one in editions:
@@ -79,7 +81,7 @@ async def block_document(
                 about = {"document_id": copy.id, "file_name": copy.title, "sha256": copy.sha256}
                 one.note_block(Block(**about, reasons=reasons, blocked_at=tx.now))
                 same[one.id] = one
-    await _block(tx, circular, list(same.values()), reasons, file.title)
+    await _finish_blocking(tx, circular, list(same.values()), reasons, file.title)
     return circular
 
 
@@ -90,13 +92,13 @@ async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
     """
     if not actor.roles or actor.has(Role.SECRETARY):
         return await reach.get_circular(db, circular_id, actor)
-    if not await blocking.is_block_waiting(db, circular_id):
+    if not await blocking.is_block_pending(db, circular_id):
         raise NotFound
     return await reach.get_any_circular(db, circular_id)
 
 
-async def _with_editions(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:
-    editions = await blocking.lock_editions(tx, circular_id)
+async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:
+    editions = await blocking.lock_correction_chain(tx, circular_id)
     circular = next((one for one in editions if one.id == circular_id), None)
     if circular is None:
         raise NotFound
@@ -106,7 +108,7 @@ async def _with_editions(tx: Transaction, circular_id: str) -> tuple[Circular, l
     return circular, editions
 
 
-async def _block(
+async def _finish_blocking(
     tx: Transaction, circular: Circular, same: Sequence[Circular], reasons: str, file: str | None
 ) -> None:
     """Save the circulars whose text or ``file`` was erased, notify each recipient once, and require approval.
@@ -116,9 +118,9 @@ async def _block(
     for one in same:
         await circulars.save_circular(tx, one)
     sent = [await blocking.notice_about(tx, one.id) for one in same if one.issued_at]
-    for some in units_by_event(sorted(await blocking.who_got(tx, *sent)), UNITS):
-        about = _about(circular) | {"file_name": file, "reasons": reasons}
-        await tx.publish(CircularBlocked(**about, members=some))
+    for batch in batch_units(sorted(await blocking.recipient_ids(tx, *sent)), MAX_UNITS_PER_EVENT):
+        about = _event_fields(circular) | {"file_name": file, "reasons": reasons}
+        await tx.publish(CircularBlocked(**about, members=batch))
     zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
     title = (
         Text(f"屏蔽通函《{zh}》的附件“{file}”", f"Block the file “{file}” of the circular “{en}”")
@@ -130,10 +132,10 @@ async def _block(
         Change(Text("所涉通函", "Blocked in the circular"), None, name) for name in names
     )
     roles = frozenset({Role.SECRETARY, Role.REGISTRAR})
-    await require_approval(tx, Question(title=title, changes=changes, roles=roles))
+    await require_approval(tx, ApprovalQuestion(title=title, changes=changes, roles=roles))
 
 
-async def tell_of_correction(
+async def notify_of_correction(
     tx: Transaction, corrected: Circular, correction: Notice, mistake: str | None
 ) -> None:
     """Notify the units that received a circular, but not its correction, of what was wrong.
@@ -143,17 +145,21 @@ async def tell_of_correction(
     """
     earlier = [corrected]
     if correction.audience.kind is not AudienceKind.MEMBERS:
-        editions = await blocking.lock_editions(tx, corrected.id)
+        editions = await blocking.lock_correction_chain(tx, corrected.id)
         earlier = [one for one in editions if one.corrected_by]
-    got = await blocking.who_got(tx, *[await blocking.notice_about(tx, e.id) for e in earlier])
-    reached = sorted(await blocking.who_got(tx, correction))
+    recipients = await blocking.recipient_ids(
+        tx, *[await blocking.notice_about(tx, e.id) for e in earlier]
+    )
+    reached = sorted(await blocking.recipient_ids(tx, correction))
     absent = set((await notices.roster_at_issue(tx, reached)).absent)
-    got -= {unit for place, unit in enumerate(reached) if place not in absent}
-    for some in units_by_event(sorted(got), UNITS):
-        await tx.publish(CircularCorrected(**_about(corrected), mistake=mistake, members=some))
+    recipients -= {unit for index, unit in enumerate(reached) if index not in absent}
+    for batch in batch_units(sorted(recipients), MAX_UNITS_PER_EVENT):
+        await tx.publish(
+            CircularCorrected(**_event_fields(corrected), mistake=mistake, members=batch)
+        )
 
 
-def _about(circular: Circular) -> dict[str, Any]:
+def _event_fields(circular: Circular) -> dict[str, Any]:
     title = circular.content.title
     return {
         "circular_id": circular.id,
@@ -175,11 +181,11 @@ async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
         link = f"/v1/bulletins/{event.erratum_of}"
         wrong = await blocking.notices_with_link(tx, event.type, link)
     notice = await blocking.notice_about(tx, event.aggregate_id, event.type, tx.event_id)
-    units = await blocking.who_got(tx, *([notice] if wrong is None else wrong))
+    units = await blocking.recipient_ids(tx, *([notice] if wrong is None else wrong))
     texts = [(notice.title.zh, notice.body.zh), (notice.title.en or "", notice.body.en or "")]
     due_at = (await rulebook_in_force(tx)).office_time(tx.now, tx.zone)
     for row in await blocking.last_addresses(tx, sorted(units), notice.category.value):
-        if not await emails.has_last_email(tx, notice.id, row.member_id, row.address):
-            whose = {"member_id": row.member_id, "notice_id": notice.id}
+        if not await emails.has_former_member_email(tx, notice.id, row.member_id, row.address):
+            recipient = {"member_id": row.member_id, "notice_id": notice.id}
             id = new_id("ltr")
-            await emails.add_email(tx, id, row.address, texts, notice.link, due_at, **whose)
+            await emails.add_email(tx, id, row.address, texts, notice.link, due_at, **recipient)

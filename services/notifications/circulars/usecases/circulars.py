@@ -24,13 +24,13 @@ from services.notifications.circulars.store.addressees import (
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
 from services.notifications.circulars.store.reach import AwaitedAcknowledgement
 from services.notifications.circulars.tables import CIRCULAR_FILES
-from services.notifications.circulars.usecases.blocking import tell_of_correction
-from services.notifications.circulars.usecases.replies import keep_replies
+from services.notifications.circulars.usecases.blocking import notify_of_correction
+from services.notifications.circulars.usecases.replies import carry_over_replies
 from services.notifications.delivery.usecases.issuing import issue_notice
 from services.notifications.notices.domain.notice import RosterAtIssue
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
-from shared.contracts.base import units_by_event
+from shared.contracts.base import batch_units
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
 from shared.db.files import StoredFile, Upload
 from shared.db.roster import watermark
@@ -159,13 +159,13 @@ async def issue_due_circular(tx: Transaction) -> int:
     content = circular.content
     try:
         async with tx.savepoint():  # a failed issue must not use up a number
-            await _leave_out_former_members(tx, circular)
+            await _remove_former_members(tx, circular)
             await _issue(tx, circular, circular.ordered_by)
     except RosterNotReady:
         return 0
-    except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as refusal:
+    except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as error:
         circular.content = content  # restore the full list of named units
-        circular.unschedule(tx.now, refused=refusal.code)
+        circular.unschedule(tx.now, refused=error.code)
         await circulars.save_circular(tx, circular)
     return 1
 
@@ -179,11 +179,15 @@ async def _roster_for(tx: Transaction, circular: Circular) -> RosterAtIssue:
     roster = await notices.roster_at_issue(tx, named)
     if not (roster.absent and circular.corrects):
         return roster
-    got = (await circulars.lock_circular(tx, circular.corrects)).content.audience.member_ids
-    return replace(roster, absent=tuple(i for i in roster.absent if named[i] not in got))
+    original_addressees = (
+        await circulars.lock_circular(tx, circular.corrects)
+    ).content.audience.member_ids
+    return replace(
+        roster, absent=tuple(i for i in roster.absent if named[i] not in original_addressees)
+    )
 
 
-async def _leave_out_former_members(tx: Transaction, circular: Circular) -> None:
+async def _remove_former_members(tx: Transaction, circular: Circular) -> None:
     roster = await _roster_for(tx, circular)
     if not roster.absent:
         return
@@ -208,11 +212,11 @@ async def remind_to_acknowledge(tx: Transaction) -> int:
     circular = await circulars.lock_circular_to_remind(tx)
     if circular is None:
         return 0
-    awaited = await reach.get_awaited(tx, circular.id)
+    awaited = await reach.get_awaited_acknowledgement(tx, circular.id)
     rulebook = await rulebook_in_force(tx)
     circular.remind_on = next_reminder(awaited.due_on, tx.today, rulebook)
     await circulars.save_circular(tx, circular)
-    await ask_to_acknowledge(tx, circular, awaited)
+    await publish_reminders(tx, circular, awaited)
     return 1
 
 
@@ -228,11 +232,11 @@ async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expect
         midnight = end_of(tx.today, tx.zone)
         raise RemindedToday(retry_after=ceil((midnight - tx.now).total_seconds()))
     await circulars.save_circular(tx, circular)
-    await ask_to_acknowledge(tx, circular, await reach.get_awaited(tx, circular_id))
+    await publish_reminders(tx, circular, await reach.get_awaited_acknowledgement(tx, circular_id))
     return circular
 
 
-async def ask_to_acknowledge(
+async def publish_reminders(
     tx: Transaction, circular: Circular, awaited: AwaitedAcknowledgement
 ) -> None:
     """Publish ``AcknowledgementDue`` events for the members that have not acknowledged the circular."""
@@ -243,9 +247,9 @@ async def ask_to_acknowledge(
                 circular_id=circular.id,
                 circular_number=circular.number,
                 acknowledge_by=awaited.due_on,
-                members=some,
+                members=batch,
             )
-            for some in units_by_event(units)
+            for batch in batch_units(units)
         )
     )
 
@@ -275,10 +279,10 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
     titles = [row.title for row in await documents_of(tx, circular.id)]
     await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
     if corrected:
-        await keep_replies(tx, corrected.id, notice)
+        await carry_over_replies(tx, corrected.id, notice)
         corrected.note_correction_issued(tx.now)
         await circulars.save_circular(tx, corrected)
-        await tell_of_correction(tx, corrected, notice, circular.content.mistake)
+        await notify_of_correction(tx, corrected, notice, circular.content.mistake)
 
 
 async def _check_sector(tx: Transaction, content: Content) -> None:

@@ -4,10 +4,10 @@ import asyncio
 
 from services.notifications.circulars.domain.reply import (
     Answers,
-    check_takes_file,
-    check_takes_reply,
-    is_fixed,
-    reply_of,
+    build_reply,
+    check_accepts_reply,
+    check_can_add_file,
+    is_reply_locked,
 )
 from services.notifications.circulars.store import blocking, reach, replies
 from services.notifications.circulars.store.reach import ReceivedNotice
@@ -19,20 +19,20 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
 
 
-async def reply(
+async def submit_reply(
     tx: Transaction, notice_id: str, given: Answers, actor: Actor, unit: str | None = None
 ) -> None:
     """Save a member's answers to a notice's reply slip, and mark the notice as acknowledged.
 
     ``unit`` is the member's id if the secretary records the reply on its behalf.
     """
-    notice = await _open_slip(tx, notice_id, actor, unit)
+    notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
     reading = await notices.lock_reading(tx, notice_id, notice.member_id)
     files = await replies.files_of(tx, notice_id, notice.member_id)
-    made = await asyncio.to_thread(
-        reply_of, notice.questions or (), given, files, tx.now, by_office=unit is not None
+    built = await asyncio.to_thread(
+        build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None
     )
-    await replies.save_reply(tx, notice_id, notice.member_id, made)
+    await replies.save_reply(tx, notice_id, notice.member_id, built)
     reading.acknowledge(notice.acknowledge_by, subject_of(actor), tx.now)
     await notices.save_reading(tx, reading)
 
@@ -46,29 +46,29 @@ async def add_file(
     unit: str | None = None,
 ) -> StoredFile:
     """Store an uploaded file, so that the member's next reply to the notice can reference it."""
-    notice = await _open_slip(tx, notice_id, actor, unit)
+    notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
     # The lock prevents concurrent uploads from exceeding the file limit.
     await notices.lock_reading(tx, notice_id, notice.member_id)
-    check_takes_file(
+    check_can_add_file(
         notice.questions or (), len(await replies.files_of(tx, notice_id, notice.member_id))
     )
     return await REPLY_FILES.add(tx, title, upload, notice_id=notice_id, member_id=notice.member_id)
 
 
-async def _open_slip(
+async def _notice_open_for_reply(
     tx: Transaction, notice_id: str, actor: Actor, unit: str | None
 ) -> ReceivedNotice:
-    await replies.hold_circular(tx, notice_id)
+    await replies.share_lock_circular(tx, notice_id)
     if unit is None:
         notice = await reach.get_received(tx, notice_id, actor)
     else:
         notice = await reach.get_circular_notice(tx, notice_id, unit)
-    fixed = unit is None and is_fixed(notice.reply, notice.acknowledge_by, tx.today)
-    check_takes_reply(notice.questions, notice.corrected_by, fixed=fixed)
+    fixed = unit is None and is_reply_locked(notice.reply, notice.acknowledge_by, tx.today)
+    check_accepts_reply(notice.questions, notice.corrected_by, fixed=fixed)
     return notice
 
 
-async def keep_replies(tx: Transaction, corrected_id: str, correction: Notice) -> None:
+async def carry_over_replies(tx: Transaction, corrected_id: str, correction: Notice) -> None:
     """Move the replies to a circular to its correction, if both have the same questions.
 
     The correction's addressees then only need to confirm or change their replies.
@@ -77,5 +77,5 @@ async def keep_replies(tx: Transaction, corrected_id: str, correction: Notice) -
         return
     corrected = await blocking.notice_about(tx, corrected_id)
     if corrected.questions == correction.questions:
-        units = await blocking.who_got(tx, correction)
+        units = await blocking.recipient_ids(tx, correction)
         await replies.move_replies(tx, corrected.id, correction.id, units)

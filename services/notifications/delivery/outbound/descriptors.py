@@ -9,7 +9,7 @@ RESERVED_DESCRIPTORS = 256
 _OUT_OF_RESOURCES = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM})
 
 
-def raised_limit() -> int:
+def raise_descriptor_limit() -> int:
     """Raise this process's limit on open file descriptors to the hard limit, and return the new limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft != hard:
@@ -17,7 +17,7 @@ def raised_limit() -> int:
     return 1_000_000 if hard == resource.RLIM_INFINITY else hard
 
 
-def affordable(fast: int, slow: int, limit: int) -> tuple[int, int]:
+def cap_delivery_slots(fast: int, slow: int, limit: int) -> tuple[int, int]:
     """Reduce the numbers of concurrent fast and slow deliveries to fit the file descriptor ``limit``.
 
     Each delivery slot needs one connection. Returns the new ``(fast, slow)`` slot counts.

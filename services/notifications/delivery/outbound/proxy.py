@@ -8,11 +8,11 @@ HEAD_BYTES = 16 * 1024
 _OPENED = re.compile(rb"HTTP/1\.[01] 2\d\d\b")
 
 
-class Refused(OSError):
+class TunnelRefused(OSError):
     """The proxy did not open the tunnel."""
 
 
-class _Answer(asyncio.Protocol):
+class _ConnectProtocol(asyncio.Protocol):
     """An asyncio protocol that sends a ``CONNECT`` request and waits for the proxy's response, which has no body."""
 
     def __init__(self, request: bytes) -> None:
@@ -38,10 +38,10 @@ async def open_tunnel(proxy: tuple[str, int], host: str, port: int) -> asyncio.T
 
     The caller must set a new protocol on the transport.
     """
-    there = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
-    request = f"CONNECT {there} HTTP/1.1\r\nHost: {there}\r\n\r\n".encode()
+    authority = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+    request = f"CONNECT {authority} HTTP/1.1\r\nHost: {authority}\r\n\r\n".encode()
     loop = asyncio.get_running_loop()
-    transport, answer = await loop.create_connection(lambda: _Answer(request), *proxy)
+    transport, answer = await loop.create_connection(lambda: _ConnectProtocol(request), *proxy)
     try:
         if await answer.is_open:
             return transport
@@ -49,4 +49,4 @@ async def open_tunnel(proxy: tuple[str, int], host: str, port: int) -> asyncio.T
         transport.abort()
         raise
     transport.abort()
-    raise Refused
+    raise TunnelRefused

@@ -6,7 +6,7 @@ from services.notifications.delivery.tables import webhook_deliveries, webhook_q
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.tables import webhook_endpoints
-from services.notifications.mail.store.mailbox import IS_TOLD
+from services.notifications.mail.store.mailbox import IS_REPORTED_DEAD
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from shared.http.server.metrics import Gauges
 
@@ -34,7 +34,7 @@ GAUGES: Gauges = {
         .where(
             webhook_endpoints.c.status == EndpointStatus.ACTIVE,
             webhook_queues.c.refusal.is_not(None),
-            ~IS_TOLD,
+            ~IS_REPORTED_DEAD,
         ),
     ),
     "receivers_failing_share": (

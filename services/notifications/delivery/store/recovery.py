@@ -18,7 +18,7 @@ from services.notifications.notices.tables import notices
 from shared.db.base import IdText
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
-from shared.kernel.ids import least_id, new_id
+from shared.kernel.ids import min_id_at, new_id
 
 _MEMBER: Any = bindparam("member_id", type_=IdText)
 MESSAGES_OF_MEMBER = (
@@ -51,7 +51,7 @@ EVENTS = MESSAGES_OF_MEMBER.where(_IS_READABLE).limit(bindparam("limit"))
 A system client gets all messages.
 """
 
-_AGAIN = """
+_REQUEUE = """
     UPDATE webhook_deliveries AS d
     SET status = 'pending', failures = 0, next_attempt_at = clock_timestamp(), settled_at = NULL
 """
@@ -61,7 +61,7 @@ _IS_CHECK = (
 )
 
 
-async def newest_complete(tx: Any) -> str:
+async def committed_id_bound(tx: Any) -> str:
     """Return the message id below which all messages are known to be committed.
 
     A transaction that is still running could yet commit a message with this id or a higher one.
@@ -70,25 +70,25 @@ async def newest_complete(tx: Any) -> str:
         SELECT coalesce(min(xact_start), clock_timestamp()) FROM pg_stat_activity
         WHERE datname = current_database() AND backend_xid IS NOT NULL
         """)
-    return least_id("whm", since)
+    return min_id_at("whm", since)
 
 
-_ONE_AGAIN = text(f"{_AGAIN} WHERE d.id = :id AND NOT (d.status = 'pending' AND {_IS_CHECK})")
+_REQUEUE_ONE = text(f"{_REQUEUE} WHERE d.id = :id AND NOT (d.status = 'pending' AND {_IS_CHECK})")
 """SQL that makes one delivery due immediately.
 
 A pending ownership check keeps its retry delays, because its URL may belong to a third party.
 """
 
 
-async def deliver_again(tx: Transaction, delivery_id: str, endpoint_id: str) -> None:
+async def redeliver_now(tx: Transaction, delivery_id: str, endpoint_id: str) -> None:
     """Queue a delivery for immediate sending, whether it has succeeded, has failed or is waiting for a retry."""
     await _release_hold(tx, endpoint_id)
-    await tx.run(_ONE_AGAIN, id=delivery_id)
+    await tx.run(_REQUEUE_ONE, id=delivery_id)
 
 
-_WAITING_AGAIN = text(
+_REQUEUE_RETRYING = text(
     f"""
-    {_AGAIN} WHERE d.endpoint_id = ANY (:endpoints) AND d.status = 'pending' AND d.failures > 0
+    {_REQUEUE} WHERE d.endpoint_id = ANY (:endpoints) AND d.status = 'pending' AND d.failures > 0
       AND NOT {_IS_CHECK}
     """
 )
@@ -109,17 +109,17 @@ async def id_before(tx: Transaction, since: datetime) -> str:
         ORDER BY earliest.id LIMIT 1
         """,
         since=since,
-        least=least_id("whm", datetime.fromtimestamp(0, UTC)),
+        least=min_id_at("whm", datetime.fromtimestamp(0, UTC)),
     )
-    return str(found.id) if found else least_id("whm", since)
+    return str(found.id) if found else min_id_at("whm", since)
 
 
-async def end_pauses(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
+async def cancel_retry_delays(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
     """Cancel the retry delays of the endpoints' pending deliveries, so that they are sent once the endpoint is
     active.
     """
     await make_due(tx, endpoint_ids)
-    await tx.run(_WAITING_AGAIN, endpoints=endpoint_ids)
+    await tx.run(_REQUEUE_RETRYING, endpoints=endpoint_ids)
 
 
 async def skip_waiting(tx: Transaction, time: timedelta) -> None:
@@ -183,7 +183,7 @@ async def recover_endpoints(tx: Transaction) -> int:
         _CHUNK,
         member_id=endpoint.member_id,
         after=endpoint.recovering_after,
-        before=await newest_complete(tx),
+        before=await committed_id_bound(tx),
     )
     wanted = [
         row.id

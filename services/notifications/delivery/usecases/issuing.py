@@ -46,7 +46,7 @@ async def _next_number(tx: Transaction, number_class: str) -> str:
 async def issue_notice(tx: Transaction, notice: Notice, last_day: date | None = None) -> None:
     """Save a new notice to its addressees' inboxes, add it to the public log, and queue its webhooks."""
     await notices.add_notice(tx, notice)
-    await log_entries.enter(tx, entry_of_notice(notice))
+    await log_entries.add_log_entries(tx, entry_of_notice(notice))
     if notice.audience.kind is AudienceKind.ROLE:
         return
     await messages.add_messages(tx, message_of_notice(new_id("whm"), notice, last_day))

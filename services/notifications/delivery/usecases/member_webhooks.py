@@ -5,7 +5,7 @@ from typing import Any
 
 from services.notifications.delivery.store import messages
 from services.notifications.endpoints import store as endpoints
-from services.notifications.endpoints.domain.endpoint import retired_last
+from services.notifications.endpoints.domain.endpoint import most_recently_retired
 from services.notifications.notices.domain.message import Message, message_of_member_change
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
@@ -20,13 +20,15 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
     The endpoints are reactivated if the termination is reversed. A member without an endpoint can poll its events at
     ``/v1/events``.
     """
-    known = await endpoints.endpoints_of(tx, list({event.member_id for event in events}))
+    known = await endpoints.lock_endpoints_of_members(
+        tx, list({event.member_id for event in events})
+    )
     to_send: list[Message] = []
-    to_keep: list[Message] = []
+    to_store: list[Message] = []
     for event in events:
         of_member = [endpoint for endpoint in known if endpoint.member_id == event.member_id]
         if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
-            for endpoint in retired_last(of_member, start_of(event.effective_on, tx.zone)):
+            for endpoint in most_recently_retired(of_member, start_of(event.effective_on, tx.zone)):
                 endpoint.revive(tx.now)
                 await endpoints.save_endpoint(tx, endpoint)
         data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
@@ -34,10 +36,10 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
         link = f"/v1/members/{event.member_id}/{about}"
         message = message_of_member_change(new_id("whm"), event.type, data, link, tx.now)
         is_awaited = any(e.is_entitled and not e.is_mail for e in of_member)
-        (to_send if is_awaited else to_keep).append(message)
+        (to_send if is_awaited else to_store).append(message)
         if isinstance(event, MemberEnded):
             for endpoint in of_member:
                 endpoint.retire(tx.now)
                 await endpoints.save_endpoint(tx, endpoint)
     await messages.add_messages(tx, *to_send)
-    await messages.add_messages(tx, *to_keep, has_receivers=False)
+    await messages.add_messages(tx, *to_store, has_receivers=False)

@@ -9,7 +9,7 @@ SECRET_PREFIX = "whsec_"  # noqa: S105 - a prefix, not a secret
 SECRET_BYTES = 32
 
 
-def shown_secret(key: bytes) -> str:
+def format_secret(key: bytes) -> str:
     """Format a signing key as the ``whsec_`` string that is shown to the endpoint's owner."""
     return SECRET_PREFIX + base64.b64encode(key).decode()
 

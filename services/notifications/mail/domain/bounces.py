@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from email import message_from_bytes, policy
 from email.message import Message
 
-from shared.kernel.mailbox import decoded
+from shared.kernel.mailbox import decode_smtp_reply
 
 NO_SUCH_ADDRESS = frozenset({"5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"})
 """Enhanced status codes which mean that an address does not exist or accepts no e-mail (RFC 3463, RFC 7505).
@@ -26,11 +26,11 @@ _MISSING = re.compile(
     r"no such|no mailbox|not found|not? exist|n't (?:exist|have)|unknown|unavailable|invalid|unroute?able|disabled|suspended",
     re.IGNORECASE,
 )
-LONGEST = 300
+MAX_RESPONSE_LENGTH = 300
 
 
 @dataclass(frozen=True, slots=True)
-class Returned:
+class Bounce:
     """A bounced e-mail. ``address`` is the recipient, and ``words`` is the reason that the mail server gave.
 
     ``no_such_address`` is true if the status code says that the address does not exist. ``is_missing`` is true if
@@ -64,16 +64,16 @@ def suggests_no_such_address(words: str) -> bool:
     )
 
 
-def without_address(words: str, address: str) -> str:
+def redact_address(words: str, address: str) -> str:
     """Shorten an SMTP response to one line and redact the recipient's address, which servers often repeat.
 
     The result is written to the log and shown to officers.
     """
-    short = " ".join(words.split())[:LONGEST]
+    short = " ".join(words.split())[:MAX_RESPONSE_LENGTH]
     return re.sub(re.escape(address), "…", short, flags=re.IGNORECASE)
 
 
-def returned_by(report: bytes) -> list[Returned]:
+def parse_bounces(report: bytes) -> list[Bounce]:
     """Parse a delivery status notification (RFC 3464) and return a bounce for each failed recipient.
 
     Recipients whose delivery is only delayed are omitted.
@@ -86,17 +86,19 @@ def returned_by(report: bytes) -> list[Returned]:
             status, diagnostic = str(part["Status"] or ""), _diagnostic_in(part)
             # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
             response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
-            words = without_address(f"{status} {diagnostic}", address)
+            words = redact_address(f"{status} {diagnostic}", address)
             is_certain = names_no_such_address(response)
-            is_missing = is_certain or suggests_no_such_address(without_address(response, address))
-            found.append(Returned(address, words, is_certain, is_missing))
+            is_missing = is_certain or suggests_no_such_address(redact_address(response, address))
+            found.append(Bounce(address, words, is_certain, is_missing))
     return found
 
 
 def _diagnostic_in(part: Message) -> str:
     """Return the remote server's response from the ``Diagnostic-Code`` header, which may be encoded in GBK."""
     found = (value for name, value in part.raw_items() if name.lower() == "diagnostic-code")
-    return str(policy.default.header_fetch_parse("Diagnostic-Code", decoded(next(found, ""))))
+    return str(
+        policy.default.header_fetch_parse("Diagnostic-Code", decode_smtp_reply(next(found, "")))
+    )
 
 
 def _recipient_in(part: Message) -> str | None:

@@ -11,12 +11,18 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
-from shared.kernel.association import ANY_SERVER, WIDTH, Sender, from_header, signed
+from shared.kernel.association import (
+    MAX_HEADER_LINE_LENGTH,
+    SEVEN_BIT_POLICY,
+    Sender,
+    from_header,
+    with_signature,
+)
 from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
 
 ISSUED = "发布日期 Issued on: {day}"
-LEAVE = "退订此类邮件 Unsubscribe from e-mail of this kind"
+UNSUBSCRIBE_LABEL = "退订此类邮件 Unsubscribe from e-mail of this kind"
 _HTML = """<!doctype html>
 <html lang="zh-CN"><head><meta charset="utf-8"><title>{title}</title></head>
 <body style="max-width: 40em; margin: 2em auto; font-family: sans-serif; line-height: 1.6">
@@ -36,7 +42,7 @@ class MailingList(NamedTuple):
     leave: str
 
 
-def email_about(
+def render_notice_email(
     notice: Notice,
     link: str,
     sender: Sender,
@@ -54,17 +60,17 @@ def email_about(
     ``checkpoint`` is a checkpoint of the public log, added as a machine-readable header.
     """
     issued_on = civil_day(notice.issued_at, zone)
-    email = laid_out(
+    email = render_email(
         list(_parts(notice)), link, sender, notice.number, unit, issued_on, part_of=part_of
     )
     if checkpoint is None:
         return email
-    encoded = textwrap.fill(base64.b64encode(checkpoint.encode()).decode(), WIDTH)
+    encoded = textwrap.fill(base64.b64encode(checkpoint.encode()).decode(), MAX_HEADER_LINE_LENGTH)
     lines = encoded.replace("\n", "\r\n ")
     return f"Gongyue-Checkpoint: {lines}\r\n".encode("ascii") + email
 
 
-def laid_out(
+def render_email(
     parts: Sequence[tuple[str, str]],
     link: str,
     sender: Sender,
@@ -79,22 +85,26 @@ def laid_out(
     ``parts`` holds a title and a body for each language, and ``link`` follows them. The unsubscribe link of the mailing
     list ``part_of`` also appears in the text, because many e-mail clients do not show its header.
     """
-    email = EmailMessage(policy=ANY_SERVER)
+    email = EmailMessage(policy=SEVEN_BIT_POLICY)
     title = " ".join(filter(None, (number, parts[0][0]))) + (f"（{unit}）" if unit else "")
     email["Auto-Submitted"] = "auto-generated"
     day = ISSUED.format(day=issued_on) if issued_on else ""
     text = "\n\n".join(filter(None, (*(line for part in parts for line in part), day)))
-    leave = f"\n{LEAVE}:\n{part_of.leave}\n" if part_of else ""
-    email.set_content(signed(f"{text}\n\n{link}\n{leave}", sender))
+    leave = f"\n{UNSUBSCRIBE_LABEL}:\n{part_of.leave}\n" if part_of else ""
+    email.set_content(with_signature(f"{text}\n\n{link}\n{leave}", sender))
     linked = f'{_paragraphs(day)}<p><a href="{escape(link)}">{escape(link)}</a></p>'
     content = "\n".join(f"<h1>{escape(t)}</h1>\n{_paragraphs(body)}" for t, body in parts) + linked
-    content += f'<p><a href="{escape(part_of.leave)}">{LEAVE}</a></p>' if part_of else ""
+    content += (
+        f'<p><a href="{escape(part_of.leave)}">{UNSUBSCRIBE_LABEL}</a></p>' if part_of else ""
+    )
     content += _signature_in_html(sender)
     email.add_alternative(_HTML.format(title=escape(title), content=content), subtype="html")
     return _subject(title) + from_header(sender) + email.as_bytes()
 
 
-def addressed(email: bytes, recipient: str, message_id: str, part_of: MailingList | None) -> bytes:
+def add_recipient_headers(
+    email: bytes, recipient: str, message_id: str, part_of: MailingList | None
+) -> bytes:
     """Prepend the recipient-specific headers to a rendered e-mail.
 
     ``recipient`` must be a valid address as defined in ``shared.kernel.addresses``. ``message_id`` is the same for all
@@ -115,7 +125,9 @@ def _subject(title: str) -> bytes:
     ``EmailMessage`` is not used for it because it can drop spaces in a long subject, and some Python versions join
     encoded words.
     """
-    header = Header(" ".join(title.split()), header_name="Subject", maxlinelen=WIDTH)
+    header = Header(
+        " ".join(title.split()), header_name="Subject", maxlinelen=MAX_HEADER_LINE_LENGTH
+    )
     return b"Subject: %s\r\n" % header.encode(linesep="\r\n").encode("ascii")
 
 
@@ -133,7 +145,7 @@ def _signature_in_html(sender: Sender) -> str:
 def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
     """Yield the notice's title and body in each language."""
     body = Wording("", "") if notice.category is NoticeCategory.CASE else notice.body
-    due = deadline_of(notice)
+    due = deadline_sentence(notice)
     if not notice.title.en:
         yield notice.title.zh, "\n\n".join(filter(None, (body.zh, *due)))
     else:
@@ -141,7 +153,7 @@ def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
         yield notice.title.en, "\n\n".join(filter(None, (body.en, due.en)))
 
 
-def deadline_of(notice: Notice) -> Text:
+def deadline_sentence(notice: Notice) -> Text:
     """Return the sentence that states the deadline for acknowledging or replying to a notice.
 
     The text is empty if the notice has no deadline or is about a case.

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 from shared.kernel.terms import civil_day
 
-RETURN_TIME = timedelta(hours=4)
+MAX_BOUNCE_DELAY = timedelta(hours=4)
 """Time within which a rejected e-mail bounces, even if the receiving server first defers it.
 
 An e-mail that was accepted longer ago than this and has not bounced counts as delivered.
@@ -52,4 +52,4 @@ class MissingContact:
         """
         is_repeated = civil_day(self.latest_at, zone) > civil_day(self.since, zone)
         takes_email = reached > 0 or others == 0
-        return is_repeated and takes_email and now - self.latest_at >= RETURN_TIME
+        return is_repeated and takes_email and now - self.latest_at >= MAX_BOUNCE_DELAY

@@ -27,7 +27,7 @@ from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Subject
 
-ENDED = "end_"
+ENDED_MANDATE_PREFIX = "end_"
 """Prefix of the id of an e-mail about an ended mandate. The mandate's id follows it."""
 
 LEASE = timedelta(minutes=5)
@@ -36,7 +36,7 @@ LEASE = timedelta(minutes=5)
 If the sending process dies, another process retries after this time.
 """
 
-AHEAD = timedelta(days=1)
+URGENT_BACKDATE = timedelta(days=1)
 """How far an urgent e-mail's due time is backdated, so that it overtakes the thousands queued for a circular."""
 
 
@@ -87,7 +87,7 @@ async def add_email(
     texts: Sequence[tuple[str, str]],
     link: str,
     due_at: datetime,
-    **whose: object,
+    **columns: object,
 ) -> None:
     """Queue an e-mail to be sent from ``due_at`` on.
 
@@ -96,14 +96,14 @@ async def add_email(
     """
     if address and await tx.value("SELECT id FROM letters WHERE id = :id", id=id) is None:
         row = {"id": id, "address": address, "texts": texts, "link": link, "due_at": due_at}
-        await tx.add(letters, row | whose)
+        await tx.add(letters, row | columns)
         tx.wakes.add(Topic.TIMERS)
 
 
-_FORGET = delete(letters).where(
+_CANCEL_ENDED_MANDATE_EMAILS = delete(letters).where(
     letters.c.due_at.is_not(None),
     letters.c.id.in_(
-        select(literal(ENDED) + roster_mandates.c.representative_id).where(
+        select(literal(ENDED_MANDATE_PREFIX) + roster_mandates.c.representative_id).where(
             roster_mandates.c.member_id == bindparam("member_id"),
             roster_mandates.c.subject == bindparam("subject"),
         )
@@ -111,29 +111,29 @@ _FORGET = delete(letters).where(
 )
 
 
-async def forget_ended_mandates(tx: Transaction, member_id: str, subject: Subject) -> None:
+async def cancel_ended_mandate_emails(tx: Transaction, member_id: str, subject: Subject) -> None:
     """Delete the unsent e-mails that tell a person that a mandate has ended, when the person represents the member
     again.
     """
-    await tx.run(_FORGET, member_id=member_id, subject=subject)
+    await tx.run(_CANCEL_ENDED_MANDATE_EMAILS, member_id=member_id, subject=subject)
 
 
-async def forget(tx: Transaction, id: str) -> None:
+async def delete_queued_email(tx: Transaction, id: str) -> None:
     """Delete a queued e-mail that must not be sent."""
     await tx.run("DELETE FROM letters WHERE id = :id", id=id)
 
 
-_FORGET_MORNINGS = delete(letters).where(
+_CANCEL_MORNING_EMAILS = delete(letters).where(
     letters.c.due_at.is_not(None), letters.c.officer == bindparam("officer")
 )
 
 
-async def forget_mornings(tx: Transaction, officer: Subject) -> None:
+async def cancel_morning_emails(tx: Transaction, officer: Subject) -> None:
     """Delete an officer's unsent morning e-mails."""
-    await tx.run(_FORGET_MORNINGS, officer=officer)
+    await tx.run(_CANCEL_MORNING_EMAILS, officer=officer)
 
 
-_IS_CALL = and_(
+_IS_WORK_EMAIL = and_(
     letters.c.due_at.is_not(None),
     func.lower(letters.c.address) == bindparam("old", type_=Text),
     or_(
@@ -142,16 +142,20 @@ _IS_CALL = and_(
         and_(letters.c.link == "/v1/", letters.c.id.startswith("evt")),
     ),
 )
-_FORGET_CALLS = delete(letters).where(_IS_CALL)
-_MOVE_CALLS = update(letters).where(_IS_CALL).values(address=bindparam("new", type_=Text))
+_CANCEL_WORK_EMAILS = delete(letters).where(_IS_WORK_EMAIL)
+_REDIRECT_WORK_EMAILS = (
+    update(letters).where(_IS_WORK_EMAIL).values(address=bindparam("new", type_=Text))
+)
 
 
-async def redirect_calls(tx: Transaction, old: str, new: str | None) -> None:
+async def redirect_work_emails(tx: Transaction, old: str, new: str | None) -> None:
     """Redirect the unsent work notifications for an officer or an external reviewer from address ``old`` to ``new``.
 
     If ``new`` is None, the e-mails are deleted.
     """
-    await tx.run(_FORGET_CALLS if new is None else _MOVE_CALLS, old=old.lower(), new=new)
+    await tx.run(
+        _CANCEL_WORK_EMAILS if new is None else _REDIRECT_WORK_EMAILS, old=old.lower(), new=new
+    )
 
 
 async def has_failed(tx: Transaction, member_id: str | None, representative_id: str) -> bool:
@@ -170,7 +174,9 @@ async def has_failed(tx: Transaction, member_id: str | None, representative_id: 
     return bool(found)
 
 
-async def has_last_email(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
+async def has_former_member_email(
+    tx: Transaction, notice_id: str, member_id: str, address: str
+) -> bool:
     """Check whether a notice was already queued for ``address`` as the last contact address of a former member."""
     found = await tx.value(
         """
@@ -185,7 +191,7 @@ async def has_last_email(tx: Transaction, notice_id: str, member_id: str, addres
     return found is not None
 
 
-async def is_left_over(tx: Transaction, representative_id: str) -> bool:
+async def is_in_legacy_queue(tx: Transaction, representative_id: str) -> bool:
     """Check whether an earlier release has queued the e-mail about this mandate in the legacy ``mandate_emails``
     table.
     """
@@ -196,7 +202,7 @@ async def is_left_over(tx: Transaction, representative_id: str) -> bool:
     return found is not None
 
 
-_TAKE_LEFT_OVER = (
+_CLAIM_LEGACY = (
     update(mandate_emails)
     .where(_left.due_at <= NOW, _HAS_ARRIVED)
     .values(due_at=null())
@@ -208,17 +214,17 @@ Rows that are not due are skipped, because a process of an earlier release may h
 """
 
 
-async def take_left_over(tx: Transaction) -> list[str]:
+async def claim_legacy_emails(tx: Transaction) -> list[str]:
     """Claim the due e-mails in the legacy queue of earlier releases, and return the ids of their mandates."""
-    return [row.representative_id for row in await tx.rows(_TAKE_LEFT_OVER)]
+    return [row.representative_id for row in await tx.rows(_CLAIM_LEGACY)]
 
 
-_NEXT_LEFT_OVER = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_ARRIVED)
+_NEXT_LEGACY_DUE = select(func.min(_left.due_at)).where(_left.due_at > NOW, _HAS_ARRIVED)
 
 
-async def next_left_over_at(tx: Transaction) -> datetime | None:
+async def next_legacy_email_at(tx: Transaction) -> datetime | None:
     """Return when the next e-mail in the legacy queue of earlier releases is due, or None if there is none."""
-    due_at: datetime | None = await tx.value(_NEXT_LEFT_OVER)
+    due_at: datetime | None = await tx.value(_NEXT_LEGACY_DUE)
     return due_at
 
 
@@ -254,17 +260,19 @@ _TAKE = (
 )
 
 
-async def take_email(tx: Transaction) -> QueuedEmail | None:
+async def lease_email(tx: Transaction) -> QueuedEmail | None:
     """Lease and return the queued e-mail that has been due the longest, or None if no e-mail is due."""
     return from_optional_row(QueuedEmail, await tx.row(_TAKE, until=tx.now + LEASE))
 
 
-async def put_back(tx: Transaction, id: str) -> None:
+async def release_email(tx: Transaction, id: str) -> None:
     """Return a leased e-mail to the queue without counting the attempt."""
     await tx.run("UPDATE letters SET attempts = attempts - 1, due_at = :now WHERE id = :id", id=id)
 
 
-async def settle(tx: Transaction, id: str, next_at: datetime | None, response: str | None) -> None:
+async def record_email_attempt(
+    tx: Transaction, id: str, next_at: datetime | None, response: str | None
+) -> None:
     """Record the result of an attempt to send a queued e-mail.
 
     ``next_at`` is the time of the retry, or None if there is no retry. ``response`` is the reason for the failure, or
@@ -293,7 +301,7 @@ _SENT_TO = (
 )
 
 
-async def sent_to(tx: Transaction, address: str) -> list[QueuedEmail]:
+async def lock_emails_sent_to(tx: Transaction, address: str) -> list[QueuedEmail]:
     """Lock and return the e-mails to ``address`` that the mail server has accepted."""
     return from_rows(QueuedEmail, await tx.rows(_SENT_TO, address=address.lower()))
 

@@ -13,7 +13,7 @@ from shared.db.transaction import Reader
 from shared.kernel.actor import Issuer
 
 
-async def left_among(db: Reader, units: Sequence[str]) -> list[str]:
+async def former_member_ids(db: Reader, units: Sequence[str]) -> list[str]:
     """Return the ids in ``units`` that belong to former members."""
     rows = await db.rows(
         """

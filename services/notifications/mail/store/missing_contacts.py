@@ -27,7 +27,7 @@ async def lock_missing(tx: Transaction, endpoint_id: str) -> MissingContact | No
     return None if row is None else from_row(MissingContact, row)
 
 
-async def taken_at(tx: Transaction, endpoint_id: str, before: datetime) -> datetime | None:
+async def last_accepted_at(tx: Transaction, endpoint_id: str, before: datetime) -> datetime | None:
     """Return when the last accepted e-mail to a contact address was sent, considering only attempts before
     ``before``.
     """
@@ -64,7 +64,7 @@ class SuspectContact:
     reached: int
 
 
-async def untold(tx: Transaction) -> list[SuspectContact]:
+async def unreported_contacts(tx: Transaction) -> list[SuspectContact]:
     """Return the contact addresses that may be dead and have not been reported to the registrars."""
     # A disabled address without a stored rejection was disabled by the first release, which did not record the reason.
     rows = await tx.rows("""
@@ -92,7 +92,7 @@ async def untold(tx: Transaction) -> list[SuspectContact]:
     ]
 
 
-async def note_told(tx: Transaction, contact: MissingContact) -> bool:
+async def mark_reported(tx: Transaction, contact: MissingContact) -> bool:
     """Mark a dead contact address as reported to the registrars. Return False if it was already reported."""
     noted = await tx.value(
         """
@@ -108,7 +108,7 @@ async def note_told(tx: Transaction, contact: MissingContact) -> bool:
     return noted is not None
 
 
-async def forget_missing(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
+async def clear_missing(tx: Transaction, endpoint_ids: Sequence[str]) -> None:
     """Delete the rejection records of these contact addresses, so that new rejections are reported to the registrars
     again.
     """

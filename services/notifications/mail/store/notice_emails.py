@@ -20,7 +20,7 @@ from services.notifications.notices.domain.attempt import AttemptOutcome
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from services.notifications.notices.domain.notice import AudienceKind, MuteChannel
 from services.notifications.notices.store.audiences import was_in_audience
-from services.notifications.notices.store.muting import is_wanted
+from services.notifications.notices.store.muting import is_not_muted
 from services.notifications.notices.store.notices import read_notice
 from services.notifications.notices.tables import notices
 from shared.db.roster import roster_mandates
@@ -39,8 +39,8 @@ def _readers(audience: AudienceKind) -> Select[Any]:
         .where(
             was_in_audience(audience, mandate.member_id),
             gets_email(roster_mandates),
-            is_wanted(MuteChannel.EMAIL, mandate.member_id),
-            is_wanted(MuteChannel.EMAIL, mandate.representative_id),
+            is_not_muted(MuteChannel.EMAIL, mandate.member_id),
+            is_not_muted(MuteChannel.EMAIL, mandate.representative_id),
         )
         .order_by(mandate.representative_id)
     )
@@ -73,7 +73,7 @@ async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: da
 
 
 _URL = bindparam("url", type_=Text)
-_WAITS = and_(
+_IS_PENDING = and_(
     webhook_deliveries.c.status == DeliveryStatus.PENDING,
     webhook_endpoints.c.status != EndpointStatus.DISABLED,
     func.lower(webhook_endpoints.c.url) == _URL,
@@ -90,12 +90,12 @@ _AS_CONTACT = (
     .where(
         webhook_messages.c.notice_id == bindparam("notice_id"),
         webhook_endpoints.c.member_id == bindparam("member_id"),
-        or_(_WAITS, _ARRIVED),
+        or_(_IS_PENDING, _ARRIVED),
     )
 )
 
 
-async def gets_it_as_contact(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
+async def is_sent_to_contact(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
     """Check whether a notice was sent, or is about to be sent, to ``address`` as the member's contact address."""
-    asked = {"notice_id": notice_id, "member_id": member_id, "url": MAILTO + address.lower()}
-    return await tx.value(_AS_CONTACT, **asked) is not None
+    params = {"notice_id": notice_id, "member_id": member_id, "url": MAILTO + address.lower()}
+    return await tx.value(_AS_CONTACT, **params) is not None

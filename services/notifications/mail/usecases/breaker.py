@@ -9,16 +9,18 @@ from dataclasses import replace
 
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import mailbox
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from shared.db.database import Database
 from shared.db.transaction import Transaction
-from shared.kernel.mailbox import LIMITS_END_WITHIN, REFUSED_RECIPIENTS, MailboxFault
+from shared.kernel.mailbox import LIMITS_END_WITHIN, REJECTED_RECIPIENTS_THRESHOLD, MailboxFault
 from shared.logs import get_logger
 
 log = get_logger(__name__)
 
 
-async def judged(database: Database, answer: Answer, recipient: str) -> Answer:
+async def update_breaker(
+    database: Database, answer: AttemptResponse, recipient: str
+) -> AttemptResponse:
     """Open or close the circuit breaker according to the result of a send attempt, and return the result.
 
     If the server has rejected e-mails to too many different recipients, the returned result is marked as a mailbox
@@ -26,21 +28,26 @@ async def judged(database: Database, answer: Answer, recipient: str) -> Answer:
     """
     try:
         async with database.begin() as tx:
-            return await _judged(tx, answer, recipient)
+            return await _update_breaker(tx, answer, recipient)
     except Exception as error:  # a delivered e-mail must still be recorded as delivered
         log.warning("mailbox_state_not_saved", fault=type(error).__name__)
         return answer
 
 
-async def _judged(tx: Transaction, answer: Answer, recipient: str) -> Answer:
+async def _update_breaker(
+    tx: Transaction, answer: AttemptResponse, recipient: str
+) -> AttemptResponse:
     if answer.outcome is AttemptOutcome.DELIVERED:
-        await mailbox.note_fault(tx, None)
+        await mailbox.record_mailbox_status(tx, None)
     is_unexplained = answer.is_after_data and not (answer.mailbox_fault or answer.is_missing)
-    is_many = is_unexplained and await mailbox.count_refusal(tx, recipient) >= REFUSED_RECIPIENTS
+    is_many = (
+        is_unexplained
+        and await mailbox.record_content_rejection(tx, recipient) >= REJECTED_RECIPIENTS_THRESHOLD
+    )
     if is_many:
         answer = replace(answer, mailbox_fault=MailboxFault.SENDER)
     if answer.mailbox_fault:
-        await mailbox.note_fault(tx, answer.mailbox_fault)
+        await mailbox.record_mailbox_status(tx, answer.mailbox_fault)
         await mailbox.open_breaker(tx, refuses_content=is_many)
     return answer
 
@@ -52,11 +59,11 @@ async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
     lasts until an e-mail is delivered.
     """
     async with database.read() as db:
-        known = await mailbox.find_fault(db)
+        known = await mailbox.find_mailbox_failure(db)
     if known is None or known.refuses_content:
         return 0
     is_limited = known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN
     if not is_limited and await mailer.lets_in(sender):
         async with database.begin() as tx:
-            await mailbox.end_alarm(tx)
+            await mailbox.clear_alarm(tx)
     return 0

@@ -9,23 +9,31 @@ from urllib.parse import urlsplit
 from services.notifications.association.store import association_at
 from services.notifications.mail.domain.email_layout import (
     MailingList,
-    addressed,
-    email_about,
-    laid_out,
+    add_recipient_headers,
+    render_email,
+    render_notice_email,
 )
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.store import emails, last_contacts, officer_emails
 from services.notifications.mail.store.emails import QueuedEmail
-from services.notifications.mail.store.mailbox import note_probe, sendable, spare_attempts
-from services.notifications.mail.store.mandates import find_mandate, with_recent_news
-from services.notifications.mail.store.notice_emails import gets_it_as_contact
-from services.notifications.mail.usecases.breaker import judged
+from services.notifications.mail.store.mailbox import (
+    cap_attempts,
+    schedule_next_probe,
+    sendable_count,
+)
+from services.notifications.mail.store.mandates import find_mandate, with_recent_notices
+from services.notifications.mail.store.notice_emails import is_sent_to_contact
+from services.notifications.mail.usecases.breaker import update_breaker
 from services.notifications.mail.usecases.unsubscription import (
     OFFICER,
     officer_token,
     unsubscribe_token,
 )
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome, pause_after
+from services.notifications.notices.domain.attempt import (
+    AttemptOutcome,
+    AttemptResponse,
+    retry_delay,
+)
 from services.notifications.notices.domain.coverage import AFTER_EXIT, scope_for
 from services.notifications.notices.domain.notice import NoticeCategory
 from services.notifications.notices.store.log_entries import newest_checkpoint
@@ -37,22 +45,22 @@ from shared.contracts.notifications import (
     RepresentativeUnreachable,
 )
 from shared.db.database import Database
-from shared.db.mandates import represented
+from shared.db.mandates import find_represented_members
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Scope
 from shared.kernel.association import Sender
 
 
-async def tell_of_unreached(tx: Transaction, units: Sequence[str]) -> None:
+async def report_unreachable_former_members(tx: Transaction, units: Sequence[str]) -> None:
     """Notify the registrars that these former members cannot be reached by e-mail. Units that have rejoined are
     skipped.
     """
-    left = await last_contacts.left_among(tx, units)
+    left = await last_contacts.former_member_ids(tx, units)
     for unit, names in (await names_of(tx, left)).items():
         await tx.publish(FormerUnitUnreachable(member_id=unit, **names))
 
 
-OF_APPLICATIONS = "/v1/applications/"
+APPLICATION_LINK_PREFIX = "/v1/applications/"
 """Prefix of the links in e-mails to membership applicants."""
 
 
@@ -79,57 +87,57 @@ class EmailQueue:
 
     async def _send_next(self, database: Database) -> bool:
         async with database.begin() as tx:
-            taken = await emails.take_email(tx) if await sendable(tx, 1) else None
-            if taken is None:
+            queued = await emails.lease_email(tx) if await sendable_count(tx, 1) else None
+            if queued is None:
                 return False
-            email = await self._email_of(tx, taken)
+            email = await self._email_of(tx, queued)
             if email is None:
-                await emails.forget(tx, taken.id)
+                await emails.delete_queued_email(tx, queued.id)
                 return True
-            await note_probe(tx)
-        answer = await self._mailer.send(parseaddr(self._sender)[1], taken.address, email)
-        answer = await judged(database, answer, taken.address)
+            await schedule_next_probe(tx)
+        answer = await self._mailer.send(parseaddr(self._sender)[1], queued.address, email)
+        answer = await update_breaker(database, answer, queued.address)
         async with database.begin() as tx:
-            await _record(tx, taken, answer)
+            await _record(tx, queued, answer)
         return answer.mailbox_fault is None
 
-    async def _email_of(self, tx: Transaction, taken: QueuedEmail) -> bytes | None:
+    async def _email_of(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render a queued e-mail, or return None if the recipient must not receive it any more."""
-        if taken.notice_id is not None and taken.representative_id is not None:
-            return await self._notice_in(tx, taken)
+        if queued.notice_id is not None and queued.representative_id is not None:
+            return await self._notice_in(tx, queued)
         part_of = None
-        if taken.officer is not None:
-            if not await officer_emails.writes_to(tx, taken.officer, taken.address):
+        if queued.officer is not None:
+            if not await officer_emails.should_email(tx, queued.officer, queued.address):
                 return None
-            part_of = self._list(OFFICER, officer_token(self._keyring, taken.officer))
-        if taken.representative_id is not None:
-            mandate = await find_mandate(tx, taken.representative_id)
+            part_of = self._list(OFFICER, officer_token(self._keyring, queued.officer))
+        if queued.representative_id is not None:
+            mandate = await find_mandate(tx, queued.representative_id)
             if mandate is None or mandate.is_over:
                 return None
-        texts = [(title, body) for title, body in taken.texts]
+        texts = [(title, body) for title, body in queued.texts]
         sender = Sender(self._sender, await association_at(tx), self._url)
-        email = laid_out(texts, self._page(taken), sender, part_of=part_of)
-        return self._addressed(email, taken, part_of)
+        email = render_email(texts, self._page(queued), sender, part_of=part_of)
+        return self._addressed(email, queued, part_of)
 
-    async def _notice_in(self, tx: Transaction, taken: QueuedEmail) -> bytes | None:
+    async def _notice_in(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render the queued e-mail that delivers a notice to a representative.
 
         Return None if the representative may not read the notice any more, or already receives it as the member's
         contact address. Both are checked at send time, because an e-mail can stay queued for a week. The subject names
         the unit, because a person can represent several units.
         """
-        id, member_id, notice_id = taken.representative_id, taken.member_id, taken.notice_id
+        id, member_id, notice_id = queued.representative_id, queued.member_id, queued.notice_id
         if id is None or member_id is None or notice_id is None:
-            raise ValueError(f"{taken.id} is not about a notice to a representative")
-        sent = notice_id, member_id, taken.address
-        if await gets_it_as_contact(tx, *sent) or await emails.has_last_email(tx, *sent):
+            raise ValueError(f"{queued.id} is not about a notice to a representative")
+        sent = notice_id, member_id, queued.address
+        if await is_sent_to_contact(tx, *sent) or await emails.has_former_member_email(tx, *sent):
             return None
         notice, mandate = await read_notice(tx, notice_id), await find_mandate(tx, id)
         if mandate is None:
             return None
         scope = Scope(mandate.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
-        if not await represented(
-            tx, mandate.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_news
+        if not await find_represented_members(
+            tx, mandate.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_notices
         ):
             return None
         unit, signed = mandate.legal_name_zh, await newest_checkpoint(tx)
@@ -138,66 +146,68 @@ class EmailQueue:
         if not notice.category.is_mandatory:
             token = unsubscribe_token(self._keyring, id, notice.category)
             part_of = self._list(notice.category.value, token)
-        email = email_about(notice, self._page(taken), sender, tx.zone, unit, signed, part_of)
-        return self._addressed(email, taken, part_of)
+        email = render_notice_email(
+            notice, self._page(queued), sender, tx.zone, unit, signed, part_of
+        )
+        return self._addressed(email, queued, part_of)
 
-    def _page(self, taken: QueuedEmail) -> str:
-        return f"{self._url}/zh{taken.link.removeprefix('/v1')}"
+    def _page(self, queued: QueuedEmail) -> str:
+        return f"{self._url}/zh{queued.link.removeprefix('/v1')}"
 
-    def _addressed(self, email: bytes, taken: QueuedEmail, part_of: MailingList | None) -> bytes:
-        return addressed(
-            email, taken.address, f"{taken.id}@{urlsplit(self._url).hostname}", part_of
+    def _addressed(self, email: bytes, queued: QueuedEmail, part_of: MailingList | None) -> bytes:
+        return add_recipient_headers(
+            email, queued.address, f"{queued.id}@{urlsplit(self._url).hostname}", part_of
         )
 
     def _list(self, name: str, token: str) -> MailingList:
         return MailingList(name, f"{self._url}/v1/inbox/unsubscriptions/{token}")
 
 
-async def _record(tx: Transaction, taken: QueuedEmail, answer: Answer) -> None:
+async def _record(tx: Transaction, queued: QueuedEmail, answer: AttemptResponse) -> None:
     if answer.outcome is AttemptOutcome.INTERRUPTED:
-        await emails.put_back(tx, taken.id)
+        await emails.release_email(tx, queued.id)
         return
     is_sent = answer.outcome is AttemptOutcome.DELIVERED
     response = None if is_sent else answer.body.decode("utf-8", "replace")
-    next_at = None if is_sent else _next_try_at(answer, taken.attempts, tx.now)
+    next_at = None if is_sent else _next_try_at(answer, queued.attempts, tx.now)
     if next_at is None and not is_sent:
-        await _tell_registrars(tx, taken)
-    if taken.officer is not None:
+        await _notify_registrars(tx, queued)
+    if queued.officer is not None:
         is_gone = answer.outcome is AttemptOutcome.GONE
-        await officer_emails.note_refusal(
-            tx, taken.officer, taken.address, response, is_gone=is_gone
+        await officer_emails.record_rejection(
+            tx, queued.officer, queued.address, response, is_gone=is_gone
         )
-    await emails.settle(tx, taken.id, next_at, response)
+    await emails.record_email_attempt(tx, queued.id, next_at, response)
     if answer.mailbox_fault:
-        await spare_attempts(tx, taken.id)
+        await cap_attempts(tx, queued.id)
 
 
-async def take_returned_emails(tx: Transaction, returned: Mapping[str, str]) -> None:
+async def record_bounced_emails(tx: Transaction, returned: Mapping[str, str]) -> None:
     """Record bounces for the sent e-mails to nonexistent addresses.
 
     ``returned`` maps each address to the mail server's response.
     """
     for address, response in returned.items():
-        for sent in await emails.sent_to(tx, address):
-            await _tell_registrars(tx, sent)
+        for sent in await emails.lock_emails_sent_to(tx, address):
+            await _notify_registrars(tx, sent)
             if sent.officer is not None:
-                await officer_emails.note_refusal(tx, sent.officer, sent.address, response)
-            await emails.settle(tx, sent.id, None, response)
+                await officer_emails.record_rejection(tx, sent.officer, sent.address, response)
+            await emails.record_email_attempt(tx, sent.id, None, response)
 
 
-async def _tell_registrars(tx: Transaction, failed: QueuedEmail) -> None:
+async def _notify_registrars(tx: Transaction, failed: QueuedEmail) -> None:
     """Notify the registrars that an applicant, a former member or a representative cannot be reached by e-mail.
 
     A representative is reported only once per mandate, however many e-mails fail.
     """
-    if failed.link.startswith(OF_APPLICATIONS):
-        application_id = failed.link.removeprefix(OF_APPLICATIONS)
+    if failed.link.startswith(APPLICATION_LINK_PREFIX):
+        application_id = failed.link.removeprefix(APPLICATION_LINK_PREFIX)
         await tx.publish(ApplicantUnreachable(application_id=application_id))
     id, member_id = failed.representative_id, failed.member_id
     if id is None and member_id is not None and failed.notice_id is not None:
         notice = await read_notice(tx, failed.notice_id)
         if notice.category in (NoticeCategory.CASE, NoticeCategory.PETITION):
-            await tell_of_unreached(tx, [member_id])
+            await report_unreachable_former_members(tx, [member_id])
     if id is None or await emails.has_failed(tx, member_id, id):
         return
     mandate = await find_mandate(tx, id)
@@ -212,7 +222,7 @@ async def _tell_registrars(tx: Transaction, failed: QueuedEmail) -> None:
         )
 
 
-def _next_try_at(answer: Answer, attempts: int, now: datetime) -> datetime | None:
+def _next_try_at(answer: AttemptResponse, attempts: int, now: datetime) -> datetime | None:
     """Return when to retry a failed e-mail, or None if the address does not exist or all attempts are used up."""
-    pause = pause_after(answer, attempts, now=now, lot=random.uniform(-1, 1))
+    pause = retry_delay(answer, attempts, now=now, random_factor=random.uniform(-1, 1))
     return None if pause is None else now + pause

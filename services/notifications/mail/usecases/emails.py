@@ -11,10 +11,10 @@ from services.notifications.notices.wording import CONTACT_REPLACED, email_parts
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 
-HOME = "/v1/"
+HOME_LINK = "/v1/"
 
 
-async def write_email(
+async def queue_email(
     tx: Transaction,
     id: str,
     address: str,
@@ -31,22 +31,22 @@ async def write_email(
     await emails.add_email(tx, id, address, texts, link, due_at)
 
 
-async def write_at_once(
+async def queue_urgent_email(
     tx: Transaction,
     id: str,
     address: str,
     texts: Sequence[tuple[str, str]],
     link: str,
-    **whose: object,
+    **columns: object,
 ) -> None:
     """Queue an e-mail to be sent immediately, even outside office hours, ahead of the other queued e-mails.
 
     Extra keyword arguments are passed to ``add_email``.
     """
-    await emails.add_email(tx, id, address, texts, link, tx.now - emails.AHEAD, **whose)
+    await emails.add_email(tx, id, address, texts, link, tx.now - emails.URGENT_BACKDATE, **columns)
 
 
-async def write_to_former_addresses(
+async def email_replaced_contacts(
     tx: Transaction, contacts: Mapping[str, str], sender: str
 ) -> None:
     """E-mail members' current contact addresses to say that they are being replaced.
@@ -58,4 +58,4 @@ async def write_to_former_addresses(
             fields = {**asdict(row), "contact": parseaddr(sender)[1]}
             texts = email_parts(CONTACT_REPLACED, tx.zone, fields)
             address, link = row.url.removeprefix(MAILTO), f"/v1/members/{row.member_id}"
-            await write_email(tx, f"{tx.event_id}-{number}", address, texts, link)
+            await queue_email(tx, f"{tx.event_id}-{number}", address, texts, link)

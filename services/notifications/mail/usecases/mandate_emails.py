@@ -11,7 +11,7 @@ from typing import Any
 
 from services.notifications.mail.store import emails
 from services.notifications.mail.store.mandates import MandateCopy, find_mandate
-from services.notifications.mail.usecases.emails import HOME, write_at_once, write_email
+from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, queue_urgent_email
 from services.notifications.notices.wording import MANDATE_EMAIL, MANDATE_ENDED, email_parts
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MandateKind, RepresentativeAppointed, RepresentativeRemoved
@@ -19,62 +19,67 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.errors import NotFound
 
-NEWS = timedelta(days=3)
+MAX_CHANGE_AGE = timedelta(days=3)
 """Maximum age of a register change that still triggers an e-mail.
 
 Changes can arrive this late. Older ones come from replaying the register into an empty database.
 """
 
-NEW_MANDATE = timedelta(minutes=10)
+REPLACEMENT_DELAY = timedelta(minutes=10)
 """Delay before the e-mail about an ended mandate is sent, in case a replacement mandate arrives a moment later."""
 
 
-async def write_to_representatives(
+async def email_mandate_changes(
     tx: Transaction, changes: Sequence[RegisterChange], issuer: Issuer, sender: str
 ) -> None:
     """E-mail the representatives whose mandates began or ended with ``changes``.
 
     The changes must already have been applied to the roster.
     """
-    news = [change for change in changes if tx.now - change.recorded_at <= NEWS]
-    given = {c.representative_id: c for c in news if isinstance(c, RepresentativeAppointed)}
-    for change in news:
-        if isinstance(change, RepresentativeRemoved) and change.representative_id not in given:
-            await write_of_end(tx, change.representative_id, issuer, sender)
-    for id, new in given.items():
+    recent = [change for change in changes if tx.now - change.recorded_at <= MAX_CHANGE_AGE]
+    appointed = {c.representative_id: c for c in recent if isinstance(c, RepresentativeAppointed)}
+    for change in recent:
+        if isinstance(change, RepresentativeRemoved) and change.representative_id not in appointed:
+            await email_mandate_ended(tx, change.representative_id, issuer, sender)
+    for id, new in appointed.items():
         subject = Subject(new.subject_issuer, new.subject_sub)
         if new.kind is not MandateKind.MACHINE and issuer.address_of(subject):
-            await emails.forget_ended_mandates(tx, new.member_id, subject)
-            if not await emails.is_left_over(tx, id):
-                await _write_of_beginning(tx, id, sender)
+            await emails.cancel_ended_mandate_emails(tx, new.member_id, subject)
+            if not await emails.is_in_legacy_queue(tx, id):
+                await _email_mandate_started(tx, id, sender)
 
 
-async def write_of_end(
+async def email_mandate_ended(
     tx: Transaction, representative_id: str, issuer: Issuer, sender: str
 ) -> None:
     """Queue the e-mail that tells a representative that their mandate has ended."""
     mandate = await find_mandate(tx, representative_id)
     if mandate and not mandate.is_machine and (address := issuer.address_of(mandate.subject)):
         texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
-        id, link = emails.ENDED + representative_id, f"/v1/members/{mandate.member_id}"
-        await write_email(tx, id, address, texts, link, wait=NEW_MANDATE)
+        id, link = (
+            emails.ENDED_MANDATE_PREFIX + representative_id,
+            f"/v1/members/{mandate.member_id}",
+        )
+        await queue_email(tx, id, address, texts, link, wait=REPLACEMENT_DELAY)
 
 
 async def take_over_mandate_emails(tx: Transaction, sender: str) -> int:
     """Move the due e-mails from the legacy queue of earlier releases to the current queue, and return their number."""
-    ids = await emails.take_left_over(tx)
+    ids = await emails.claim_legacy_emails(tx)
     for id in ids:
-        await _write_of_beginning(tx, id, sender)
+        await _email_mandate_started(tx, id, sender)
     return len(ids)
 
 
-async def _write_of_beginning(tx: Transaction, representative_id: str, sender: str) -> None:
+async def _email_mandate_started(tx: Transaction, representative_id: str, sender: str) -> None:
     mandate = await find_mandate(tx, representative_id)
     if mandate is None:  # the roster is being rebuilt, so the event is retried
         raise NotFound
     texts = email_parts(MANDATE_EMAIL, tx.zone, _fields(mandate, sender))
-    whose = {"representative_id": representative_id, "member_id": mandate.member_id}
-    await write_at_once(tx, representative_id, mandate.subject.sub, texts, HOME, **whose)
+    columns = {"representative_id": representative_id, "member_id": mandate.member_id}
+    await queue_urgent_email(
+        tx, representative_id, mandate.subject.sub, texts, HOME_LINK, **columns
+    )
 
 
 def _fields(mandate: MandateCopy, sender: str) -> dict[str, Any]:

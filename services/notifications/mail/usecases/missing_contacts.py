@@ -5,14 +5,14 @@ from dataclasses import replace
 
 from services.notifications.endpoints.domain.endpoint import MAILTO
 from services.notifications.endpoints.store import machine_now
-from services.notifications.mail.domain.missing_contact import RETURN_TIME, MissingContact
+from services.notifications.mail.domain.missing_contact import MAX_BOUNCE_DELAY, MissingContact
 from services.notifications.mail.store import missing_contacts
 from shared.contracts.notifications import ContactUnreachable
 from shared.db.transaction import Transaction
 from shared.kernel.terms import civil_day
 
 
-async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
+async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> None:
     """Record that mail servers have just rejected these contact addresses as nonexistent.
 
     ``urls`` maps endpoint ids to ``mailto:`` URLs.
@@ -23,7 +23,9 @@ async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
         if known is None:
             contact = MissingContact(endpoint_id=endpoint_id, url=url, since=at, latest_at=at)
         else:
-            arrived_at = await missing_contacts.taken_at(tx, endpoint_id, at - RETURN_TIME)
+            arrived_at = await missing_contacts.last_accepted_at(
+                tx, endpoint_id, at - MAX_BOUNCE_DELAY
+            )
             contact = known.said_again(url, at, arrived_at)
         await missing_contacts.save_missing(tx, contact)
 
@@ -31,12 +33,12 @@ async def note_missing(tx: Transaction, urls: Mapping[str, str]) -> None:
 async def tell_of_missing_contacts(tx: Transaction) -> int:
     """Notify the registrars of newly detected dead contact addresses, and return their number."""
     now, count = await machine_now(tx), 0
-    for suspect in await missing_contacts.untold(tx):
+    for suspect in await missing_contacts.unreported_contacts(tx):
         contact = replace(suspect.contact, told_at=now)
         is_dead = suspect.is_disabled or contact.is_dead(
             now, tx.zone, others=suspect.others, reached=suspect.reached
         )
-        if is_dead and await missing_contacts.note_told(tx, contact):
+        if is_dead and await missing_contacts.mark_reported(tx, contact):
             count += 1
             await tx.publish(
                 ContactUnreachable(

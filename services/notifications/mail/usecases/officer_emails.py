@@ -3,10 +3,10 @@
 from datetime import datetime, timedelta
 
 from services.notifications.mail.store import emails, officer_emails
-from services.notifications.mail.usecases.emails import HOME, write_at_once
+from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
 from shared.contracts.membership import OfficerChanged
-from shared.db.officers import copy_of, get_copy, save_officer_copy
+from shared.db.officers import find_officer_copy, get_officer_copy, save_officer_copy
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Subject
@@ -14,13 +14,13 @@ from shared.kernel.addresses import is_mail_address
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of
 
-WITH_INBOX = TOKEN_ROLES - {Role.AUTHORITY, Role.OPERATOR}
+ROLES_WITH_INBOX = TOKEN_ROLES - {Role.AUTHORITY, Role.OPERATOR}
 
-AFTER_NOTICES = timedelta(minutes=15)
+MORNING_EMAIL_DELAY = timedelta(minutes=15)
 """Delay between the start of office hours and the morning e-mail, so that the morning's notices are issued first."""
 
 
-async def write_to(tx: Transaction, actor: Actor, address: str) -> None:
+async def subscribe_officer(tx: Transaction, actor: Actor, address: str) -> None:
     """Subscribe an officer to the morning e-mail at ``address``, starting on the next working day."""
     await officer_emails.set_address(tx, actor, address, await _next_morning(tx))
 
@@ -32,30 +32,30 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     unsubscribed stays unsubscribed.
     """
     subject = Subject(event.subject_issuer, event.subject_sub)
-    before = await copy_of(tx, subject)
+    before = await find_officer_copy(tx, subject)
     await save_officer_copy(tx, event)
-    after, morning = await get_copy(tx, subject), await _next_morning(tx)
+    after, morning = await get_officer_copy(tx, subject), await _next_morning(tx)
     if before is not None and before.account != after.account and is_mail_address(after.account):
         await officer_emails.move_address(tx, subject, before.account, after.account, morning)
-        await emails.redirect_calls(tx, before.account, after.account)
+        await emails.redirect_work_emails(tx, before.account, after.account)
     if after.roles is None:  # an external identity provider does not report role changes
         return
     if not after.roles and not after.only_case:
-        await emails.redirect_calls(tx, after.account, None)
-    roles = WITH_INBOX.intersection(after.roles)
-    is_first = before is None or WITH_INBOX.isdisjoint(before.roles or ())
+        await emails.redirect_work_emails(tx, after.account, None)
+    roles = ROLES_WITH_INBOX.intersection(after.roles)
+    is_first = before is None or ROLES_WITH_INBOX.isdisjoint(before.roles or ())
     if not roles:
-        await officer_emails.end_address(tx, subject)
+        await officer_emails.unsubscribe_officer(tx, subject)
     elif await officer_emails.address_of(tx, Actor(subject)) is not None:
         await officer_emails.set_roles(tx, subject, roles)
     elif is_first and is_mail_address(after.account):
-        await write_to(tx, Actor(subject, frozenset(map(Role, roles))), after.account)
+        await subscribe_officer(tx, Actor(subject, frozenset(map(Role, roles))), after.account)
 
 
 async def _next_morning(tx: Transaction) -> datetime:
     rulebook = await rulebook_in_force(tx)
     tomorrow = start_of(tx.today + timedelta(days=1), tx.zone)
-    return rulebook.office_time(tomorrow, tx.zone) + AFTER_NOTICES
+    return rulebook.office_time(tomorrow, tx.zone) + MORNING_EMAIL_DELAY
 
 
 async def write_to_officers(tx: Transaction) -> int:
@@ -66,10 +66,14 @@ async def write_to_officers(tx: Transaction) -> int:
     due = await officer_emails.lock_due(tx)
     for row in due:
         if row.has_news:
-            await emails.forget_mornings(tx, row.subject)  # all morning e-mails have the same text
+            await emails.cancel_morning_emails(
+                tx, row.subject
+            )  # all morning e-mails have the same text
             texts = email_parts(OFFICER_EMAIL, tx.zone, {})
-            await write_at_once(tx, new_id("ltr"), row.address, texts, HOME, officer=row.subject)
-        await officer_emails.note_looked(
+            await queue_urgent_email(
+                tx, new_id("ltr"), row.address, texts, HOME_LINK, officer=row.subject
+            )
+        await officer_emails.schedule_next_check(
             tx, row.subject, await _next_morning(tx), told=row.has_news
         )
     return len(due)

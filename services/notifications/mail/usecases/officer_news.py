@@ -3,25 +3,25 @@
 These are sent as e-mail because the authority and operators have no inbox for notices.
 """
 
-from services.notifications.mail.store.officer_emails import read_copies
-from services.notifications.mail.usecases.emails import HOME, write_at_once, write_email
-from services.notifications.mail.usecases.officer_emails import WITH_INBOX
+from services.notifications.mail.store.officer_emails import read_officer_copies
+from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, queue_urgent_email
+from services.notifications.mail.usecases.officer_emails import ROLES_WITH_INBOX
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.wording import OFFICER_CHANGED, email_parts
 from shared.contracts.membership import OfficerChanged
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.addresses import is_mail_address
-from shared.kernel.roles import in_words
+from shared.kernel.roles import format_roles
 
 
-async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
+async def email_officer_change(tx: Transaction, event: OfficerChanged) -> None:
     """E-mail all officers that an officer was added, changed or removed.
 
     The affected officer is e-mailed at both the old and the new address. Call this before the local copy of the officer
     is updated.
     """
-    known = await read_copies(tx)
+    known = await read_officer_copies(tx)
     before = next((one for one in known if one.id == event.officer_id), None)
     if event.changed_in is None or (before and before.version >= event.version):
         return
@@ -30,11 +30,11 @@ async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
     is_new_address = is_new or before is None or before.account != event.account
     links = {one.account: "/v1/officers" for one in known if one.roles != []}
     if before and not is_new:
-        links[before.account] = HOME
-    links[event.account] = HOME  # the home page shows an external reviewer's case
+        links[before.account] = HOME_LINK
+    links[event.account] = HOME_LINK  # the home page shows an external reviewer's case
     fields = {
         **dict(event),
-        "roles": in_words(event.roles),
+        "roles": format_roles(event.roles),
         "is_new": is_new,
         "has_left": has_left,
     }
@@ -42,25 +42,27 @@ async def write_of_officer(tx: Transaction, event: OfficerChanged) -> None:
         must_sign_in = address == event.account and is_new_address and not has_left
         texts = email_parts(OFFICER_CHANGED, tx.zone, {**fields, "must_sign_in": must_sign_in})
         if is_mail_address(address):
-            await write_at_once(tx, f"ofc-{tx.event_id}-{number}", address, texts, link)
+            await queue_urgent_email(tx, f"ofc-{tx.event_id}-{number}", address, texts, link)
 
 
-async def write_of_code(tx: Transaction, officer_id: str, news: Announcement) -> None:
+async def email_2fa_alert(tx: Transaction, officer_id: str, announcement: Announcement) -> None:
     """Immediately e-mail an alert about an officer's 2FA recovery codes or new authenticator app.
 
     It goes to the affected officer, whose account could be misused, and to the officers who have no inbox.
     """
-    texts = list(zip(news.title, news.body, strict=True))
-    for number, one in enumerate(await read_copies(tx)):
-        has_no_inbox = one.roles and WITH_INBOX.isdisjoint(one.roles)
+    texts = list(zip(announcement.title, announcement.body, strict=True))
+    for number, one in enumerate(await read_officer_copies(tx)):
+        has_no_inbox = one.roles and ROLES_WITH_INBOX.isdisjoint(one.roles)
         if (one.id == officer_id or has_no_inbox) and is_mail_address(one.account):
-            link = news.link if one.roles else HOME
-            await write_at_once(tx, f"ofc-{tx.event_id}-{number}", one.account, texts, link)
+            link = announcement.link if one.roles else HOME_LINK
+            await queue_urgent_email(tx, f"ofc-{tx.event_id}-{number}", one.account, texts, link)
 
 
-async def write_to_authority(tx: Transaction, news: Announcement) -> None:
+async def email_authority(tx: Transaction, announcement: Announcement) -> None:
     """Queue an e-mail to each officer of the supervising authority, to be sent during office hours."""
-    texts = list(zip(news.title, news.body, strict=True))
-    for number, one in enumerate(await read_copies(tx)):
+    texts = list(zip(announcement.title, announcement.body, strict=True))
+    for number, one in enumerate(await read_officer_copies(tx)):
         if Role.AUTHORITY in (one.roles or ()) and is_mail_address(one.account):
-            await write_email(tx, f"ofc-{tx.event_id}-{number}", one.account, texts, news.link)
+            await queue_email(
+                tx, f"ofc-{tx.event_id}-{number}", one.account, texts, announcement.link
+            )

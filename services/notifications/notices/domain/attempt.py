@@ -12,17 +12,17 @@ from email.utils import parsedate_to_datetime
 from enum import StrEnum
 
 from services.notifications.notices.domain.lifecycle import DELIVERY, DeliveryAction, DeliveryStatus
-from shared.kernel.mailbox import LONGEST_PAUSE_AFTER, MailboxFault
+from shared.kernel.mailbox import MAX_BACKOFF_ATTEMPT, MailboxFault
 
-DEADLINE = timedelta(seconds=20)
+ATTEMPT_TIMEOUT = timedelta(seconds=20)
 """Timeout for one delivery attempt, including the DNS lookup, the connection, TLS and the response."""
 
-STORED_BYTES = 1024
+MAX_STORED_RESPONSE_BYTES = 1024
 """Maximum number of bytes of a response body that are stored in the delivery log."""
 
 _SECONDS, _MINUTES, _HOURS = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
 
-SCHEDULE: Sequence[timedelta] = (
+RETRY_SCHEDULE: Sequence[timedelta] = (
     5 * _SECONDS,
     5 * _MINUTES,
     30 * _MINUTES,
@@ -36,15 +36,15 @@ SCHEDULE: Sequence[timedelta] = (
 """The retry delay after each failed delivery attempt, for a total of ten attempts over 75.6 hours."""
 
 JITTER = 0.2
-WITNESSED = timedelta(minutes=1)
+NETWORK_CHECK_WINDOW = timedelta(minutes=1)
 OVERLOADED_PAUSE = 60 * _SECONDS
-LONGEST_RETRY_AFTER = 24 * _HOURS
+MAX_RETRY_AFTER = 24 * _HOURS
 FIFTY_YEARS = timedelta(days=50 * 365.2425)
 """How far in the future an HTTP date with a two-digit year may be before it is read as a past date."""
 
 _SHORT_YEAR = re.compile(r"-\d\d ")
 _OVERLOADED = frozenset({502, 504})
-_MAY_ASK_TO_WAIT = frozenset({429, 503})
+_RETRY_AFTER_STATUSES = frozenset({429, 503})
 
 
 class AttemptOutcome(StrEnum):
@@ -77,7 +77,7 @@ class AttemptOutcome(StrEnum):
         return self not in (AttemptOutcome.DELIVERED, AttemptOutcome.INTERRUPTED)
 
 
-_NOT_THE_RECEIVERS = frozenset(
+_INTERNAL_OUTCOMES = frozenset(
     {AttemptOutcome.INTERRUPTED, AttemptOutcome.UNSIGNED, AttemptOutcome.FAULT}
 )
 
@@ -92,11 +92,11 @@ def failing_since(
     """
     if outcome is AttemptOutcome.DELIVERED:
         return None
-    return before if outcome in _NOT_THE_RECEIVERS else before or at
+    return before if outcome in _INTERNAL_OUTCOMES else before or at
 
 
 @dataclass(slots=True)
-class WayOut:
+class NetworkMonitor:
     """Distinguishes failing webhook receivers from an outage of Gongyue's own network, in which no receiver responds.
 
     ``answered_at`` is the time of the latest attempt that got a response from any receiver, with any status. If
@@ -115,11 +115,11 @@ class WayOut:
         """
         if status is not None or self.is_certain:
             self.answered_at = max(at, self.answered_at or at)
-        return self.answered_at is not None and at - self.answered_at <= WITNESSED
+        return self.answered_at is not None and at - self.answered_at <= NETWORK_CHECK_WINDOW
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class AttemptResponse:
     """The result of one attempt to deliver a webhook or e-mail.
 
     - ``status``: the response status, or None if there was no response.
@@ -156,16 +156,16 @@ class Answer:
             outcome = AttemptOutcome.GONE
         else:
             outcome = AttemptOutcome.REFUSED
-        return Answer(outcome, status, retry_after, body, shown)
+        return AttemptResponse(outcome, status, retry_after, body, shown)
 
 
-def pause_after(
-    answer: Answer,
+def retry_delay(
+    result: AttemptResponse,
     failures: int,
     *,
     now: datetime,
-    lot: float,
-    schedule: Sequence[timedelta] = SCHEDULE,
+    random_factor: float,
+    schedule: Sequence[timedelta] = RETRY_SCHEDULE,
 ) -> timedelta | None:
     """Return the delay before retrying a failed delivery, or None if it must not be retried.
 
@@ -173,31 +173,31 @@ def pause_after(
     that adds up to ±20% jitter, which spreads out the retries of endpoints that failed at the same time. The delay is
     at least as long as the receiver's ``Retry-After`` header requests, up to one day.
     """
-    if answer.mailbox_fault:
-        failures = min(failures, LONGEST_PAUSE_AFTER, len(schedule))
-    if failures > len(schedule) or answer.outcome is AttemptOutcome.GONE:
+    if result.mailbox_fault:
+        failures = min(failures, MAX_BACKOFF_ATTEMPT, len(schedule))
+    if failures > len(schedule) or result.outcome is AttemptOutcome.GONE:
         return None
-    pause = schedule[failures - 1] * (1 + JITTER * lot)
-    if answer.outcome is AttemptOutcome.TIMED_OUT or answer.status in _OVERLOADED:
+    pause = schedule[failures - 1] * (1 + JITTER * random_factor)
+    if result.outcome is AttemptOutcome.TIMED_OUT or result.status in _OVERLOADED:
         pause = max(pause, OVERLOADED_PAUSE)
-    return max(pause, hold_asked_by(answer, now))
+    return max(pause, endpoint_pause(result, now))
 
 
-def hold_asked_by(answer: Answer, now: datetime) -> timedelta:
+def endpoint_pause(result: AttemptResponse, now: datetime) -> timedelta:
     """Return how long to pause all requests to an endpoint, based on ``Retry-After``: from zero up to one day.
 
     If the association's own e-mail account failed, return one second. This moves the address to the end of the queue,
     so that the next probe uses a different address.
     """
-    if answer.mailbox_fault:
+    if result.mailbox_fault:
         return _SECONDS
-    if answer.status not in _MAY_ASK_TO_WAIT or answer.retry_after is None:
+    if result.status not in _RETRY_AFTER_STATUSES or result.retry_after is None:
         return timedelta(0)
-    return _asked_for(answer.retry_after, now)
+    return _parse_retry_after(result.retry_after, now)
 
 
 @dataclass(frozen=True, slots=True)
-class Verdict:
+class RetryDecision:
     """The status of a delivery after an attempt. ``pause`` is the delay before the retry, or None if there is no
     retry.
     """
@@ -206,40 +206,47 @@ class Verdict:
     pause: timedelta | None
 
 
-def verdict(
-    answer: Answer, failures: int, *, now: datetime, lot: float, schedule: Sequence[timedelta]
-) -> Verdict:
+def decide_retry(
+    result: AttemptResponse,
+    failures: int,
+    *,
+    now: datetime,
+    random_factor: float,
+    schedule: Sequence[timedelta],
+) -> RetryDecision:
     """Decide whether a delivery has succeeded, has failed permanently or will be retried.
 
     ``failures`` is the number of earlier failed attempts. An interrupted attempt is retried immediately and does not
     count as a failure.
     """
     pause = None
-    if answer.outcome is AttemptOutcome.DELIVERED:
+    if result.outcome is AttemptOutcome.DELIVERED:
         action = DeliveryAction.DELIVERY
-    elif answer.outcome is AttemptOutcome.INTERRUPTED:
+    elif result.outcome is AttemptOutcome.INTERRUPTED:
         action, pause = DeliveryAction.RETRY, timedelta(0)
     else:
-        pause = pause_after(answer, failures + 1, now=now, lot=lot, schedule=schedule)
+        pause = retry_delay(
+            result, failures + 1, now=now, random_factor=random_factor, schedule=schedule
+        )
         action = DeliveryAction.FAILURE if pause is None else DeliveryAction.RETRY
-    return Verdict(DELIVERY.after(DeliveryStatus.PENDING, action), pause)
+    return RetryDecision(DELIVERY.after(DeliveryStatus.PENDING, action), pause)
 
 
-def _asked_for(retry_after: str, now: datetime) -> timedelta:
+def _parse_retry_after(retry_after: str, now: datetime) -> timedelta:
     """Parse a ``Retry-After`` header into a delay of at most one day. Return zero if the value is invalid."""
     text = retry_after.strip()
     if len(text) > 40:
         return timedelta(0)
     if text.isascii() and text.isdigit():
-        return min(timedelta(seconds=min(int(text), 10**6)), LONGEST_RETRY_AFTER)
+        return min(timedelta(seconds=min(int(text), 10**6)), MAX_RETRY_AFTER)
     try:
-        wait = _instant(text, now) - now
+        wait = _parse_http_date(text, now) - now
     except (ValueError, TypeError, OverflowError):
         return timedelta(0)
-    return max(timedelta(0), min(wait, LONGEST_RETRY_AFTER))
+    return max(timedelta(0), min(wait, MAX_RETRY_AFTER))
 
 
-def _instant(http_date: str, now: datetime) -> datetime:
+def _parse_http_date(http_date: str, now: datetime) -> datetime:
     """Parse a date in any of the three HTTP date formats.
 
     Raise ``ValueError``, ``TypeError`` or ``OverflowError`` if the date is invalid.

@@ -12,12 +12,12 @@ SCOPES = (
 )
 """The mandate scope required to act on a notice, by the prefix of the notice's kind. The first match applies."""
 
-OTHERWISE = Scope.CIRCULARS
+DEFAULT_NOTICE_SCOPE = Scope.CIRCULARS
 
 ALSO_READS = {Scope.CIRCULARS: Scope.VOTE}
 """Maps a mandate scope to another scope whose notices it may also read, without receiving e-mail about them."""
 
-URGENT = frozenset(
+URGENT_KINDS = frozenset(
     {"membership.member.record_changed.v1", "membership.member.claim_code_issued.v1"}
 )
 """The kinds of notices that are e-mailed without waiting for office hours.
@@ -32,4 +32,4 @@ AFTER_EXIT = "inbox.after_exit_term"
 
 def scope_for(kind: str) -> Scope:
     """Return the mandate scope that a representative needs to read notices of this ``kind`` and get them by e-mail."""
-    return next((scope for start, scope in SCOPES if kind.startswith(start)), OTHERWISE)
+    return next((scope for start, scope in SCOPES if kind.startswith(start)), DEFAULT_NOTICE_SCOPE)

@@ -11,12 +11,12 @@ from unicodedata import normalize
 
 CIRCULARS = "C"
 
-_BETWEEN = re.compile(r"NO\.?|[\W_年第号號期]+")
+_SEPARATORS = re.compile(r"NO\.?|[\W_年第号號期]+")
 _PRINTED = re.compile(r"(?<![A-Za-z0-9-])[A-Z]-20[0-9]{2}(?:-[0-9]+)+")
 _TYPED = re.compile(r"([A-Z])? ?(?:(20[0-9]{2}) ?)?([0-9]{1,6})")
 
 
-def numbers_meant(typed: str) -> str | None:
+def number_search_pattern(typed: str) -> str | None:
     """Convert search input to a regular expression for the notice numbers it may refer to, or None if it is not a
     number.
 
@@ -24,7 +24,7 @@ def numbers_meant(typed: str) -> str | None:
     is also recognized within other text, such as a pasted e-mail subject that includes the unit's name.
     """
     typed = normalize("NFKC", typed)
-    parts = _BETWEEN.sub(" ", typed.upper()).split()
+    parts = _SEPARATORS.sub(" ", typed.upper()).split()
     found = _TYPED.fullmatch(" ".join(parts))
     if found is None:
         printed = _PRINTED.search(typed)

@@ -18,7 +18,7 @@ class AnswerKind(StrEnum):
     FILE = "file"
 
 
-REPEATED = ("每人", "每条", "each person", "each comment")
+REPEAT_MARKERS = ("每人", "每条", "each person", "each comment")
 KINDS = {
     **dict.fromkeys(("数字", "人数", "number"), AnswerKind.NUMBER),
     **dict.fromkeys(("文件", "附件", "file"), AnswerKind.FILE),
@@ -41,15 +41,15 @@ class Question:
     repeated: bool = False
 
 
-def questions_of(slip: str | None) -> tuple[Question, ...] | None:
+def parse_questions(slip: str | None) -> tuple[Question, ...] | None:
     """Parse the text of a reply slip into questions, one per line. Return None if there are none.
 
     Any text is accepted, so that authors do not have to learn a syntax.
     """
     found, counts, repeated = dict[str, Question](), dict[str, int](), False
     for line in (slip or "").splitlines():
-        question = _question(line.strip())
-        if question.text.lower() in REPEATED:
+        question = _parse_question(line.strip())
+        if question.text.lower() in REPEAT_MARKERS:
             repeated = True
         elif question.text:
             text, count = question.text, counts.get(question.text, 1)
@@ -61,7 +61,7 @@ def questions_of(slip: str | None) -> tuple[Question, ...] | None:
     return tuple(found.values()) or None
 
 
-def _question(line: str) -> Question:
+def _parse_question(line: str) -> Question:
     # Use curly quotes: the question is also a form field name, and browsers alter straight quotes in those.
     line = re.sub(r'"([^"]*)"', r"“\1”", line).replace('"', "”")
     text, answer, *_ = (part.strip(" \u3000_＿") for part in (*_COLON.split(line, maxsplit=1), ""))

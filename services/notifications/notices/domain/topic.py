@@ -7,16 +7,16 @@ import hashlib
 from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta
 
-HOLD = timedelta(minutes=10)
+TOPIC_DELAY = timedelta(minutes=10)
 """The delay before e-mails and chat posts about a notice with a topic are sent.
 
 The delay leaves time to undo a change that was made by mistake.
 """
 
 
-def topic_of(words: str) -> str:
+def hash_topic(topic: str) -> str:
     """Hash a notice template's rendered topic, so that the stored value reveals no names. Return "" for no topic."""
-    return hashlib.sha256(words.encode()).hexdigest()[:32] if words else ""
+    return hashlib.sha256(topic.encode()).hexdigest()[:32] if topic else ""
 
 
 def held_until(issued: Iterable[datetime]) -> datetime:
@@ -26,16 +26,16 @@ def held_until(issued: Iterable[datetime]) -> datetime:
     repeated changes cannot postpone the notification indefinitely.
     """
     first, *later = sorted(issued)
-    until = first + HOLD
+    until = first + TOPIC_DELAY
     for at in later:
         if at >= until:
-            until = at + HOLD
+            until = at + TOPIC_DELAY
     return until
 
 
-def is_repeated(issued: Sequence[datetime]) -> bool:
+def is_issued_during_delay(issued: Sequence[datetime]) -> bool:
     """Check whether the latest notice on a topic was issued while the e-mail for an earlier one was still delayed.
 
     ``issued`` holds the notices' issue times. An urgent e-mail is delayed only in this case.
     """
-    return len(issued) > 1 and held_until(issued) < max(issued) + HOLD
+    return len(issued) > 1 and held_until(issued) < max(issued) + TOPIC_DELAY

@@ -7,7 +7,7 @@ from services.notifications.notices.domain.log_entry import LogEntry
 from shared.db.transaction import Reader, Transaction
 
 
-async def enter(tx: Transaction, *entries: LogEntry) -> None:
+async def add_log_entries(tx: Transaction, *entries: LogEntry) -> None:
     """Queue entries to be added to the public log at the next checkpoint. Duplicates are ignored."""
     await tx.run(
         """

@@ -10,13 +10,13 @@ from shared.contracts.membership import MemberEnded
 from shared.db.roster import roster_periods
 from shared.db.transaction import Transaction
 
-_STANDS = ~exists().where(  # a reversed termination adds a later row for the same period
+_NOT_REVERSED = ~exists().where(  # a reversed termination adds a later row for the same period
     roster_periods.c.period_id == mergers.c.period_id,
     roster_periods.c.entered_version > mergers.c.register_version,
 )
 _first = (
     select(*mergers.c["member_id", "recorded_at", "successor_id", "register_version"])
-    .where(_STANDS)
+    .where(_NOT_REVERSED)
     .cte("successions", recursive=True)
 )
 successions = _first.union_all(
@@ -25,12 +25,12 @@ successions = _first.union_all(
     ).where(
         mergers.c.member_id == _first.c.successor_id,
         mergers.c.register_version > _first.c.register_version,
-        _STANDS,
+        _NOT_REVERSED,
     )
 )
 """Recursive CTE that pairs each merged unit and its merger time with each direct or indirect successor."""
 
-INHERITS = and_(
+INHERITS_PETITION = and_(
     successions.c.member_id == petitions.c.member_id,
     successions.c.recorded_at >= petitions.c.created_at,
 )
@@ -40,7 +40,7 @@ Petitions that a unit submits after rejoining are not passed on.
 """
 
 
-async def note_mergers(tx: Transaction, changes: Iterable[object]) -> None:
+async def save_mergers(tx: Transaction, changes: Iterable[object]) -> None:
     """Store the mergers among the given member register ``changes``. Storing a merger again has no effect."""
     rows = (
         {

@@ -99,7 +99,7 @@ async def roster_at_issue(tx: Transaction, named: Sequence[str] = ()) -> RosterA
     if row is None or not row.is_whole:
         return RosterAtIssue(0, EMPTY_HEAD)
     present = set(row.present)
-    absent = tuple(place for place, unit in enumerate(named) if unit not in present)
+    absent = tuple(index for index, unit in enumerate(named) if unit not in present)
     return RosterAtIssue(row.watermark, row.head, row.latest_notice_version, absent)
 
 

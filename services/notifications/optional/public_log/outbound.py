@@ -7,12 +7,12 @@ from http import HTTPStatus
 
 from shared.kernel.headers import media_type_in
 
-SECONDS = 10
+TIMEOUT_SECONDS = 10
 SIZE_TYPE = "text/x.tlog.size"
 
 
 @dataclass(frozen=True, slots=True)
-class WitnessAnswer:
+class WitnessResponse:
     """A witness's response to a request to cosign a checkpoint of the public log.
 
     ``lines`` holds the signature lines. ``size`` is set if the request assumed the wrong previous checkpoint, and is
@@ -24,26 +24,28 @@ class WitnessAnswer:
     size: int | None = None
 
 
-class WitnessSilent(ConnectionError):
+class WitnessUnavailable(ConnectionError):
     """A witness of the public log is unreachable or did not respond in time."""
 
 
-async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) -> WitnessAnswer:
+async def send_checkpoint(url: str, request: str, tls: ssl.SSLContext | None) -> WitnessResponse:
     """Send a checkpoint and its consistency proof to the witness at ``url``. Raises ``WitnessUnavailable``."""
     import httpx  # noqa: PLC0415 - slow to import, and most deployments have no witness
 
     try:
-        async with httpx.AsyncClient(verify=tls or True, timeout=SECONDS, trust_env=False) as http:
-            answer = await http.post(f"{url.rstrip('/')}/add-checkpoint", content=request)
+        async with httpx.AsyncClient(
+            verify=tls or True, timeout=TIMEOUT_SECONDS, trust_env=False
+        ) as http:
+            response = await http.post(f"{url.rstrip('/')}/add-checkpoint", content=request)
     except httpx.HTTPError as error:
-        raise WitnessSilent(f"{url}: {error or type(error).__name__}") from error
+        raise WitnessUnavailable(f"{url}: {error or type(error).__name__}") from error
     # Signed notes are UTF-8, regardless of the headers.
-    text = answer.content.decode(errors="replace")
-    if answer.is_success:
-        return WitnessAnswer(answer.status_code, text)
-    is_size = answer.status_code == HTTPStatus.CONFLICT and re.fullmatch(
+    text = response.content.decode(errors="replace")
+    if response.is_success:
+        return WitnessResponse(response.status_code, text)
+    is_size = response.status_code == HTTPStatus.CONFLICT and re.fullmatch(
         "[0-9]{1,18}", text.strip()
     )
-    if is_size and media_type_in(answer.headers.get("content-type")) == SIZE_TYPE:
-        return WitnessAnswer(answer.status_code, size=int(text))
-    return WitnessAnswer(answer.status_code)
+    if is_size and media_type_in(response.headers.get("content-type")) == SIZE_TYPE:
+        return WitnessResponse(response.status_code, size=int(text))
+    return WitnessResponse(response.status_code)

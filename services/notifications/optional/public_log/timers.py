@@ -3,7 +3,7 @@
 from datetime import timedelta
 from urllib.parse import urlsplit
 
-from services.notifications.optional.public_log.usecases.entries import signing
+from services.notifications.optional.public_log.usecases.entries import checkpoint_signer
 from services.notifications.settings import NotificationsSettings
 from shared.settings import SuiteSettings
 from shared.timers import Timer, in_one_transaction
@@ -15,7 +15,9 @@ def log_timers(settings: NotificationsSettings, suite: SuiteSettings) -> tuple[T
     """Return the timer that signs the public log's checkpoints, or an empty tuple if no signing key is configured."""
     if not settings.log_seeds:
         return ()
-    pause = timedelta(seconds=settings.log_seconds)
-    sign = signing(f"{urlsplit(suite.public_url).netloc}/v1/log", settings.log_seeds, pause)
+    interval = timedelta(seconds=settings.log_seconds)
+    sign = checkpoint_signer(
+        f"{urlsplit(suite.public_url).netloc}/v1/log", settings.log_seeds, interval
+    )
     seconds = min(LOG_SECONDS, settings.log_seconds)
     return (Timer("sign_checkpoint", in_one_transaction(sign), None, seconds),)

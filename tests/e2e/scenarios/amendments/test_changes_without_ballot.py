@@ -12,9 +12,9 @@ from markupsafe import Markup
 
 from shared.kernel.actor import Role
 from tests.support.association import association
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -33,13 +33,18 @@ DRAFT = {
 }
 
 
-async def test_after_a_published_result_two_officers_enter_a_meeting_instead_of_an_import(
+async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
     suite: Suite,
 ) -> None:
-    secretary, registrar = Reader(suite, "li", Role.SECRETARY), Reader(suite, "wu", Role.REGISTRAR)
+    secretary, registrar = (
+        PortalClient(suite, "li", Role.SECRETARY),
+        PortalClient(suite, "wu", Role.REGISTRAR),
+    )
 
     async def is_locked() -> bool:
-        checked = await secretary.api.post("/v1/convention/imports?dry_run=true", an_import(), 201)
+        checked = await secretary.api.post(
+            "/v1/convention/imports?dry_run=true", convention_import_body(), 201
+        )
         return not checked["can_be_imported"]
 
     async def notice(kind: str) -> Any:
@@ -68,7 +73,7 @@ async def test_after_a_published_result_two_officers_enter_a_meeting_instead_of_
 
         (entered,) = (await secretary.api.get("/v1/proposals"))["items"]
         days = {"year": int(entered["due_on"][:4]), "days_off": entered["due_on"]}
-        member, page = Reader.of_unit(suite, scenario.units[1]), page_of(entered)
+        member, page = PortalClient.of_unit(suite, scenario.units[1]), page_of(entered)
         assert "<b>大会" not in await member.html(page)
         assert "Object, and ask for a ballot" in await member.text(page)
         assert "unless enough members object" in await member.text("/agenda")
@@ -81,5 +86,5 @@ async def test_after_a_published_result_two_officers_enter_a_meeting_instead_of_
 
         await scenario.days(15)
         assert "no votes to recount" in (await notice("accepted"))["en"]
-        assert "adopted without one" in await Reader(suite).text(page)
-        assert "会议通过的条文。" in await Reader(suite).text("/convention", "zh")
+        assert "adopted without one" in await PortalClient(suite).text(page)
+        assert "会议通过的条文。" in await PortalClient(suite).text("/convention", "zh")

@@ -3,27 +3,29 @@
 import pytest
 
 from deploy.demo.caller import path_of
-from tests.e2e.scenarios.amendments.test_proposal_drafts import drafted
+from tests.e2e.scenarios.amendments.test_proposal_drafts import create_draft
 from tests.support.association import association
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 from tests.support.world import a_mandate
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
-async def test_a_former_representative_loses_the_address(suite: Suite) -> None:
+async def test_draft_url_is_hidden_from_a_former_representative_and_can_be_replaced(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
         unit = scenario.units[0]
-        chief, agent = Reader.of_unit(suite, unit), Reader(suite, "agent", member=unit)
+        chief, agent = PortalClient.of_unit(suite, unit), PortalClient(suite, "agent", member=unit)
         mandate = await chief.api.post(
             f"/v1/members/{unit}/representatives", a_mandate("agent"), 201
         )
         await scenario.days(1)
-        draft = await drafted(agent, "art_9", "新的条文。")
+        draft = await create_draft(agent, "art_9", "新的条文。")
         await chief.api.post(f"{path_of(mandate)}/removal")
         await scenario.days(1)
-        data = (await Reader(suite, "agent").file("/en/my-data.json")).decode()
+        data = (await PortalClient(suite, "agent").file("/en/my-data.json")).decode()
         assert '"draft"' in data
         assert draft["id"] not in data
 

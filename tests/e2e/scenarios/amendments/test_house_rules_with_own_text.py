@@ -5,17 +5,17 @@ import pytest
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, main_of
+from tests.support.reader import PortalClient, main_of
 from tests.support.topologies import embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def test_a_house_rule_needs_a_text_but_not_the_article_that_it_cites(
+async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_article(
     postgres: TestPostgres,
 ) -> None:
     async with embedded(postgres) as suite:
-        secretary = Reader(suite, "s", Role.SECRETARY)
+        secretary = PortalClient(suite, "s", Role.SECRETARY)
         page = await secretary.html("/rulebook?rule=holidays.CN")
         assert 'href="/en/convention?do=imports"' in page
         assert "<form" not in page

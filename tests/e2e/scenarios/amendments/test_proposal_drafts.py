@@ -14,7 +14,7 @@ from markupsafe import Markup
 
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -26,7 +26,7 @@ WORDS = {"title.zh": "修改公约", "reasons.zh": "更为清楚。"}
 class Form(HTMLParser):
     """The only form on a page. ``fields`` holds the values that a browser would submit."""
 
-    def __init__(self, reader: Reader, path: str, html: str) -> None:
+    def __init__(self, reader: PortalClient, path: str, html: str) -> None:
         super().__init__()
         self.reader, self.path, self.text = reader, path, Markup(html).striptags()
         self.fields: dict[str, str] = {}
@@ -62,20 +62,20 @@ class Form(HTMLParser):
         return await self.reader.api.get(answer.headers["location"].replace("/en/", "/v1/"))
 
 
-async def form_at(reader: Reader, path: str) -> Form:
+async def form_at(reader: PortalClient, path: str) -> Form:
     return Form(reader, path, await reader.html(path))
 
 
-async def drafted(author: Reader, provision: str, zh: str) -> Any:
+async def create_draft(author: PortalClient, provision: str, zh: str) -> Any:
     form = await form_at(author, f"{NEW}&provision={provision}")
     return await form.save({**WORDS, "changes.0.texts.zh": zh})
 
 
-async def submitted(author: Reader, draft: Any) -> Any:
+async def submit_draft(author: PortalClient, draft: Any) -> Any:
     return await (await form_at(author, page_of(draft))).save({})
 
 
-def changing(draft: Any) -> str:
+def edit_path(draft: Any) -> str:
     return f"{page_of(draft)}?do=PUT {page_of(draft)[1:]}"
 
 
@@ -87,12 +87,12 @@ async def scenario(suite: Suite) -> Scenario:
 
 
 @pytest.fixture
-def author(suite: Suite, scenario: Scenario) -> Reader:
-    return Reader.of_unit(suite, scenario.units[0])
+def author(suite: Suite, scenario: Scenario) -> PortalClient:
+    return PortalClient.of_unit(suite, scenario.units[0])
 
 
-async def test_the_present_text_stands_in_the_fields_and_an_untouched_translation_counts_as_older(
-    author: Reader,
+async def test_form_prefills_current_text_and_treats_unedited_translation_as_outdated(
+    author: PortalClient,
 ) -> None:
     (present,) = (await author.api.get("/v1/convention/articles/3"))["provisions"]
     assert 'href="/en/proposals?do=new&amp;provision=art_3"' in await author.html("/convention")
@@ -105,18 +105,20 @@ async def test_the_present_text_stands_in_the_fields_and_an_untouched_translatio
     assert draft["changes"][0]["texts"] == {"zh": "第一款。\n第二款。", "en": None}
     assert "does not show the change that is proposed" in await author.text(page_of(draft))
 
-    again = await form_at(author, changing(draft))
+    again = await form_at(author, edit_path(draft))
     del again.fields["changes.0.texts.en:unless"]
     kept = await again.save({})
     assert (kept["id"], kept["changes"][0]["texts"]["en"]) == (draft["id"], present["texts"]["en"])
 
 
-async def test_the_key_enter_leaves_no_change_out(author: Reader) -> None:
+async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> None:
     html = await author.html(f"{NEW}&provision=art_3")
     assert html.index("<button") == html.index("<button hidden>") < html.index("drop:changes.0")
 
 
-async def test_provisions_are_inserted_and_repealed_without_typing_an_id(author: Reader) -> None:
+async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
+    author: PortalClient,
+) -> None:
     form = await form_at(author, NEW)
     for pick, how in (
         ("art_7", "after"),
@@ -139,7 +141,9 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(author:
     ]
 
 
-async def test_an_article_brings_its_rules_and_takes_them_away_again(author: Reader) -> None:
+async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
+    author: PortalClient,
+) -> None:
     form = await (await form_at(author, NEW)).then(pick_rule="amendment.adoption")
     form = await (await form.then(pick="art_29")).then(pick_rule="ballot.voting_term")
     typed = {f"changes.{n}.texts.zh": "四分之三。" for n in (0, 1)}
@@ -148,18 +152,18 @@ async def test_an_article_brings_its_rules_and_takes_them_away_again(author: Rea
     shown = await author.text(page_of(draft))
     for value in ("at least 1/10", "at least 3/4", "more than 0/1", "45 days", "in the past"):
         assert value in shown
-    form = await (await form_at(author, changing(draft))).then(more="drop:changes.0")
+    form = await (await form_at(author, edit_path(draft))).then(more="drop:changes.0")
     rules = (await form.save({}))["rule_changes"]
     assert [rule["key"] for rule in rules] == ["annex.initiative", "ballot.voting_term"]
 
 
-async def test_a_draft_is_read_at_its_address_and_nobody_else_is_told(
-    suite: Suite, scenario: Scenario, author: Reader
+async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
+    suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:
-    she, colleague = (Reader(suite, name, Role.SECRETARY) for name in ("she", "colleague"))
-    other, public = Reader.of_unit(suite, scenario.units[1]), Reader(suite)
+    she, colleague = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "colleague"))
+    other, public = PortalClient.of_unit(suite, scenario.units[1]), PortalClient(suite)
     for writer in (author, she):
-        draft = await drafted(writer, "art_6", "尚未公开。")
+        draft = await create_draft(writer, "art_6", "尚未公开。")
         page = page_of(draft)
         assert f"/en{page}" in await writer.text(page)
         assert page in await writer.html("/proposals")
@@ -175,10 +179,12 @@ async def test_a_draft_is_read_at_its_address_and_nobody_else_is_told(
         await public.api.get(f"/v1{page}", expect=404)
 
 
-async def test_a_draft_is_submitted_once_and_as_it_was_seen(author: Reader) -> None:
-    draft = await drafted(author, "art_8", "第一稿。")
+async def test_a_draft_is_submitted_only_once_and_not_from_a_stale_form(
+    author: PortalClient,
+) -> None:
+    draft = await create_draft(author, "art_8", "第一稿。")
     seen = await form_at(author, page_of(draft))
-    await (await form_at(author, changing(draft))).save({"changes.0.texts.zh": "第二稿。"})
+    await (await form_at(author, edit_path(draft))).save({"changes.0.texts.zh": "第二稿。"})
     assert (await seen.send({})).status_code == 412
     path = f"/v1{page_of(draft)}"
     answers = await asyncio.gather(*(author.api.ask("POST", f"{path}/submission") for _ in "abc"))
@@ -189,8 +195,10 @@ async def test_a_draft_is_submitted_once_and_as_it_was_seen(author: Reader) -> N
     await author.api.ask("DELETE", path, expect=409)
 
 
-async def test_a_corrected_mistake_does_not_erase_the_change_of_a_colleague(author: Reader) -> None:
-    path = changing(await drafted(author, "art_8", "第一稿。"))
+async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_edit(
+    author: PortalClient,
+) -> None:
+    path = edit_path(await create_draft(author, "art_8", "第一稿。"))
     form = await form_at(author, path)
     await (await form_at(author, path)).save({"changes.0.texts.zh": "同事的。"})
     for title, status in (("长" * 2000, 422), ("改正", 412), ("改正", 303)):
@@ -199,20 +207,22 @@ async def test_a_corrected_mistake_does_not_erase_the_change_of_a_colleague(auth
         form = Form(author, path, main_of(answer))
 
 
-async def test_two_new_annexes_get_different_numbers(author: Reader) -> None:
-    drafts = [await drafted(author, "annex", "分支行业的规则") for _ in "ab"]
+async def test_two_new_annexes_get_different_numbers(author: PortalClient) -> None:
+    drafts = [await create_draft(author, "annex", "分支行业的规则") for _ in "ab"]
     assert "your unit alone can be enough" in await author.text(page_of(drafts[0]))
-    made = [await submitted(author, draft) for draft in drafts]
+    made = [await submit_draft(author, draft) for draft in drafts]
     assert len({proposal["changes"][0]["id"] for proposal in made}) == 2
     for draft in drafts:
         assert draft["changes"][0]["id"] == "anx_1"
 
 
-async def test_a_unit_withdraws_its_proposal_until_the_ballot_is_called(
-    scenario: Scenario, author: Reader
+async def test_a_unit_can_withdraw_its_proposal_until_the_ballot_is_called(
+    scenario: Scenario, author: PortalClient
 ) -> None:
     for supporters, status in ((1, 303), (2, 409)):
-        page = page_of(await submitted(author, await drafted(author, "art_10", "另一写法。")))
+        page = page_of(
+            await submit_draft(author, await create_draft(author, "art_10", "另一写法。"))
+        )
         for place in range(1, supporters + 1):
             await scenario.unit(place).put(f"/v1{page}/supports")
         await scenario.unit(1).post(f"/v1{page}/abandonment", expect=403)
@@ -222,35 +232,35 @@ async def test_a_unit_withdraws_its_proposal_until_the_ballot_is_called(
         assert found["status"] == ("withdrawn" if status == 303 else "notice")
 
 
-async def test_proposals_that_collide_name_each_other_and_a_later_day_is_kept(
-    author: Reader,
+async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_saved(
+    author: PortalClient,
 ) -> None:
     today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
     day = str(today + timedelta(days=200))
     form = await form_at(author, f"{NEW}&provision=art_20")
     draft = await form.save({**WORDS, "changes.0.texts.zh": "以后。", "in_force_on": day})
-    assert (await form_at(author, changing(draft))).fields["in_force_on"] == day
-    later = await submitted(author, draft)
+    assert (await form_at(author, edit_path(draft))).fields["in_force_on"] == day
+    later = await submit_draft(author, draft)
     assert later["in_force_on"] == day
     alone = await author.text(page_of(later))
     assert ("it applies from" in alone, "collide" in alone) == (True, False)
-    rival = await submitted(author, await drafted(author, "art_20", "现在。"))
+    rival = await submit_draft(author, await create_draft(author, "art_20", "现在。"))
     for one, other in ((later, rival), (rival, later)):
         assert f'href="/en{page_of(other)}"' in await author.html(page_of(one))
 
 
-async def test_a_text_that_has_changed_since_is_shown_before_it_is_proposed_again(
-    scenario: Scenario, author: Reader
+async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
+    scenario: Scenario, author: PortalClient
 ) -> None:
-    proposal = await submitted(author, await drafted(author, "art_11", "我的写法。"))
-    draft = await drafted(author, "art_11", "我的写法。")
+    proposal = await submit_draft(author, await create_draft(author, "art_11", "我的写法。"))
+    draft = await create_draft(author, "art_11", "我的写法。")
     await scenario.amend("art_11")
     again = f"/proposals?do=new&again={proposal['id']}"
     assert again.replace("&", "&amp;") in await author.html(page_of(proposal))
     assert "Submit the proposal" not in await author.text(page_of(draft))
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
-    for path in (again, changing(draft)):
+    for path in (again, edit_path(draft)):
         form = await (await form_at(author, path)).then()
         assert "Compare: it reads 第1版之后的新条文。" in form.text
-        made = await submitted(author, await form.save({}))
+        made = await submit_draft(author, await form.save({}))
         assert (made["base_version"], made["changes"]) == (2, proposal["changes"])

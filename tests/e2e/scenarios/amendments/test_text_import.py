@@ -16,7 +16,7 @@ from services.portal.words import acts, names
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -46,7 +46,9 @@ def row_of(form: dict[str, str], key: str) -> str:
     return next(name for name, value in form.items() if value == key).removesuffix("key")
 
 
-async def checked(secretary: Reader, text: str, form: dict[str, str] | None = None) -> str:
+async def check_import(
+    secretary: PortalClient, text: str, form: dict[str, str] | None = None
+) -> str:
     sent = {"act": IMPORT, "title.en": "Hauliers' Code", **(form or {}), "text": text}
     return main_of(await secretary.send(PAGE, more="check", **sent))
 
@@ -55,8 +57,8 @@ async def checked(secretary: Reader, text: str, form: dict[str, str] | None = No
 async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """A suite with an imported convention whose text states two rules."""
     async with embedded(postgres) as suite:
-        secretary = Reader(suite, "s", Role.SECRETARY)
-        form = fields_in(await checked(secretary, TEXT))
+        secretary = PortalClient(suite, "s", Role.SECRETARY)
+        form = fields_in(await check_import(secretary, TEXT))
         term, majority = row_of(form, "dispute.answer_term"), row_of(form, "amendment.adoption")
         form |= {f"{term}value.days": "20", f"{term}article": "2", f"{majority}article": "3"}
         form |= {f"{majority}value.numerator": "3", f"{majority}value.denominator": "4"}
@@ -71,30 +73,34 @@ async def scenario(suite: Suite) -> AsyncIterator[Scenario]:
 
 
 @pytest.fixture
-def secretary(suite: Suite) -> Reader:
-    return Reader(suite, "s", Role.SECRETARY)
+def secretary(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "s", Role.SECRETARY)
 
 
-async def test_the_table_sets_rules_that_change_only_with_their_article(secretary: Reader) -> None:
+async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
+    secretary: PortalClient,
+) -> None:
     rules = await secretary.text("/rulebook")
     assert "Answer to the dispute: 20 days Rule 2 · stated in the convention" in rules
     assert "at least 3/4 of the members Rule 3 · stated in the convention" in rules
     assert "at least 1/10 of the members changed by a ballot" in rules
-    again = await checked(secretary, TEXT)
+    again = await check_import(secretary, TEXT)
     assert "dispute.answer_term" not in Markup(again).striptags()
     form = fields_in(again)
     assert form[f"{row_of(form, 'dispute.answer_term')}article"] == "2"
 
 
-async def test_nothing_typed_is_lost_to_a_doubt_or_a_refusal(secretary: Reader) -> None:
-    form = fields_in(await checked(secretary, TEXT))
+async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
+    secretary: PortalClient,
+) -> None:
+    form = fields_in(await check_import(secretary, TEXT))
     days = f"{row_of(form, 'ballot.voting_term')}value.days"
-    doubted = await checked(secretary, f"{form['text']}\n? + Who knows.", form | {days: "0"})
+    doubted = await check_import(secretary, f"{form['text']}\n? + Who knows.", form | {days: "0"})
     assert "Who knows.</q>" in doubted
     assert "remove the question mark" in doubted
     assert "Import now" not in doubted
     form = fields_in(doubted)
-    form = fields_in(await checked(secretary, form["text"].replace("? ", ""), form))
+    form = fields_in(await check_import(secretary, form["text"].replace("? ", ""), form))
     refused = await secretary.send(PAGE, **form)
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
@@ -102,7 +108,7 @@ async def test_nothing_typed_is_lost_to_a_doubt_or_a_refusal(secretary: Reader) 
     assert (form[days], form["text"][-10:]) == ("0", "Who knows.")
 
 
-async def test_an_item_of_an_item_has_its_number_and_can_be_changed(secretary: Reader) -> None:
+async def test_a_nested_item_is_numbered_and_can_be_amended(secretary: PortalClient) -> None:
     assert "(ii) after the trip; Propose a change (b) rest." in await secretary.text("/convention")
     link = "/proposals?do=new&provision=art_1_1_2"
     assert link in unescape(await secretary.html("/convention", "zh"))
@@ -115,11 +121,11 @@ async def test_an_item_of_an_item_has_its_number_and_can_be_changed(secretary: R
 
 
 @pytest.mark.usefixtures("scenario")
-async def test_the_second_officer_reads_the_text_and_what_differs(
-    suite: Suite, secretary: Reader
+async def test_the_approver_sees_the_imported_text_and_its_differences(
+    suite: Suite, secretary: PortalClient
 ) -> None:
-    second = Reader(suite, "r", Role.REGISTRAR)
-    form = fields_in(await checked(secretary, TEXT.replace("rest.", "sleep.")))
+    second = PortalClient(suite, "r", Role.REGISTRAR)
+    form = fields_in(await check_import(secretary, TEXT.replace("rest.", "sleep.")))
     waiting = (await secretary.send(PAGE, **form)).headers["location"].removeprefix("/en")
     page = await second.text(waiting)
     assert "Rule 1 (b) rest. sleep." in page
@@ -128,10 +134,12 @@ async def test_the_second_officer_reads_the_text_and_what_differs(
     await secretary.api.post(f"/v1{waiting}/retraction", expect=200)
 
 
-async def test_no_page_cites_an_article_of_the_reference(suite: Suite, scenario: Scenario) -> None:
+async def test_no_page_cites_an_article_of_the_reference_convention(
+    suite: Suite, scenario: Scenario
+) -> None:
     one, other = scenario.units
-    unit = Reader.of_unit(suite, one)
-    officer = Reader(suite, "o", Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER)
+    unit = PortalClient.of_unit(suite, one)
+    officer = PortalClient(suite, "o", Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER)
     body = {"parties": [other], "text": "The load was too heavy."}
     dispute = await scenario.unit(0).post("/v1/disputes", body, expect=201)
     paths = [page.path for page in ALL_PAGES if "{" not in page.path] + [page_of(dispute)]
@@ -140,5 +148,5 @@ async def test_no_page_cites_an_article_of_the_reference(suite: Suite, scenario:
             page = await reader.answer(path, language)
             assert page.status_code < 500, path
             assert CITED.findall(Markup(main_of(page)).striptags()) == [], path
-    assert "· Rule 2" in await Reader.of_unit(suite, other).text("/agenda")
+    assert "· Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
     assert CITED.findall(str([acts(), names()])) == []

@@ -12,7 +12,7 @@ from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -22,12 +22,12 @@ MEANING = {"provision_id": "art_18", "text": {"zh": "内部分工。"}, "reasons
 EVIDENCE = {"evidence": "登记机关公告"}
 
 
-def saying(key: str, **value: Any) -> dict[str, Any]:
+def rule_change(key: str, **value: Any) -> dict[str, Any]:
     return {**MEANING, "rule_changes": [{"key": key, "value": value}]}
 
 
 def officers_needed(count: int) -> dict[str, Any]:
-    return saying("organ.four_eyes", numerator=count, denominator=2, of="officers")
+    return rule_change("organ.four_eyes", numerator=count, denominator=2, of="officers")
 
 
 async def rule(scenario: Scenario, key: str) -> Any:
@@ -35,7 +35,7 @@ async def rule(scenario: Scenario, key: str) -> Any:
     return next(entry["value"] for entry in entries if entry["key"] == key)
 
 
-async def heard(reader: Caller, kind: str, count: int, about: str = "") -> list[str]:
+async def wait_for_notices(reader: Caller, kind: str, count: int, about: str = "") -> list[str]:
     """Wait for ``count`` notices of a kind, and return their English titles and bodies, oldest first."""
 
     async def found() -> list[Any]:
@@ -50,26 +50,26 @@ async def heard(reader: Caller, kind: str, count: int, about: str = "") -> list[
     return [f"{notice['title']['en']}\n{notice['body']['en']}" for notice in whole]
 
 
-async def test_a_house_rule_changes_when_two_agree_and_members_read_both_values(
+async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_values(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
         secretary, key = scenario.holder(Role.SECRETARY), "dispute.answer_term"
-        kept = await secretary.post("/v1/interpretations", saying(key, days=20), expect=409)
-        assert kept["code"] == "awaits_second_officer"
-        await secretary.agree(kept, expect=403)
+        pending = await secretary.post("/v1/interpretations", rule_change(key, days=20), expect=409)
+        assert pending["code"] == "awaits_second_officer"
+        await secretary.agree(pending, expect=403)
         assert (await rule(scenario, key))["days"] == 30
-        second = Reader(suite, "second", Role.REGISTRAR)
-        page = await second.text(page_of(kept))
+        second = PortalClient(suite, "second", Role.REGISTRAR)
+        page = await second.text(page_of(pending))
         assert all(words in page for words in ("Answer to the dispute", "30 days", "20 days"))
 
-        await second.api.agree(kept)
+        await second.api.agree(pending)
         assert (await rule(scenario, key))["days"] == 20
-        (notice,) = await heard(scenario.unit(A), "amendments.rules.", 1)
+        (notice,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert "Answer to the dispute (Art. 21): “30 days” becomes “20 days”" in notice
 
 
-async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_short(
+async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
@@ -78,15 +78,15 @@ async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_s
         early = {"effective_on": f"{today + timedelta(days=9)}"}
         refused = await secretary.post("/v1/interpretations", officers_needed(1) | early, 409)
         assert refused["earliest_on"] == f"{today + timedelta(days=10)}"
-        kept = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
-        (entered,) = await heard(scenario.unit(A), "amendments.rules.", 1)
+        pending = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
+        (entered,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert entered.startswith("Rules may change")
-        await second.agree(kept)
-        _, decided = await heard(scenario.unit(A), "amendments.rules.", 2)
+        await second.agree(pending)
+        _, decided = await wait_for_notices(scenario.unit(A), "amendments.rules.", 2)
         assert decided.startswith(f"Rules change on {refused['earliest_on']}")
         assert "One officer alone can then decide" in decided
 
-        other = saying("inspection.answer_term", days=35)
+        other = rule_change("inspection.answer_term", days=35)
         await second.agree(await secretary.post("/v1/interpretations", other, expect=409))
         await suite.advance(9)
         assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 2
@@ -94,11 +94,13 @@ async def test_the_rule_of_two_ends_in_public_after_ten_days_that_nothing_cuts_s
         assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 1
 
         await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
-        *_, restored = await heard(scenario.unit(A), "amendments.rules.", 4)
+        *_, restored = await wait_for_notices(scenario.unit(A), "amendments.rules.", 4)
         assert "“no” becomes “yes”" in restored
 
 
-async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -> None:
+async def test_readmission_needs_a_second_officer_without_a_conflict_of_interest(
+    suite: Suite,
+) -> None:
     async with association(suite, 1) as scenario:
         first, unit = (
             scenario.holder(Role.REGISTRAR),
@@ -111,15 +113,15 @@ async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -
         applied = await scenario.as_("stranger").post(
             "/v1/applications", {**body, "particulars": {**names, **person}}, expect=201
         )
-        kept = await first.act(applied, "approval", expect=409)
+        pending = await first.act(applied, "approval", expect=409)
         assert (await first.get(path_of(applied)))["status"] == "submitted"
-        second = Reader(suite, "second", Role.REGISTRAR)
-        assert "x@free.example" in await second.text(page_of(kept))
+        second = PortalClient(suite, "second", Role.REGISTRAR)
+        assert "x@free.example" in await second.text(page_of(pending))
         for concerned in ("stranger", f"dev:{unit['id']}"):
-            refused = await scenario.as_(concerned, Role.REGISTRAR).agree(kept, expect=403)
+            refused = await scenario.as_(concerned, Role.REGISTRAR).agree(pending, expect=403)
             assert refused["code"] == "officer_is_concerned"
 
-        await second.api.agree(kept)
+        await second.api.agree(pending)
         signer = {
             "name": "王强",
             "subject": {"sub": "second"},
@@ -131,7 +133,7 @@ async def test_nobody_brings_back_a_unit_alone_or_for_themselves(suite: Suite) -
         assert signed["member_id"] == unit["id"]
 
 
-async def test_registrars_hear_of_released_acts_and_none_agrees_for_their_own_unit(
+async def test_registrars_are_notified_of_requests_but_cannot_approve_for_own_unit(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
@@ -158,8 +160,10 @@ async def test_registrars_hear_of_released_acts_and_none_agrees_for_their_own_un
             return paths & {path_of(due) for due in agenda["items"]}
 
         assert [await due_for(one) for one in (first, own, second)] == [set(), set(), paths]
-        assert len(await heard(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
-        page = await Reader(suite, "second", Role.REGISTRAR).text("/agenda")
+        assert (
+            len(await wait_for_notices(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
+        )
+        page = await PortalClient(suite, "second", Role.REGISTRAR).text("/agenda")
         assert page.count(f"A second officer must agree: {unit['legal_name_en']}") == 4
 
         for thing, action, body, concerned in waiting:

@@ -8,27 +8,30 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.contracts.amendments import AmendmentsActAdvanced
-from shared.db.mandates import represented_members
+from shared.db.mandates import represented_lookup
 from shared.db.pending import call_authority
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import EVIDENCE, saying
-from tests.support.association import with_convention
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import (
+    EVIDENCE,
+    rule_change,
+)
+from tests.support.association import ensure_convention
 from tests.support.case_stages import REPORTED
-from tests.support.deleting import Office
+from tests.support.deleting import DeletionOffice
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import embedded
 from tests.support.world import a_circular
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 AUTHORITY = "liu@authority.example"
-CALL = partial(call_authority, event=AmendmentsActAdvanced, represented=represented_members())
+CALL = partial(call_authority, event=AmendmentsActAdvanced, represented=represented_lookup())
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
+async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
     officers = f"li@association.example secretary registrar, wang@association.example registrar, {AUTHORITY} authority"
     async with mailbox() as mails:
         with pytest.MonkeyPatch.context() as patch:
@@ -36,11 +39,13 @@ async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
             patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
             patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
             async with embedded(postgres) as suite:
-                await with_convention(suite)
-                yield Office(suite, postgres, mails)
+                await ensure_convention(suite)
+                yield DeletionOffice(suite, postgres, mails)
 
 
-async def test_a_registrar_reads_a_circular_only_while_its_block_waits(office: Office) -> None:
+async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
+    office: DeletionOffice,
+) -> None:
     await office.admit("chief@reader.example")
     secretary, registrar = office.first.api, office.second
     circular = await secretary.post("/v1/circulars", a_circular(), 201)
@@ -63,7 +68,7 @@ async def test_a_registrar_reads_a_circular_only_while_its_block_waits(office: O
     assert await answers() == {404}
 
 
-async def test_an_approver_sees_that_the_author_was_dismissed(office: Office) -> None:
+async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOffice) -> None:
     first, second = office.first.api, office.second.api
     _, unit = await office.admit("chief@dissolved.example")
     new = {
@@ -73,8 +78,10 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: Office) ->
     }
     await second.agree(await first.post("/v1/officers", new, 202))
     await office.suite.advance(1)
-    author = Reader(office.suite, new["account"], Role.SECRETARY, Role.REGISTRAR).api
-    waits = await author.post("/v1/interpretations", saying("inspection.answer_term", days=41), 409)
+    author = PortalClient(office.suite, new["account"], Role.SECRETARY, Role.REGISTRAR).api
+    waits = await author.post(
+        "/v1/interpretations", rule_change("inspection.answer_term", days=41), 409
+    )
     await author.act(await author.get(unit), "dissolution", EVIDENCE)
     (ending,) = await first.pages("/v1/endings")
     act = f"/v1{page_of(waits)}"
@@ -87,7 +94,7 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: Office) ->
     await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
 
 
-async def dismiss(office: Office, account: str) -> None:
+async def dismiss(office: DeletionOffice, account: str) -> None:
     (officer,) = (
         o for o in await office.first.api.pages("/v1/officers") if o["account"] == account
     )
@@ -99,12 +106,14 @@ async def dismiss(office: Office, account: str) -> None:
     await office.second.html(page_of(officer))  # this page reloads the officers immediately
 
 
-async def test_the_authority_gets_email_about_acts_that_only_it_can_approve(office: Office) -> None:
+async def test_the_authority_gets_email_about_requests_that_only_it_can_approve(
+    office: DeletionOffice,
+) -> None:
     chief, _ = await office.admit("chief@reporter.example")
     _, other = await office.admit("chief@reported.example")
     before = len(office.mails.to(AUTHORITY))
     await chief.post("/v1/reports", {"respondent": other.rpartition("/")[2], **REPORTED}, 201)
-    rule = saying("inspection.answer_term", days=42)
+    rule = rule_change("inspection.answer_term", days=42)
     waits = await office.first.api.post("/v1/interpretations", rule, 409)
     assert await office.run("amendments", CALL) == 0, "a colleague can approve it"
     await office.suite.advance(3)

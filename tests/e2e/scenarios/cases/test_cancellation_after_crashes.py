@@ -8,7 +8,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import association, with_convention
+from tests.support.association import association, ensure_convention
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
@@ -24,7 +24,7 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
     postgres: TestPostgres, breakable_rabbit: RabbitNode
 ) -> None:
     async with separate(postgres, breakable_rabbit) as suite:
-        await with_convention(suite)
+        await ensure_convention(suite)
         async with association(suite, members=2) as scenario:
             case, unit = await scenario.case(B), scenario.units[B]
 

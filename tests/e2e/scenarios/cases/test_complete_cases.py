@@ -10,7 +10,7 @@ import pytest_asyncio
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association, with_convention
+from tests.support.association import Scenario, association, ensure_convention
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
@@ -32,7 +32,7 @@ async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> Async
         else separate(postgres, request.getfixturevalue("rabbit"))
     )
     async with running as suite:
-        await with_convention(suite)
+        await ensure_convention(suite)
         yield suite
 
 

@@ -9,7 +9,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -44,7 +44,7 @@ async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) 
         assert (result["measure"], result["member_id"]) == (None, named)
 
 
-async def test_a_cancellation_needs_the_full_hearing_term_and_can_be_annulled(suite: Suite) -> None:
+async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(suite: Suite) -> None:
     """A different officer decides the reconsideration, and the annulment restores the original membership (Art. 23)."""
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.units[D]
@@ -137,7 +137,7 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
         await scenario.do(officer, again, "joining", text="并案。", case_id=opened["case_id"])
 
 
-async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
+async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: Suite) -> None:
     """Only the body names the measure, because the title is also sent by e-mail and to group chats."""
     async with association(suite) as scenario:
         await scenario.decided(await scenario.case(C), "circular")
@@ -156,7 +156,7 @@ async def test_a_decision_is_announced_as_a_decision(suite: Suite) -> None:
         assert body["en"].startswith("Decided: internal circular.")
 
 
-async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleague_does_not(
+async def test_only_representatives_with_cases_scope_see_the_allegation(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:
@@ -165,7 +165,7 @@ async def test_who_handles_cases_finds_the_allegation_on_the_page_and_a_colleagu
             mandate = {"kind": "entrusted", "name": scope, "subject": {"sub": f"{scope}-{unit}"}}
             body = {**mandate, "scopes": [scope]}
             await scenario.unit(C).post(f"/v1/members/{unit}/representatives", body, expect=201)
-            people[scope] = Reader(suite, f"{scope}-{unit}", member=unit)
+            people[scope] = PortalClient(suite, f"{scope}-{unit}", member=unit)
         await scenario.investigated(await scenario.case(C), finding(1))
 
         async def notices() -> Any:
@@ -215,7 +215,7 @@ async def test_the_organ_can_open_a_case_from_a_withdrawn_report(
         assert (await scenario.unit(C).ask("GET", path_of(case))).status_code == 404
 
 
-async def test_another_officer_decides_on_the_only_objection_to_a_refusal(suite: Suite) -> None:
+async def test_refusal_allows_one_objection_which_another_officer_decides(suite: Suite) -> None:
     async with association(suite) as scenario:
         report = await scenario.report(A, C)
         await scenario.do(scenario.officer(1), report, "refusal", text="事实不清。")

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 A, B, C = range(3)
 
 
-async def in_mediation(scenario: Scenario, *others: int) -> dict[str, object]:
+async def start_mediation(scenario: Scenario, *others: int) -> dict[str, object]:
     """File a dispute between unit A and ``others``, move it to mediation and return it."""
     dispute = await scenario.dispute(A, *others)
     for place in (A, *others):
@@ -24,7 +24,7 @@ async def in_mediation(scenario: Scenario, *others: int) -> dict[str, object]:
 
 async def test_a_dispute_continues_after_a_party_withdraws(suite: Suite) -> None:
     async with association(suite) as scenario:
-        dispute = await in_mediation(scenario, B, C)
+        dispute = await start_mediation(scenario, B, C)
         await scenario.do(scenario.unit(C), dispute, "withdrawal", text="另行处理。")
         after = await scenario.do(scenario.unit(A), dispute, "offer", text="各自承担费用。")
         assert after["status"] == "mediation"
@@ -34,7 +34,7 @@ async def test_a_dispute_continues_after_a_party_withdraws(suite: Suite) -> None
         assert settled["status"] == "settled"
 
 
-async def test_a_dispute_ends_if_nothing_happens_in_time(suite: Suite) -> None:
+async def test_unanswered_dispute_ends_after_the_deadline(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(A, B)
         await scenario.days(31)
@@ -46,7 +46,7 @@ async def test_a_dispute_ends_if_nothing_happens_in_time(suite: Suite) -> None:
 async def test_an_offer_to_one_party_settles_the_dispute_in_part(suite: Suite) -> None:
     """The settlement binds only the parties that accepted it."""
     async with association(suite) as scenario:
-        dispute = await in_mediation(scenario, B, C)
+        dispute = await start_mediation(scenario, B, C)
         offer = await scenario.do(
             scenario.unit(A), dispute, "offer", text="我方让步。", to=[scenario.units[B]]
         )

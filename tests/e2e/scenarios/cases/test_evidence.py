@@ -17,11 +17,11 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 A, B, C, D, E = range(5)
 
 
-async def uploaded(caller: Caller, content: bytes = b"%PDF-1.7 ...", query: str = "") -> Any:
+async def upload_document(caller: Caller, content: bytes = b"%PDF-1.7 ...", query: str = "") -> Any:
     return await caller.post(f"/v1/documents{query}", content=content, expect=201)
 
 
-def shown(document: dict[str, Any], title: str = "证据一 Exhibit 1") -> list[dict[str, Any]]:
+def as_exhibits(document: dict[str, Any], title: str = "证据一 Exhibit 1") -> list[dict[str, Any]]:
     """Build the ``documents`` field of a request that attaches this document."""
     return [{"id": document["id"], "title": title}]
 
@@ -31,25 +31,25 @@ async def test_documents_of_a_dispute_cannot_be_used_in_reports(suite: Suite) ->
     async with association(suite) as scenario:
         unit = scenario.unit(A)
         content, older = scenario.units[A].encode(), scenario.units[B].encode()
-        proposal = await uploaded(unit, content)
-        existing = await uploaded(unit, older, "?existing=true")
+        proposal = await upload_document(unit, content)
+        existing = await upload_document(unit, older, "?existing=true")
         dispute = await scenario.dispute(A, B)
-        documents = [*shown(proposal), *shown(existing)]
+        documents = [*as_exhibits(proposal), *as_exhibits(existing)]
         await scenario.do(unit, dispute, "offer", text="方案。", documents=documents)
 
         async def reporting(document: dict[str, Any], expect: int) -> Any:
             allegation = {**CONDUCT, "citation": "第十三条"}
             report = {"respondent": scenario.units[B], "text": TEXT, "allegations": [allegation]}
             return await unit.post(
-                "/v1/reports", {**report, "documents": shown(document)}, expect=expect
+                "/v1/reports", {**report, "documents": as_exhibits(document)}, expect=expect
             )
 
-        for same in (proposal, await uploaded(unit, content)):
+        for same in (proposal, await upload_document(unit, content)):
             assert (await reporting(same, 409))["code"] == "document_of_dispute"
-        await reporting(await uploaded(unit, older), 201)
+        await reporting(await upload_document(unit, older), 201)
         stolen = await scenario.unit(C).post(
             "/v1/disputes",
-            {"parties": [scenario.units[B]], "text": TEXT, "documents": shown(proposal)},
+            {"parties": [scenario.units[B]], "text": TEXT, "documents": as_exhibits(proposal)},
             expect=422,
         )
         assert (stolen["code"], stolen["errors"][0]["pointer"]) == (
@@ -62,14 +62,14 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
     """The respondent sees a document from the report under the title that the officer gave it."""
     async with association(suite) as scenario:
         content = b"SECRET " * 200_000
-        document = await uploaded(scenario.unit(A), content)
+        document = await upload_document(scenario.unit(A), content)
         report = await scenario.unit(A).post(
             "/v1/reports",
             {
                 "respondent": scenario.units[C],
                 "text": TEXT,
                 "allegations": [{**CONDUCT, "citation": "第十三条"}],
-                "documents": shown(document, "A's own title"),
+                "documents": as_exhibits(document, "A's own title"),
             },
             expect=201,
         )
@@ -81,7 +81,7 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
         path = httpx.URL(document["url"]).path
         assert (await scenario.unit(C).ask("GET", path)).status_code == 404
         await scenario.do(
-            scenario.officer(1), case, "service", text="请陈述。", documents=shown(document)
+            scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
         )
         answer = await scenario.unit(C).ask("GET", path, expect=200)
         assert answer.content == content
@@ -130,8 +130,8 @@ async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
             return [len(await scenario.inbox(place)) for place in (A, B, C, D)] == [1, 1, 0, 1]
 
         await eventually(have_notices)
-        document = await uploaded(scenario.unit(D), scenario.units[D].encode())
-        answer = {"text": "自查报告。", "documents": shown(document)}
+        document = await upload_document(scenario.unit(D), scenario.units[D].encode())
+        answer = {"text": "自查报告。", "documents": as_exhibits(document)}
         assessment = await scenario.unit(D).post(answers, answer, expect=201)
         assert (await scenario.unit(D).post(answers, answer, expect=409))["code"] == "done_before"
         assert (await scenario.unit(C).ask("POST", answers, answer)).status_code == 404
@@ -142,7 +142,9 @@ async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
 
         case = await scenario.case(D, source_id=assessment["id"])
         await scenario.take(1, case, "investigator")
-        await scenario.do(officer, case, "service", text="请陈述。", documents=shown(document))
+        await scenario.do(
+            officer, case, "service", text="请陈述。", documents=as_exhibits(document)
+        )
         silent = await officer.get(f"{path_of(inspection)}/unanswered")
         assert {unit["member_id"] for unit in silent["items"]} == {asked[0], asked[1]}
         returned = await scenario.do(officer, assessment, "returning", text="请补充。")
@@ -184,7 +186,7 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
             assert refused["code"] == code
 
 
-async def test_a_person_who_reports_sees_whether_the_report_is_open_and_why_it_was_refused(
+async def test_individual_reporter_sees_report_status_and_refusal(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:

@@ -10,7 +10,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 C, D, E = 2, 3, 4
 
 
-async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
+async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:
@@ -29,16 +29,16 @@ async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
         )
         account, page = f"dev:{scenario.units[E]}", page_of(case)
         for_unit, council = (
-            Reader.of_unit(suite, scenario.units[E]),
-            Reader(suite, account, member="none"),
+            PortalClient.of_unit(suite, scenario.units[E]),
+            PortalClient(suite, account, member="none"),
         )
-        first = Reader(suite, "first", Role.REGISTRAR, Role.CASE_OFFICER)
+        first = PortalClient(suite, "first", Role.REGISTRAR, Role.CASE_OFFICER)
         assert f"only_case={case['id']}" in await first.html(page)
 
         named = {"name": "周理事", "account": account, "only_case": case["id"]}
-        kept = await first.api.ask("POST", "/v1/officers", named)
+        pending = await first.api.ask("POST", "/v1/officers", named)
         assert page not in await for_unit.html("/")
-        await scenario.holder(Role.SECRETARY).agree(kept.json())
+        await scenario.holder(Role.SECRETARY).agree(pending.json())
 
         async def finds_it() -> bool:
             return page in await council.html("/")
@@ -55,8 +55,8 @@ async def test_a_council_member_finds_one_case_on_the_home_page_and_reviews_it(
         assert (await council.api.ask("GET", path_of(case))).status_code == 404
 
 
-async def test_a_calendar_in_which_nothing_is_due_has_an_entry(suite: Suite) -> None:
-    officer = Reader(suite, "idle", Role.BALLOT_OFFICER)
+async def test_calendar_without_deadlines_has_a_placeholder_event(suite: Suite) -> None:
+    officer = PortalClient(suite, "idle", Role.BALLOT_OFFICER)
     made = await officer.send("/agenda", "", calendar="new")
     address = made.text.partition("<code>")[2].partition("</code>")[0]
     (entry,) = Calendar.from_ical((await suite.http.get(address)).text).walk("VEVENT")

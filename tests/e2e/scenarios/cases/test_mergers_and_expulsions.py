@@ -11,7 +11,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -22,7 +22,7 @@ EVIDENCE = {"evidence": "市场监管局第7号"}
 ANNULLED: dict[str, Any] = {"outcome": "annulled", "cancellation": "never_ceased"}
 
 
-async def merged(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Matter:
+async def merge_respondent(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Matter:
     """Merge ``unit`` into ``buyer``, wait until the buyer is the case's respondent, and return the termination."""
     registrar = scenario.holder(Role.REGISTRAR)
     member = await registrar.get(f"/v1/members/{scenario.units[unit]}")
@@ -32,11 +32,11 @@ async def merged(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Mat
     ending: Matter = (await registrar.pages("/v1/endings"))[0]
     await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
     await scenario.days(12)
-    await answers(scenario, case, buyer)
+    await wait_for_respondent(scenario, case, buyer)
     return ending
 
 
-async def answers(scenario: Scenario, case: Matter, place: int) -> None:
+async def wait_for_respondent(scenario: Scenario, case: Matter, place: int) -> None:
     async def is_respondent() -> bool:
         parts = (await scenario.officer(3).get(path_of(case)))["participants"]
         return [p["member_id"] for p in parts if p["member_id"] and not p["until"]] == [
@@ -46,14 +46,14 @@ async def answers(scenario: Scenario, case: Matter, place: int) -> None:
     await eventually(is_respondent)
 
 
-async def grounds(scenario: Scenario, place: int) -> list[str | None]:
+async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None]:
     history = await scenario.holder(Role.REGISTRAR).get(
         f"/v1/members/{scenario.units[place]}/history"
     )
     return [period["ground_case_id"] for period in history["periods"]]
 
 
-async def effects(scenario: Scenario, case: Matter, *expected: str) -> None:
+async def wait_for_effects(scenario: Scenario, case: Matter, *expected: str) -> None:
     async def are_entered() -> bool:
         docket = await scenario.docket(scenario.officer(3), case)
         return [e["details"]["outcome"] for e in docket if e["action"] == "effect"] == [*expected]
@@ -61,32 +61,32 @@ async def effects(scenario: Scenario, case: Matter, *expected: str) -> None:
     await eventually(are_entered)
 
 
-async def to_decide(scenario: Scenario, *cases: Matter) -> None:
+async def prepare_for_decision(scenario: Scenario, *cases: Matter) -> None:
     for case in cases:
         await scenario.investigated(case, intended="cancellation")
         await scenario.take(2, case, "decider")
     await scenario.days(HEARING_DAYS)
 
 
-async def expelled_later(scenario: Scenario, case: Matter) -> None:
-    await to_decide(scenario, case)
+async def decide_deferred_cancellation(scenario: Scenario, case: Matter) -> None:
+    await prepare_for_decision(scenario, case)
     day = (await scenario.officer(2).get(path_of(case)))["proposed_effective_on"]
     await scenario.do(
         scenario.officer(2), case, "decision", measure="cancellation", effective_on=day, **STATEMENT
     )
 
 
-async def asked(scenario: Scenario, case: Matter) -> None:
+async def start_reconsideration(scenario: Scenario, case: Matter) -> None:
     await scenario.do(scenario.unit(A), case, "reconsideration-request", complete=True, **STATEMENT)
     await scenario.take(4, case, "reviewer")
 
 
-async def test_each_buyer_is_heard_and_none_is_named_or_expelled(suite: Suite) -> None:
+async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
         case = await scenario.case(A)
-        await to_decide(scenario, case)
+        await prepare_for_decision(scenario, case)
         for unit, buyer in ((A, B), (B, C)):
-            await merged(scenario, case, unit, buyer)
+            await merge_respondent(scenario, case, unit, buyer)
             early = await scenario.do(
                 scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
             )
@@ -96,7 +96,7 @@ async def test_each_buyer_is_heard_and_none_is_named_or_expelled(suite: Suite) -
         await scenario.do(
             scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
         )
-        await effects(scenario, case, "moot")
+        await wait_for_effects(scenario, case, "moot")
         for buyer in (B, C):
             name = (await scenario.public().get(f"/v1/members/{scenario.units[buyer]}"))[
                 "legal_name_zh"
@@ -114,35 +114,35 @@ async def test_each_buyer_is_heard_and_none_is_named_or_expelled(suite: Suite) -
             scenario.units[A],
             True,
         )
-        assert await grounds(scenario, C) == [None]
+        assert await cancelling_case_ids(scenario, C) == [None]
         pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
         assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
         await scenario.days(1)
         assert "cancellation of the membership" not in str(await scenario.inbox(C))
 
 
-async def test_a_unit_answers_again_when_its_merger_is_reversed(suite: Suite) -> None:
+async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         case = await scenario.case(A)
         await scenario.take(1, case, "investigator")
         await scenario.do(scenario.officer(1), case, "service", **STATEMENT)
-        ending = await merged(scenario, case, A, B)
+        ending = await merge_respondent(scenario, case, A, B)
         await scenario.do(scenario.unit(B), case, "response", complete=True, **STATEMENT)
         await scenario.holder(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-        await answers(scenario, case, A)
+        await wait_for_respondent(scenario, case, A)
         found: dict[str, Any] = {"findings": [finding(1)], "intended": None, **STATEMENT}
         early = await scenario.do(scenario.officer(1), case, "findings", 409, **found)
         assert early["code"] == "not_heard_yet"
         assert (await scenario.unit(B).get(path_of(case)))["allowed_actions"] == []
-        await merged(scenario, case, A, B)
+        await merge_respondent(scenario, case, A, B)
 
 
-async def test_the_page_proposes_the_day_after_the_last_day_to_ask(suite: Suite) -> None:
+async def test_default_effective_date_is_day_after_reconsideration_deadline(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         case = await scenario.case(A)
-        await to_decide(scenario, case)
-        decider = Reader(suite, f"officer-2-{scenario.units[A]}", Role.CASE_OFFICER)
+        await prepare_for_decision(scenario, case)
+        decider = PortalClient(suite, f"officer-2-{scenario.units[A]}", Role.CASE_OFFICER)
         page = await decider.html(f"{page_of(case)}?do=decision")
         (day,) = re.findall(r'name="effective_on"[^>]*value="([\d-]+)"', page)
         act = f"POST {path_of(case).removeprefix('/v1/')}/decision"
@@ -154,25 +154,27 @@ async def test_the_page_proposes_the_day_after_the_last_day_to_ask(suite: Suite)
 
 
 @pytest.mark.parametrize("outcome", [{"outcome": "confirmed"}, ANNULLED], ids=str)
-async def test_a_cancellation_whose_day_has_not_come_waits_for_its_reconsideration(
+async def test_deferred_cancellation_waits_for_pending_reconsideration(
     suite: Suite, outcome: dict[str, Any]
 ) -> None:
     async with association(suite, 1) as scenario:
         case = await scenario.case(A)
-        await expelled_later(scenario, case)
+        await decide_deferred_cancellation(scenario, case)
         await scenario.days(15)
-        await asked(scenario, case)
+        await start_reconsideration(scenario, case)
         await scenario.days(5)
-        assert await grounds(scenario, A) == [None]
+        assert await cancelling_case_ids(scenario, A) == [None]
         await scenario.do(scenario.officer(4), case, "reconsideration", **outcome, **STATEMENT)
         await scenario.days(1)
-        assert await grounds(scenario, A) == [None if outcome is ANNULLED else case["id"]]
+        assert await cancelling_case_ids(scenario, A) == [
+            None if outcome is ANNULLED else case["id"]
+        ]
 
 
-async def test_the_day_of_a_cancellation_moves_with_the_last_day_to_ask(suite: Suite) -> None:
+async def test_extending_reconsideration_deadline_postpones_the_cancellation(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         case, term = await scenario.case(A), "violation.reconsideration_term"
-        await expelled_later(scenario, case)
+        await decide_deferred_cancellation(scenario, case)
         terms = (await scenario.unit(A).get(path_of(case)))["deadlines"]
         (last_day,) = (date.fromisoformat(t["due_on"]) for t in terms if t["rule"] == term)
         until = str(last_day + timedelta(days=10))
@@ -180,49 +182,49 @@ async def test_the_day_of_a_cancellation_moves_with_the_last_day_to_ask(suite: S
             scenario.officer(3), case, "extension", deadline=term, until=until, **STATEMENT
         )
         await scenario.days(25)
-        assert await grounds(scenario, A) == [None]
+        assert await cancelling_case_ids(scenario, A) == [None]
         await scenario.days(1)
-        assert await grounds(scenario, A) == [case["id"]]
+        assert await cancelling_case_ids(scenario, A) == [case["id"]]
 
 
-async def test_the_second_cancellation_counts_when_the_first_is_annulled(suite: Suite) -> None:
+async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         first, second, minor = [await scenario.case(A) for _ in range(3)]
-        await to_decide(scenario, first, second, minor)
+        await prepare_for_decision(scenario, first, second, minor)
         await scenario.do(scenario.officer(2), minor, "decision", measure="circular", **STATEMENT)
         for case, effect in ((first, "ended"), (second, "moot")):
             await scenario.do(
                 scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
             )
-            await effects(scenario, case, effect)
+            await wait_for_effects(scenario, case, effect)
         await scenario.do(scenario.officer(2), second, "publication", text={"zh": "违反第十三条。"})
-        await asked(scenario, first)
+        await start_reconsideration(scenario, first)
         await scenario.do(scenario.officer(4), first, "reconsideration", **ANNULLED, **STATEMENT)
-        await effects(scenario, second, "moot", "ended")
-        assert await grounds(scenario, A) == [second["id"]]
+        await wait_for_effects(scenario, second, "moot", "ended")
+        assert await cancelling_case_ids(scenario, A) == [second["id"]]
         result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
         assert (result["edition"], result["measure"]) == (2, "cancellation")
         assert (await scenario.officer(2).get(f"{path_of(minor)}/standing"))[
             "measure"
         ] == "circular"
-        await asked(scenario, second)
+        await start_reconsideration(scenario, second)
         await scenario.do(scenario.officer(4), second, "reconsideration", **ANNULLED, **STATEMENT)
         await scenario.days(1)
-        assert await grounds(scenario, A) == [None]
+        assert await cancelling_case_ids(scenario, A) == [None]
 
 
 async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         first, second = [await scenario.case(A) for _ in range(2)]
-        await to_decide(scenario, first, second)
+        await prepare_for_decision(scenario, first, second)
         for case, effect in ((first, "ended"), (second, "moot")):
             await scenario.do(
                 scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
             )
-            await effects(scenario, case, effect)
+            await wait_for_effects(scenario, case, effect)
         await scenario.do(scenario.officer(2), second, "publication", text={"zh": "违反第十三条。"})
         result = (await scenario.unit(B).get("/v1/case-results"))["items"][0]
         assert (result["left_before_cancellation"], result["already_expelled"]) == (False, True)
-        page = await Reader.of_unit(suite, scenario.units[B]).text(page_of(result))
+        page = await PortalClient.of_unit(suite, scenario.units[B]).text(page_of(result))
         assert "already expelled" in page
         assert "had left" not in page

@@ -9,24 +9,24 @@ from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
 STATEMENT: dict[str, Any] = {"text": "理由。"}
-HEARD = {**STATEMENT, "complete": True}
+COMPLETE_STATEMENT = {**STATEMENT, "complete": True}
 CHANGED = {**STATEMENT, "outcome": "replaced"}
 
 
-async def published(scenario: Any, case: Any) -> Any:
+async def publish_result(scenario: Any, case: Any) -> Any:
     """Publish the ruling and return the result as a member sees it."""
     await scenario.do(scenario.officer(3), case, "publication", text={"zh": STATEMENT["text"]})
     return (await scenario.unit(A).get("/v1/case-results"))["items"][0]
 
 
-def found_in(result: Any) -> list[tuple[str, bool]]:
+def findings_of(result: Any) -> list[tuple[str, bool]]:
     return [(one["provision"], one["is_breach"]) for one in result["findings"]]
 
 
@@ -36,35 +36,35 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         opening = {**STATEMENT, "respondent": scenario.units[B], "allegations": alleged}
         case = await scenario.officer(3).post("/v1/violation-cases", opening, expect=201)
         await scenario.investigated(case, finding(1), finding(2), finding(3))
-        await scenario.do(scenario.unit(B), case, "response", **HEARD)
+        await scenario.do(scenario.unit(B), case, "response", **COMPLETE_STATEMENT)
         await scenario.take(2, case, "decider")
         decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
         await scenario.do(scenario.officer(2), case, "decision", **decision)
-        await published(scenario, case)
-        await scenario.do(scenario.unit(B), case, "reconsideration-request", **HEARD)
+        await publish_result(scenario, case)
+        await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
         await scenario.do(scenario.officer(3), case, "reopening", expect=409, **STATEMENT)
         await scenario.take(4, case, "reviewer")
         reviewer, dropped = scenario.officer(4), [finding(2, breach=False)]
         unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
         await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
         await scenario.do(reviewer, case, "reconsideration", **CHANGED, findings=dropped)
-        result = await published(scenario, case)
+        result = await publish_result(scenario, case)
         assert (result["measure"], result["provisions"]) == ("circular", ["art_13"])
         editions = await scenario.unit(A).get(f"/v1/case-results/{result['number']}/editions")
-        assert [found_in(edition) for edition in editions["items"]] == [
+        assert [findings_of(edition) for edition in editions["items"]] == [
             [("art_11", False), ("art_12", False), ("art_13", True)],
             [("art_11", False), ("art_12", True), ("art_13", True)],
         ]
         await scenario.unit(A).get(f"/v1{page_of(case)}/standing", expect=404)
 
 
-async def test_two_officers_put_a_wrong_article_right_after_they_heard_the_unit(
+async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
     suite: Suite,
 ) -> None:
     async with association(suite) as scenario:
         case, member = await scenario.case(C), scenario.unit(A)
         await scenario.decided(case, "circular")
-        wrong = await published(scenario, case)
+        wrong = await publish_result(scenario, case)
         await scenario.do(scenario.officer(5), case, "reopening", **STATEMENT)
         assert await member.get(f"/v1/case-results/{wrong['number']}") == wrong
         take = {"capacity": "reviewer", "no_conflict": True}
@@ -83,21 +83,21 @@ async def test_two_officers_put_a_wrong_article_right_after_they_heard_the_unit(
             )
 
         assert (await name("art_9", 409))["code"] == "not_heard_yet"
-        await scenario.do(scenario.unit(C), case, "response", **HEARD)
+        await scenario.do(scenario.unit(C), case, "response", **COMPLETE_STATEMENT)
         assert (await name("art_99", 422))["code"] == "unknown_provision"
         await name("art_9", 200)
-        result = await published(scenario, case)
-        assert (result["edition"], found_in(result)) == (2, [("art_9", True)])
+        result = await publish_result(scenario, case)
+        assert (result["edition"], findings_of(result)) == (2, [("art_9", True)])
         for provision, is_listed in (("art_9", True), ("art_13", False)):
             listed = (await member.get(f"/v1/case-results?provision={provision}"))["items"]
             assert (result in listed) is is_listed
         counted = (await member.get("/v1/case-results/statistics"))["provisions"]
         assert "art_9" in [row["provision"] for row in counted]
-        page = await Reader.of_unit(suite, scenario.units[C]).text(page_of(case))
+        page = await PortalClient.of_unit(suite, scenario.units[C]).text(page_of(case))
         assert "Reopen the case" in page
 
 
-async def test_a_unit_can_ask_once_more_after_a_reopening_has_expelled_it(suite: Suite) -> None:
+async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite: Suite) -> None:
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.unit(D)
 
@@ -111,25 +111,25 @@ async def test_a_unit_can_ask_once_more_after_a_reopening_has_expelled_it(suite:
             await scenario.do(scenario.officer(by), case, "reconsideration", **STATEMENT, **payload)
 
         await scenario.decided(case, "circular")
-        await scenario.do(unit, case, "reconsideration-request", **HEARD)
+        await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
         await review(4, outcome="confirmed")
         await scenario.do(scenario.officer(2), case, "reopening", **STATEMENT)
         await scenario.do(scenario.officer(4), case, "reconsideration", expect=403, **CHANGED)
         await scenario.days(16)
         await review(5, outcome="replaced", measure="cancellation")
         await eventually(lambda: has_ending("cancelled"))
-        await scenario.do(unit, case, "reconsideration-request", **HEARD)
+        await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
         await review(6, outcome="annulled", cancellation="never_ceased")
         await eventually(lambda: has_ending(None))
-        await scenario.do(unit, case, "reconsideration-request", expect=409, **HEARD)
-        result = await published(scenario, case)
-        page = await Reader.of_unit(suite, scenario.units[A]).text(
+        await scenario.do(unit, case, "reconsideration-request", expect=409, **COMPLETE_STATEMENT)
+        result = await publish_result(scenario, case)
+        page = await PortalClient.of_unit(suite, scenario.units[A]).text(
             f"/case-results/{result['number']}"
         )
         assert "No breach was found." in page
 
 
-async def test_one_officer_does_not_hold_up_a_cancellation_by_a_reopening(suite: Suite) -> None:
+async def test_reopening_by_one_officer_does_not_delay_a_cancellation(suite: Suite) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(E)
         await scenario.investigated(case)
@@ -146,4 +146,4 @@ async def test_one_officer_does_not_hold_up_a_cancellation_by_a_reopening(suite:
 
         await eventually(has_ended)
         assert reopened["status"] == "reconsideration"
-        await scenario.do(scenario.unit(E), case, "reconsideration-request", **HEARD)
+        await scenario.do(scenario.unit(E), case, "reconsideration-request", **COMPLETE_STATEMENT)

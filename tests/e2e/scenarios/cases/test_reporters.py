@@ -8,7 +8,7 @@ import pytest
 from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -23,14 +23,14 @@ def complaint(scenario: Scenario) -> dict[str, Any]:
     return {"respondent": scenario.units[C], "text": "请调查。", "allegations": alleged}
 
 
-async def case_of(scenario: Scenario, report: dict[str, Any]) -> dict[str, Any]:
+async def open_case(scenario: Scenario, report: dict[str, Any]) -> dict[str, Any]:
     officer = scenario.officer(3)
     opened = await scenario.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
     case: dict[str, Any] = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
     return case
 
 
-async def posted(officer: Reader, page: str) -> str:
+async def post_letter(officer: PortalClient, page: str) -> str:
     """Open the report's only unsent letter, mark it as posted, and return its text."""
     assert TO_PRINT in await officer.text("/")
     letter = re.findall(rf"{page}/letters/\d+", await officer.html(page))[-1]
@@ -43,7 +43,7 @@ async def posted(officer: Reader, page: str) -> str:
 
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
-        officer = Reader(suite, "front desk", Role.CASE_OFFICER)
+        officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
         assert "sender.name" in await officer.html("/reports?do=new&by_post=yes")
         form = {f"allegations.0.{name}": value for name, value in CONDUCT.items()}
         form |= {"respondent": scenario.units[C], "text": "请调查。", "sender.name": NAME}
@@ -54,18 +54,18 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         page = entered.headers["location"].removeprefix("/en")
         act, report = f"POST {page[1:]}", await officer.api.get(f"/v1{page}")
         await officer.done(page, f"{act}/sender", name=NAME, postal_address=f"北京市\n{STREET}")
-        receipt = await posted(officer, page)
+        receipt = await post_letter(officer, page)
         assert all(words in receipt for words in (NAME, STREET, "We decide by"))
         # The report is still on the home page because it is undecided.
         assert page in await officer.html("/")
 
         asked = f"{NAME}女士，是哪一天？"
         await officer.upload(page, f"{act}/question", b"%PDF-1.7", "documents", text=asked)
-        assert re.search(rf"{asked} ?Enclosed: documents", await posted(officer, page))
+        assert re.search(rf"{asked} ?Enclosed: documents", await post_letter(officer, page))
         await officer.done(page, f"{act}/response", text="来电：六月三日。")
         assert TO_PRINT not in await officer.text("/")
 
-        case = await case_of(scenario, report)
+        case = await open_case(scenario, report)
         await scenario.take(1, case, "investigator")
         for secret in (NAME, STREET):
             refused = await scenario.do(
@@ -80,7 +80,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await scenario.take(2, case, "decider")
         await scenario.do(scenario.officer(2), case, "decision", text="通报。", measure="circular")
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "通报。"})
-        answer = await posted(officer, page)
+        answer = await post_letter(officer, page)
         assert "broke the convention. The provisions that it broke: Art" in answer
         assert "circular" not in answer
 
@@ -92,20 +92,20 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
             scenario.officer(4), case, "reconsideration", text="撤销。", outcome="annulled"
         )
         await scenario.do(scenario.officer(4), case, "publication", text={"zh": "撤销。"})
-        again = await posted(officer, page)
+        again = await post_letter(officer, page)
         assert "replaces our earlier answer" in again
         assert "found no breach" in again
-        respondent = Reader.of_unit(suite, scenario.units[C])
+        respondent = PortalClient.of_unit(suite, scenario.units[C])
         assert STREET not in await respondent.html(page_of(case))
         assert (await respondent.api.ask("GET", f"/v1{page}/letters")).status_code == 404
 
 
 @pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])
-async def test_a_person_is_asked_and_learns_that_a_settled_case_clears_nobody(
+async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
     suite: Suite, roles: tuple[Role, ...]
 ) -> None:
     async with association(suite) as scenario:
-        person = Reader(suite, f"wang{len(roles)}@home.example", *roles)
+        person = PortalClient(suite, f"wang{len(roles)}@home.example", *roles)
         report = await person.api.post("/v1/reports", complaint(scenario), expect=201)
         page, officer = page_of(report), scenario.officer(1)
         await scenario.do(officer, report, "question", text="有合同吗？")
@@ -117,9 +117,9 @@ async def test_a_person_is_asked_and_learns_that_a_settled_case_clears_nobody(
         assert "Answer a question" not in await person.text("/")
         assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
 
-        case = await case_of(scenario, report)
+        case = await open_case(scenario, report)
         second = await scenario.report(0, C)
-        screener = Reader(suite, "screener", Role.CASE_OFFICER)
+        screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
         assert "A case about this unit is open" in await screener.text(page_of(second))
         await scenario.take(1, case, "investigator")
         await scenario.do(officer, case, "service", text="请陈述意见。")
@@ -128,7 +128,9 @@ async def test_a_person_is_asked_and_learns_that_a_settled_case_clears_nobody(
         answer = await person.text(page)
         assert "has not said whether the member broke" in answer
         assert ("Read the result" in answer) == bool(roles)
-        assert "not cleared" in await Reader.of_unit(suite, scenario.units[0]).text("/case-results")
+        assert "not cleared" in await PortalClient.of_unit(suite, scenario.units[0]).text(
+            "/case-results"
+        )
         counts = (await officer.get("/v1/case-results/statistics"))["without_breach"]
         figures = (await scenario.holder(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
         (ended,) = (one["count"] for one in counts if one["verdict"] == "discontinued")

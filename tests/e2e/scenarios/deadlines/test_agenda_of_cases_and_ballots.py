@@ -16,12 +16,14 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 A, B, C, D, E = range(5)
 MEMBERS = 12  # Enough members that a single one cannot call a ballot.
-LATE = timedelta(seconds=30)  # Tolerance for the delay of timers and events on a slow machine.
+TIME_TOLERANCE = timedelta(
+    seconds=30
+)  # Tolerance for the delay of timers and events on a slow machine.
 
-Act = tuple[str, str, datetime]
+AutomaticAction = tuple[str, str, datetime]
 """An automatic action: the resource's path, the action's name and its time."""
 
-OF_NOTICES = {
+ACTION_BY_NOTICE_KIND = {
     "opened": "opening",
     "decided": "close",
     "ended": "lapse",
@@ -31,22 +33,24 @@ OF_NOTICES = {
 }
 
 
-async def test_the_next_90_days_are_as_listed_if_nobody_acts(suite: Suite) -> None:
+async def test_agenda_matches_the_automatic_actions_of_the_next_90_days(suite: Suite) -> None:
     async with association(suite, MEMBERS) as scenario:
-        matters = await begin_everything(scenario)
+        matters = await start_all_deadlines(scenario)
         readers = [scenario.holder(Role.SECRETARY), scenario.officer(1), scenario.mediator(1)]
         readers += [scenario.unit(place) for place in range(MEMBERS)]
         began = datetime.fromisoformat((await readers[0].get("/v1/test-clock"))["now"])
-        until, listed = await listed_for(readers)
+        until, listed = await scheduled_actions(readers)
         await scenario.days(91)
-        happened = await entries_of(scenario, matters, began) | await notices_of(scenario, began)
-        happened = {act for act in happened if act[2] < until + LATE}
+        happened = await docket_actions(scenario, matters, began) | await notified_actions(
+            scenario, began
+        )
+        happened = {act for act in happened if act[2] < until + TIME_TOLERANCE}
         assert len(listed) > 20
         assert unmatched(happened, listed) == set()
         assert unmatched(listed, happened) == set()
 
 
-async def begin_everything(scenario: Scenario) -> list[dict[str, Any]]:
+async def start_all_deadlines(scenario: Scenario) -> list[dict[str, Any]]:
     """Create a matter in each stage that has a deadline and a proposal in each ballot stage. Return the matters."""
     secretary, decider = scenario.holder(Role.SECRETARY), scenario.officer(2)
     adopted = await propose(scenario, secretary, "art_5")
@@ -87,9 +91,9 @@ async def propose(scenario: Scenario, caller: Caller, provision: str) -> str:
     return f"proposals/{(await caller.post('/v1/proposals', draft, expect=201))['id']}"
 
 
-async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
+async def scheduled_actions(readers: list[Caller]) -> tuple[datetime, set[AutomaticAction]]:
     """Return the end of the agenda period and the automatic actions on the agenda of any of ``readers``."""
-    until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
+    until, listed = datetime.max.replace(tzinfo=UTC), set[AutomaticAction]()
     for reader in readers:
         for service in ("cases", "amendments"):
             answer = await reader.ask("GET", f"/v1/{service}-agenda?days=90")
@@ -107,11 +111,11 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
     return until, {act for act in listed if act[2] <= until}
 
 
-async def entries_of(
+async def docket_actions(
     scenario: Scenario, matters: list[dict[str, Any]], began: datetime
-) -> set[Act]:
+) -> set[AutomaticAction]:
     """Return the docket entries that the service has created automatically since ``began``."""
-    found = set[Act]()
+    found = set[AutomaticAction]()
     for matter in matters:
         for caller in (scenario.officer(1), *map(scenario.unit, (A, B, C, D, E))):
             answer = await caller.ask("GET", f"{path_of(matter)}/docket?limit=200")
@@ -122,24 +126,24 @@ async def entries_of(
     return found
 
 
-async def notices_of(scenario: Scenario, began: datetime) -> set[Act]:
+async def notified_actions(scenario: Scenario, began: datetime) -> set[AutomaticAction]:
     """Return the proposal actions that a member or the secretary has been notified of since ``began``."""
-    found = set[Act]()
+    found = set[AutomaticAction]()
     for reader in (scenario.unit(A), scenario.holder(Role.SECRETARY)):
         for notice in (await reader.get("/v1/inbox?limit=200"))["items"]:
             at = datetime.fromisoformat(notice["issued_at"])
             _, about, what, *_ = notice["kind"].split(".")
             if about == "proposal" and at > began:
                 path = re.sub(r".*/v1/", "", notice["link"])
-                found.add((path, OF_NOTICES[what], at))
+                found.add((path, ACTION_BY_NOTICE_KIND[what], at))
     return found
 
 
-def unmatched(acts: set[Act], others: set[Act]) -> set[Act]:
+def unmatched(acts: set[AutomaticAction], others: set[AutomaticAction]) -> set[AutomaticAction]:
     """Return the items of ``acts`` that have no match in ``others``."""
-    return {a for a in acts if not any(same(a, b) for b in others)}
+    return {a for a in acts if not any(is_same_action(a, b) for b in others)}
 
 
-def same(a: Act, b: Act) -> bool:
+def is_same_action(a: AutomaticAction, b: AutomaticAction) -> bool:
     """Check whether two actions match, allowing for the delay of timers and events."""
-    return a[:2] == b[:2] and abs(a[2] - b[2]) < LATE
+    return a[:2] == b[:2] and abs(a[2] - b[2]) < TIME_TOLERANCE

@@ -8,10 +8,13 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import Act, unmatched
+from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
+    AutomaticAction,
+    unmatched,
+)
 from tests.support.association import Scenario, association
 from tests.support.topologies import Suite
-from tests.support.world import completed
+from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -20,9 +23,9 @@ IDENTIFIERS = "91110108QTY458N227", "91110108K8PBRNYTP7"
 AGENDAS = "membership-agenda", "notifications-agenda"
 
 
-async def test_the_register_and_circulars_do_what_is_listed_if_nobody_acts(suite: Suite) -> None:
+async def test_register_and_circular_agendas_match_the_automatic_actions(suite: Suite) -> None:
     async with association(suite, 4) as scenario:
-        applications, circulars = await begin_everything(scenario)
+        applications, circulars = await start_all_deadlines(scenario)
         readers = [
             scenario.holder(Role.REGISTRAR),
             scenario.holder(Role.SECRETARY),
@@ -30,7 +33,7 @@ async def test_the_register_and_circulars_do_what_is_listed_if_nobody_acts(suite
         ]
         readers += map(scenario.unit, range(4))
         began = await now_of(scenario)
-        until, listed = await listed_for(readers)
+        until, listed = await scheduled_actions(readers)
         await scenario.days(91)
         happened = {
             *await changes_of(scenario, applications, circulars),
@@ -53,13 +56,13 @@ async def now_of(scenario: Scenario) -> datetime:
     return datetime.fromisoformat((await scenario.person().get("/v1/test-clock"))["now"])
 
 
-async def begin_everything(scenario: Scenario) -> tuple[list[Any], list[Any]]:
+async def start_all_deadlines(scenario: Scenario) -> tuple[list[Any], list[Any]]:
     """Set up every kind of automatic action in the two services. Return the applications and the circulars."""
     registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
     today = (await now_of(scenario)).date()
     applications = []
     for identifier in IDENTIFIERS:
-        body = {**completed(f"person-{scenario.units[0]}"), "identifier": identifier}
+        body = {**application_fields(f"person-{scenario.units[0]}"), "identifier": identifier}
         applications.append(await scenario.person().post("/v1/applications", body, expect=201))
     await registrar.post(f"{path_of(applications[0])}/approval", headers={"If-Match": "*"})
 
@@ -96,9 +99,9 @@ async def begin_everything(scenario: Scenario) -> tuple[list[Any], list[Any]]:
     return applications, circulars
 
 
-async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
+async def scheduled_actions(readers: list[Caller]) -> tuple[datetime, set[AutomaticAction]]:
     """Return the end of the agenda period and the automatic actions on the agenda of any of ``readers``."""
-    until, listed = datetime.max.replace(tzinfo=UTC), set[Act]()
+    until, listed = datetime.max.replace(tzinfo=UTC), set[AutomaticAction]()
     for reader in readers:
         for agenda in AGENDAS:
             answer = await reader.ask("GET", f"/v1/{agenda}?days=90")
@@ -115,10 +118,12 @@ async def listed_for(readers: list[Caller]) -> tuple[datetime, set[Act]]:
     return until, {act for act in listed if act[2] <= until}
 
 
-async def changes_of(scenario: Scenario, applications: list[Any], circulars: list[Any]) -> set[Act]:
+async def changes_of(
+    scenario: Scenario, applications: list[Any], circulars: list[Any]
+) -> set[AutomaticAction]:
     """Return the last change to each of the scenario's resources. All of these changes were automatic."""
     registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
-    found = set[Act]()
+    found = set[AutomaticAction]()
     for application in applications:
         shown = await registrar.get(path_of(application))
         if shown["status"] == "closed":
@@ -142,9 +147,9 @@ async def changes_of(scenario: Scenario, applications: list[Any], circulars: lis
     return found
 
 
-async def reminders_of(scenario: Scenario, began: datetime) -> set[Act]:
+async def reminders_of(scenario: Scenario, began: datetime) -> set[AutomaticAction]:
     """Return the acknowledgement reminders that one unit has received since ``began``."""
-    found = set[Act]()
+    found = set[AutomaticAction]()
     for notice in (await scenario.unit(STAYS).get("/v1/inbox?limit=200"))["items"]:
         at = datetime.fromisoformat(notice["issued_at"])
         if at > began and "acknowledgement_due" in notice["kind"]:

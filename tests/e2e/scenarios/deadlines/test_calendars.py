@@ -17,7 +17,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 A, B = range(2)
 
 
-async def test_a_member_subscribes_to_its_last_days(suite: Suite) -> None:
+async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(A, B)
         base = (await scenario.unit(A).get("/v1/convention"))["version"]["version"]

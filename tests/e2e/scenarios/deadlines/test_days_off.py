@@ -8,17 +8,17 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import (
-    heard,
     rule,
-    saying,
+    rule_change,
+    wait_for_notices,
 )
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import propose
 from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
-from tests.support.world import completed
+from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -30,18 +30,18 @@ SERVICES = ("cases", "amendments", "membership", "notifications")
 
 async def set_rule(scenario: Scenario, key: str, days: int) -> None:
     if (await rule(scenario, key))["days"] != days:
-        kept = await scenario.holder(Role.SECRETARY).post(
-            "/v1/interpretations", saying(key, days=days), expect=409
+        pending = await scenario.holder(Role.SECRETARY).post(
+            "/v1/interpretations", rule_change(key, days=days), expect=409
         )
-        await scenario.holder(Role.REGISTRAR).agree(kept)
+        await scenario.holder(Role.REGISTRAR).agree(pending)
 
 
-async def enter(scenario: Scenario, **body: Any) -> None:
-    kept = await scenario.holder(Role.SECRETARY).post("/v1/days-off", body, expect=202)
-    await scenario.holder(Role.REGISTRAR).agree(kept)
+async def record_days_off(scenario: Scenario, **body: Any) -> None:
+    pending = await scenario.holder(Role.SECRETARY).post("/v1/days-off", body, expect=202)
+    await scenario.holder(Role.REGISTRAR).agree(pending)
 
 
-async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
+async def running_deadlines(readers: list[Caller]) -> dict[tuple[str, str], date]:
     """Return the running deadlines that any of ``readers`` sees, keyed by rule and resource URL."""
     found = {}
     for reader in readers:
@@ -53,7 +53,7 @@ async def last_days(readers: list[Caller]) -> dict[tuple[str, str], date]:
     return found
 
 
-async def begin_terms(scenario: Scenario) -> str:
+async def start_deadlines(scenario: Scenario) -> str:
     """Start a deadline of each kind and return the path of an open ballot."""
     secretary, registrar = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
     ballot = f"/v1/{await propose(scenario, secretary, 'art_5')}"
@@ -65,7 +65,7 @@ async def begin_terms(scenario: Scenario) -> str:
     asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
     await scenario.officer(1).post("/v1/inspections", asked, expect=201)
     for identifier in IDENTIFIERS:
-        body = {**completed(f"person-{scenario.units[0]}"), "identifier": identifier}
+        body = {**application_fields(f"person-{scenario.units[0]}"), "identifier": identifier}
         application = await scenario.person().post("/v1/applications", body, expect=201)
     await registrar.post(f"{path_of(application)}/approval", headers=ANY)
     await scenario.unit(LEAVES).post(
@@ -84,15 +84,17 @@ async def begin_terms(scenario: Scenario) -> str:
     }
     made = await secretary.post("/v1/circulars", draft, expect=201)
     await secretary.post(f"{path_of(made)}/issue", headers=ANY)
-    await secretary.post("/v1/interpretations", saying("dispute.answer_term", days=20), expect=409)
+    await secretary.post(
+        "/v1/interpretations", rule_change("dispute.answer_term", days=20), expect=409
+    )
     return ballot
 
 
-async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
+async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
-        office = Reader(suite, "secretary", Role.SECRETARY)
+        office = PortalClient(suite, "secretary", Role.SECRETARY)
         await set_rule(scenario, "holidays.CN", 0)
         assert "does not observe days off" in await office.text("/days-off")
         today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
@@ -102,7 +104,10 @@ async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
         await set_rule(scenario, "holidays.CN", 1)
         await scenario.days(max((date(year - 1, 12, 2) - today).days, 1))
         await scenario.days(1)
-        assert len(await heard(office.api, "amendments.days_off.entry_due", 1, str(year))) == 1
+        assert (
+            len(await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year)))
+            == 1
+        )
         assert "Enter the days off" in await office.text("/")
         assert f"notice for {year} is not known" in await office.text("/days-off")
 
@@ -111,18 +116,20 @@ async def test_the_secretary_is_reminded_in_december_until_the_year_is_entered(
         )
         assert "Line 2 has no day" in slip.text
         assert "2月30日" in slip.text
-        await enter(scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日")
+        await record_days_off(
+            scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
+        )
         assert "Enter the days off" not in await office.text("/")
         assert "is not known" not in await office.text("/days-off")
 
 
-async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
+async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
     suite: Suite,
 ) -> None:
     async with association(suite, 12) as scenario:
         await set_rule(scenario, "holidays.CN", 1)
         await set_rule(scenario, "withdrawal.notice_term", 20)
-        ballot = await begin_terms(scenario)
+        ballot = await start_deadlines(scenario)
         secretary = scenario.holder(Role.SECRETARY)
         readers = [
             secretary,
@@ -130,23 +137,23 @@ async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
             scenario.officer(1),
             scenario.unit(B),
         ]
-        before, rulebook = await last_days(readers), await secretary.get("/v1/rulebook")
+        before, rulebook = await running_deadlines(readers), await secretary.get("/v1/rulebook")
         assert {key.partition(".")[0] for key, _ in before} == {
             *("application", "ballot", "circular", "dispute", "ending", "inspection"),
             *("pending_act", "proposal", "violation", "withdrawal"),
         }
         days = {"year": min(before.values()).year, "days_off": "、".join(map(str, before.values()))}
-        kept = await secretary.post("/v1/days-off", days, expect=202)
-        await secretary.agree(kept, expect=403)
-        assert before.items() <= (await last_days(readers)).items()
-        await scenario.holder(Role.REGISTRAR).agree(kept)
+        pending = await secretary.post("/v1/days-off", days, expect=202)
+        await secretary.agree(pending, expect=403)
+        assert before.items() <= (await running_deadlines(readers)).items()
+        await scenario.holder(Role.REGISTRAR).agree(pending)
 
         async def all_have_moved() -> bool:
-            now = await last_days(readers)
+            now = await running_deadlines(readers)
             return all(now[term] > day for term, day in before.items())
 
         await eventually(all_have_moved)
-        after = await last_days(readers)
+        after = await running_deadlines(readers)
         assert set(after.values()).isdisjoint(before.values())
         assert await secretary.get("/v1/rulebook") == rulebook
         new = {key: day for (key, _), day in after.items()}
@@ -159,28 +166,28 @@ async def test_running_last_days_move_everywhere_when_two_agree_and_never_back(
             (ENDS, "membership.member.ending_notified", new["ending.objection_term"] + DAY),
             (LEAVES, "membership.member.withdrawal_moved", new["withdrawal.notice_term"] + DAY),
         ):
-            await hears(scenario.unit(place), kind, str(day))
-        assert len(await heard(scenario.unit(B), "amendments.days_off.", 1)) == 1
+            await wait_for_notice_text(scenario.unit(place), kind, str(day))
+        assert len(await wait_for_notices(scenario.unit(B), "amendments.days_off.", 1)) == 1
 
         # Submitting the same dates again changes nothing and needs no approval.
         await secretary.post("/v1/days-off", days)
-        await enter(scenario, year=days["year"], days_taken_back=days["days_off"])
+        await record_days_off(scenario, year=days["year"], days_taken_back=days["days_off"])
         today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
-        await scenario.days((before_of(before, "ending.objection_term") - today).days + 1)
+        await scenario.days((deadline_for_rule(before, "ending.objection_term") - today).days + 1)
         assert (await scenario.public().get(f"/v1/members/{scenario.units[ENDS]}"))[
             "status"
         ] != "ceased"
-        assert (await last_days(readers)).items() <= after.items()
+        assert (await running_deadlines(readers)).items() <= after.items()
         (extension,) = (await secretary.get(ballot))["extensions"]
         assert "day off" in extension["reason"]
 
 
-def before_of(terms: dict[tuple[str, str], date], key: str) -> date:
+def deadline_for_rule(terms: dict[tuple[str, str], date], key: str) -> date:
     return next(day for (one, _), day in terms.items() if one == key)
 
 
-async def hears(reader: Caller, kind: str, words: str) -> None:
+async def wait_for_notice_text(reader: Caller, kind: str, words: str) -> None:
     async def is_told() -> bool:
-        return any(words in notice for notice in await heard(reader, kind, 1))
+        return any(words in notice for notice in await wait_for_notices(reader, kind, 1))
 
     await eventually(is_told)

@@ -32,14 +32,14 @@ async def appoint(scenario: Scenario, place: int, sub: str, kind: str, scope: st
     return await scenario.unit(place).post(path, body, expect=201)
 
 
-async def until(caller: Caller, status: int, *paths: str) -> None:
+async def wait_for_status(caller: Caller, status: int, *paths: str) -> None:
     async def answers() -> bool:
         return {(await caller.ask("GET", path)).status_code for path in paths} == {status}
 
     await eventually(answers)
 
 
-async def a_ballot(scenario: Scenario) -> str:
+async def open_ballot_with_vote(scenario: Scenario) -> str:
     secretary = scenario.holder(Role.SECRETARY)
     draft = {
         "base_version": 1,
@@ -53,7 +53,7 @@ async def a_ballot(scenario: Scenario) -> str:
     return path
 
 
-async def test_one_call_says_who_one_is_and_what_one_may_do(scenario: Scenario) -> None:
+async def test_me_returns_identity_roles_and_mandates(scenario: Scenario) -> None:
     await appoint(scenario, A, "lawyer", "entrusted", "cases")
     await appoint(scenario, B, "lawyer", "entrusted", "all")
     me = await scenario.as_("lawyer").get("/v1/me")
@@ -71,7 +71,7 @@ async def test_one_call_says_who_one_is_and_what_one_may_do(scenario: Scenario) 
     assert (stranger["name"], stranger["mandates"]) == (None, [])
 
 
-async def test_one_call_names_several_units_and_one_all_sectors(scenario: Scenario) -> None:
+async def test_members_can_be_fetched_by_ids_and_sectors_listed(scenario: Scenario) -> None:
     public, units = scenario.public(), scenario.units
     await scenario.unit(D).post(f"/v1/members/{units[D]}/withdrawal", {})
     asked = f"/v1/members?id={units[A]}&id={units[D]}&id={units[A]}&id=mem_{'0' * 32}"
@@ -97,7 +97,7 @@ async def test_one_call_names_several_units_and_one_all_sectors(scenario: Scenar
     assert sectors == (await public.get("/v1/rulebook"))["sectors"] != []
 
 
-async def test_the_page_of_a_unit_shows_which_system_reads(
+async def test_member_page_shows_which_machine_client_has_read_access(
     suite: Suite, scenario: Scenario
 ) -> None:
     unit, column = scenario.units[C], "<th>The system reads matters, votes and agenda</th>"
@@ -110,8 +110,8 @@ async def test_the_page_of_a_unit_shows_which_system_reads(
     assert column in (await suite.http.get(f"/en/members/{unit}", headers=cookies)).text
 
 
-async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(scenario: Scenario) -> None:
-    ballot, unit = await a_ballot(scenario), scenario.units[A]
+async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario: Scenario) -> None:
+    ballot, unit = await open_ballot_with_vote(scenario), scenario.units[A]
     dispute, foreign = path_of(await scenario.dispute(B, A)), path_of(await scenario.dispute(B, C))
     mandate = await appoint(scenario, A, "system", "machine", "circulars")
     await appoint(scenario, A, "deputy", "entrusted", "all")
@@ -120,13 +120,13 @@ async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(scenario: Sc
     closed = [dispute, f"{dispute}/docket", ballot, f"{ballot}/vote"]
     closed += [f"/v1/{name}" for name in LISTS]
     closed += [f"/v1/{name}-agenda" for name in ("cases", "amendments", "membership")]
-    await until(system, 200, "/v1/inbox")
-    await until(system, 404, *closed)
+    await wait_for_status(system, 200, "/v1/inbox")
+    await wait_for_status(system, 404, *closed)
 
     refused = await deputy.act(mandate, "reading", {"reads_all": True}, 403)
     assert refused["code"] == "reading_not_allowed"
     mandate = await scenario.unit(A).act(mandate, "reading", {"reads_all": True})
-    await until(system, 200, *closed, "/v1/inbox")
+    await wait_for_status(system, 200, *closed, "/v1/inbox")
     for path in (f"{dispute}/docket", f"{ballot}/vote", f"/v1/votes/{unit}", "/v1/cases-agenda"):
         assert await system.get(path) == await scenario.unit(A).get(path)
     await system.get(foreign, expect=404)
@@ -155,11 +155,11 @@ async def test_a_system_reads_while_it_is_allowed_to_and_never_acts(scenario: Sc
         assert refused.json()["code"] == "no_mandate"
 
     await deputy.act(mandate, "reading", {"reads_all": False})
-    await until(system, 404, *closed)
+    await wait_for_status(system, 404, *closed)
     await system.get("/v1/inbox")
 
 
-async def test_a_system_of_the_accused_unit_reads_no_more_than_its_people(
+async def test_respondents_machine_client_sees_no_more_than_its_representatives(
     scenario: Scenario,
 ) -> None:
     report, case = path_of(await scenario.report(B, C)), await scenario.case(C)
@@ -168,8 +168,8 @@ async def test_a_system_of_the_accused_unit_reads_no_more_than_its_people(
     mandate = await appoint(scenario, C, "reader", "machine", "circulars")
     await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
     system = scenario.as_("reader")
-    await until(system, 200, path_of(case))
-    await until(system, 404, report, f"{report}/docket", f"{report}/letters")
+    await wait_for_status(system, 200, path_of(case))
+    await wait_for_status(system, 404, report, f"{report}/docket", f"{report}/letters")
     assert await system.pages("/v1/reports") == []
     assert (
         await scenario.docket(system, case) == await scenario.docket(scenario.unit(C), case) != []
@@ -178,7 +178,7 @@ async def test_a_system_of_the_accused_unit_reads_no_more_than_its_people(
     assert seen == for_people | {"allowed_actions": [], "next_action": None}
 
 
-async def test_a_system_downloads_the_documents_of_its_units_disputes_only(
+async def test_machine_client_downloads_only_documents_of_its_units_disputes(
     scenario: Scenario,
 ) -> None:
     async def filed_against(place: int, content: bytes) -> str:
@@ -192,15 +192,15 @@ async def test_a_system_downloads_the_documents_of_its_units_disputes_only(
     own, foreign = await filed_against(B, b"for B"), await filed_against(C, b"for C")
     mandate = await appoint(scenario, B, "archive", "machine", "circulars")
     system = scenario.as_("archive", member=scenario.units[B])
-    await until(system, 200, "/v1/inbox")
+    await wait_for_status(system, 200, "/v1/inbox")
     await system.get(own, expect=404)
 
     mandate = await scenario.unit(B).act(mandate, "reading", {"reads_all": True})
-    await until(system, 200, own)
+    await wait_for_status(system, 200, own)
     for caller in (system, scenario.as_("archive")):
         assert (await caller.ask("GET", own, expect=200)).content == b"for B"
         await caller.get(foreign, expect=404)
     await scenario.as_("archive", member=scenario.units[C]).get(foreign, expect=404)
 
     await scenario.unit(B).act(mandate, "reading", {"reads_all": False})
-    await until(system, 404, own)
+    await wait_for_status(system, 404, own)

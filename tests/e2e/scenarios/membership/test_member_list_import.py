@@ -15,7 +15,7 @@ from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -58,11 +58,11 @@ def workbook(rows: Sequence[Row]) -> bytes:
     return out.getvalue()
 
 
-def registrar_of(suite: Suite) -> Reader:
-    return Reader(suite, "registrar", Role.REGISTRAR)
+def registrar_of(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "registrar", Role.REGISTRAR)
 
 
-async def imported(suite: Suite, file: bytes, status: str = "done", **fields: str) -> str:
+async def import_list(suite: Suite, file: bytes, status: str = "done", **fields: str) -> str:
     """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
     registrar = registrar_of(suite)
     sent = await registrar.upload("/imports", "POST imports", file, with_extras="true", **fields)
@@ -82,35 +82,37 @@ async def member_of(suite: Suite, row: Row) -> Row:
     return dict(found["items"][0])
 
 
-async def a_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
+async def import_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
     """Import a new member and return its spreadsheet row and the path of its page."""
     row = a_row() | cells
-    await imported(suite, workbook([row]))
+    await import_list(suite, workbook([row]))
     return row, f"/members/{(await member_of(suite, row))['id']}"
 
 
-async def downloaded(reader: Reader, address: str) -> list[Row]:
+async def download_rows(reader: PortalClient, address: str) -> list[Row]:
     header, *lines = load_workbook(io.BytesIO(await reader.file(address))).worksheets[0].values
     return [dict(zip(map(str, header), line, strict=True)) for line in lines]
 
 
-async def change(reader: Reader, path: str, act: str, **fields: Any) -> None:
+async def change(reader: PortalClient, path: str, act: str, **fields: Any) -> None:
     etag = if_match(await reader.api.get(f"/v1{path}"))["If-Match"]
     await reader.done(path, act, etag=etag, **fields)
 
 
-async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cell(
+async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
     suite: Suite,
 ) -> None:
     registrar, rows = registrar_of(suite), [a_row() for _ in range(4)]
     page = await registrar.html("/imports")
     assert 'name="with_extras" value="true" checked' in page
     assert "gsxt.gov.cn" in page
-    report = await imported(suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06")
+    report = await import_list(
+        suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06"
+    )
     assert (await registrar.api.get(f"/v1{report}"))["left_out"] == ["1: 会员名单"]
     assert "Line 1: 会员名单" in await registrar.text(report)
     assert "openxmlformats" not in await registrar.text(report)
-    out = {r["中文名称"]: r for r in await downloaded(registrar, "/zh/sheets/members.xlsx")}
+    out = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
     for row in rows:
         back = out[row["单位名称"]]
         cells = {name: str(back[HEADINGS.get(name, name)] or "") for name in row}
@@ -122,23 +124,23 @@ async def test_a_workbook_with_18_columns_and_with_gaps_comes_out_with_every_cel
     assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
     assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
     for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
-        again = await imported(suite, await registrar.file(address), has_changes="true")
+        again = await import_list(suite, await registrar.file(address), has_changes="true")
         assert (await registrar.api.get(f"/v1{again}/rows"))["items"] == []
         read = (await registrar.api.get(f"/v1{again}"))["columns"]
         assert read.keys() >= {"group", "contact_phone", "contact_email"}
 
 
-async def test_officers_see_and_find_all_the_unit_a_part_and_the_public_nothing(
+async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
     suite: Suite,
 ) -> None:
-    row, path = await a_member(suite, 备注="拖欠会费")
-    secretary, public = Reader(suite, "secretary", Role.SECRETARY), Reader(suite)
+    row, path = await import_member(suite, 备注="拖欠会费")
+    secretary, public = PortalClient(suite, "secretary", Role.SECRETARY), PortalClient(suite)
     page = await secretary.text(path, "zh")
     assert all(text in page for text in ("拖欠会费", "会员证号 No.open", row["联系人"]))
     assert path in await secretary.html("/members?q=拖欠")
-    own = await Reader.of_unit(suite, path.rpartition("/")[2]).text(path)
+    own = await PortalClient.of_unit(suite, path.rpartition("/")[2]).text(path)
     assert [text in own for text in (row["联系人"], "副会长", "拖欠", "主任")] == [1, 1, 0, 0]
-    for other in (public, Reader(suite, "mediator", Role.MEDIATOR)):
+    for other in (public, PortalClient(suite, "mediator", Role.MEDIATOR)):
         assert (await other.api.get(f"/v1{path}"))["extras"] is None
         assert (await other.api.get("/v1/members?q=拖欠"))["total"] == 0
     await public.api.get("/v1/members?lacks=anything", expect=403)
@@ -149,8 +151,8 @@ async def test_officers_see_and_find_all_the_unit_a_part_and_the_public_nothing(
     assert all(name.startswith("extras_") for name in header.split(",")[-5:])
 
 
-async def test_the_registrar_edits_them_on_the_page_of_the_member(suite: Suite) -> None:
-    registrar, (row, path) = registrar_of(suite), await a_member(suite)
+async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:
+    registrar, (row, path) = registrar_of(suite), await import_member(suite)
     act = f"PUT {path[1:]}/extras"
     form = await registrar.html(f"{path}?do={act}")
     assert all(text in form for text in (row["联系人"], 'value="邮编"', "010020"))
@@ -164,15 +166,15 @@ async def test_the_registrar_edits_them_on_the_page_of_the_member(suite: Suite) 
     }
 
 
-async def test_an_older_list_deletes_nothing_and_does_not_overrule_the_unit(suite: Suite) -> None:
-    registrar, (row, path) = registrar_of(suite), await a_member(suite)
-    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
+    registrar, (row, path) = registrar_of(suite), await import_member(suite)
+    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change(unit, path, f"PATCH {path[1:]}", contact_person="赵新")
-    report = await imported(suite, workbook([row]), has_changes="true")
+    report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar.text(report)
     assert all(text in message for text in ("entered something else itself", "赵新", row["联系人"]))
     gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
-    await imported(suite, workbook([row | gaps]), has_changes="true")
+    await import_list(suite, workbook([row | gaps]), has_changes="true")
     member = await member_of(suite, row)
     kept = [member["extras"][name] for name in ("contact_person", "remark", "function")]
     assert (kept, member["contact"]["contact_phone"]) == (
@@ -180,20 +182,22 @@ async def test_an_older_list_deletes_nothing_and_does_not_overrule_the_unit(suit
         row["联系电话"],
     )
 
-    (back,) = await downloaded(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
-    await imported(suite, workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true")
+    (back,) = await download_rows(registrar, f"/zh/sheets/members.xlsx?q={row['信用代码']}")
+    await import_list(
+        suite, workbook([back | {"联系人": "钱进", "备注": None}]), has_changes="true"
+    )
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["remark"]) == ("钱进", None)
 
 
-async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
+async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     suite: Suite,
 ) -> None:
-    row, path = await a_member(suite)
-    await imported(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
-    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    row, path = await import_member(suite)
+    await import_list(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
+    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
-    report = await imported(suite, workbook([row]), has_changes="true")
+    report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar_of(suite).text(report)
     assert all(
         text in message for text in ("the list may be older", "010-69999999", row["联系电话"])
@@ -201,11 +205,11 @@ async def test_an_older_list_does_not_replace_the_number_that_the_unit_entered(
     seen = report.rpartition("/")[2]
     assert f"/en/imports?seen={seen}" in await registrar_of(suite).html(report)
     assert f'name="seen" value="{seen}"' in await registrar_of(suite).html(f"/imports?seen={seen}")
-    await imported(suite, workbook([row]), has_changes="true", seen=seen)
+    await import_list(suite, workbook([row]), has_changes="true", seen=seen)
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 
 
-async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
+async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
@@ -223,11 +227,11 @@ async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
         )
         rows = [a_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
         *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
-        await imported(suite, workbook(rows), joins_today="true")
+        await import_list(suite, workbook(rows), joins_today="true")
         today = (await secretary.get("/v1/register"))["as_of"]
         grown = {"on": today, "members_count": last["members_count"] + 20}
         assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
-        report = await Reader(suite, "secretary", Role.SECRETARY).file(
+        report = await PortalClient(suite, "secretary", Role.SECRETARY).file(
             f"/zh/report.xlsx?from_day={today}&to_day={today}"
         )
         _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
@@ -235,7 +239,7 @@ async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
         (notice,) = await eventually(lambda: scenario.inbox(0, "membership.import."))
         body = (await scenario.unit(0).get(f"/v1/inbox/{notice['id']}"))["body"]["zh"]
         assert all(row["单位名称"] in body for row in rows)
-        newcomer = Reader.of_unit(suite, (await member_of(suite, rows[0]))["id"])
+        newcomer = PortalClient.of_unit(suite, (await member_of(suite, rows[0]))["id"])
 
         async def is_known() -> bool:
             vote = await newcomer.api.ask("PUT", f"{path}/vote", {"choice": "for"})
@@ -246,9 +250,9 @@ async def test_twenty_units_join_in_an_open_ballot_with_one_notice_and_no_vote(
         assert await secretary.get(path) == before
 
 
-async def test_a_unit_empties_its_contact_person_on_the_page(suite: Suite) -> None:
-    row, path = await a_member(suite)
-    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
+    row, path = await import_member(suite)
+    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     form = (await unit.html(f"{path}?do=change")).partition('name="contact_person"')[2]
     assert row["联系人"] in form.partition("</p>")[0]
     await change(unit, path, f"PATCH {path[1:]}", contact_person="")
@@ -256,10 +260,10 @@ async def test_a_unit_empties_its_contact_person_on_the_page(suite: Suite) -> No
     assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
 
-async def test_a_unit_without_an_address_gets_letters_until_it_enters_one(suite: Suite) -> None:
-    registrar, secretary = registrar_of(suite), Reader(suite, "secretary", Role.SECRETARY)
-    row, path = await a_member(suite, 法定代表人=None)
-    other, _ = await a_member(suite)
+async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: Suite) -> None:
+    registrar, secretary = registrar_of(suite), PortalClient(suite, "secretary", Role.SECRETARY)
+    row, path = await import_member(suite, 法定代表人=None)
+    other, _ = await import_member(suite)
     member = await member_of(suite, row)
     contact = member["contact"]
     assert (member["sectors"], contact["contact_email"], contact["legal_representative"]) == (
@@ -283,9 +287,9 @@ async def test_a_unit_without_an_address_gets_letters_until_it_enters_one(suite:
     letters = f"/notices/{notice['id']}/letters"
     page = await secretary.text(letters)
     assert (row["联系人"] in page, other["联系人"] in page) == (True, False)
-    (letter,) = await downloaded(secretary, f"/zh/sheets{letters}.xlsx")
+    (letter,) = await download_rows(secretary, f"/zh/sheets{letters}.xlsx")
     assert (letter["联系人"], letter["通讯地址"]) == (row["联系人"], row["地址"])
-    unit = Reader.of_unit(suite, member["id"])
+    unit = PortalClient.of_unit(suite, member["id"])
     assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == []
     assert "circulars go by letter" in await unit.text("/")
     await change(unit, path, f"PATCH {path[1:]}", contact_email="office@unit.example")

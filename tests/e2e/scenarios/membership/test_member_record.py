@@ -8,7 +8,7 @@ from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
 
@@ -17,13 +17,13 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 MAY_BE_MORE = "There may be more"
 
 
-async def sheets(reader: Reader, unit: str) -> dict[str, list[Any]]:
+async def sheets(reader: PortalClient, unit: str) -> dict[str, list[Any]]:
     """Download the unit's record and return the rows of each sheet, without the header."""
     book = load_workbook(io.BytesIO(await reader.file(f"/en/members/{unit}/record.xlsx")))
     return {sheet.title: list(sheet.values)[1:] for sheet in book}
 
 
-async def circular(scenario: Scenario, title: str, **changes: Any) -> None:
+async def issue_circular(scenario: Scenario, title: str, **changes: Any) -> None:
     secretary = scenario.holder(Role.SECRETARY)
     body = a_circular(title={"zh": title}, **changes)
     draft = await secretary.post("/v1/circulars", body, expect=201)
@@ -46,15 +46,15 @@ async def open_a_ballot(scenario: Scenario) -> str:
 
 async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
     async with association(suite, 1) as earlier:
-        await circular(earlier, "加入之前")
+        await issue_circular(earlier, "加入之前")
     async with association(suite, 2) as scenario:
         unit, other = scenario.units
-    own, path = Reader.of_unit(suite, unit), f"/members/{unit}"
+    own, path = PortalClient.of_unit(suite, unit), f"/members/{unit}"
     old_name = (await own.api.get(f"/v1{path}"))["legal_name_zh"]
     renamed = {"legal_name_zh": "新名<b>有限公司"}
     await own.api.ask("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
-    await circular(scenario, "发给全体")
-    await circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
+    await issue_circular(scenario, "发给全体")
+    await issue_circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
     await own.api.put(f"{await open_a_ballot(scenario)}/vote", {"choice": "against"})
     await scenario.dispute(0, 1)
     assert (await own.api.get(f"/v1/votes/{unit}"))["items"][0]["choice"] == "against"
@@ -69,8 +69,8 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
         len([row for row in (await sheets(own, unit))["What is open"] if "#" in str(row[0])]) == 1
     )
     assert "新名&lt;b&gt;" in await own.html(f"{path}/record", "zh")
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
-    for reader in (secretary, Reader.of_unit(suite, other), Reader(suite)):
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    for reader in (secretary, PortalClient.of_unit(suite, other), PortalClient(suite)):
         book = await sheets(reader, unit)
         assert "修改第七条" not in str(book), "the ballot is still open"
         assert ("发给全体" in str(book)) == (reader is secretary)
@@ -82,15 +82,17 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     await own.api.post(f"/v1{path}/past-certificates", expect=409)
     await own.done(path, f"POST members/{unit}/withdrawal")
     await scenario.days(1)
-    await circular(scenario, "退出之后")
-    await record_is_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
+    await issue_circular(scenario, "退出之后")
+    await assert_record_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
     assert "加入之前" in str(await sheets(secretary, unit))
     assert "退出之后" not in str(await sheets(secretary, unit))
-    assert (await sheets(Reader(suite), unit))["Votes"][0][2:] == ("Against", None)
-    await finds_its_way_after_leaving(own, unit)
+    assert (await sheets(PortalClient(suite), unit))["Votes"][0][2:] == ("Against", None)
+    await assert_record_links_after_leaving(own, unit)
 
 
-async def record_is_complete_after_leaving(own: Reader, unit: str, names: list[str]) -> None:
+async def assert_record_complete_after_leaving(
+    own: PortalClient, unit: str, names: list[str]
+) -> None:
     path, book = f"/members/{unit}", await sheets(own, unit)
     assert [row[1] for row in book["Names"] if row[1]] == names
     assert book["Memberships"][0][1] == (await own.api.get(f"/v1{path}"))["ceased_on"]
@@ -105,7 +107,7 @@ async def record_is_complete_after_leaving(own: Reader, unit: str, names: list[s
     assert "退出之后" not in str(book)
 
 
-async def finds_its_way_after_leaving(own: Reader, unit: str) -> None:
+async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> None:
     """Check that a former member's record links to its certificate and not to pages that it cannot open."""
     path = f"/members/{unit}"
     made = await own.send(path, f"POST members/{unit}/past-certificates")
@@ -117,12 +119,15 @@ async def finds_its_way_after_leaving(own: Reader, unit: str) -> None:
     assert "Your unit is no longer a member" in (await own.answer("/case-results/999")).text
 
 
-async def test_only_what_the_unit_knows_counts_for_its_record_and_its_clearance(
+async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
         unit, other = scenario.units
-    own, officer = Reader.of_unit(suite, unit), Reader(suite, "clerk", Role.CASE_OFFICER)
+    own, officer = (
+        PortalClient.of_unit(suite, unit),
+        PortalClient(suite, "clerk", Role.CASE_OFFICER),
+    )
     record, clearances = f"/members/{unit}/record", f"/v1/clearances/{unit}"
     await scenario.report(1, 0)
     case = await scenario.case(0)

@@ -14,16 +14,16 @@ from deploy.demo.association import CONDUCT
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from services.cases.reports.usecases import delete_outdated_senders
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying
-from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, asked, office
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
+from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, office, request_deletion
 from tests.support.association import Scenario, scenario_of
 from tests.support.case_stages import REPORTED
-from tests.support.deleting import DRAW, Office
+from tests.support.deleting import RNG, DeletionOffice
 from tests.support.eventually import eventually
 from tests.support.mistake_requests import REFUSAL
-from tests.support.reader import Reader
-from tests.support.traces import traces
-from tests.support.world import a_circular, a_mandate, completed
+from tests.support.reader import PortalClient
+from tests.support.traces import find_traces
+from tests.support.world import a_circular, a_mandate, application_fields
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -35,7 +35,7 @@ ACCOUNT = "An account stays, because the register's hash chain covers it."
 OF_THE_UNIT = "It describes the company, not a person."
 IN_THE_DOCKET = "Dockets never change."
 NAMES_THE_BLOCK = "A block erases the text. The title and the audience say what was blocked."
-KEPT_FIELDS = {
+RETAINED_FIELDS = {
     "/v1/applications": {
         **dict.fromkeys(("entrusted.subject", "legal_representative_subject"), ACCOUNT),
         **dict.fromkeys(("identifier", "particulars.group", "particulars.sectors"), OF_THE_UNIT),
@@ -49,7 +49,7 @@ KEPT_FIELDS = {
 }
 """For each route, the text fields that are retained after a deletion or block, with the reason."""
 
-KEPT_COLUMNS = {"cases.docket_entries.details": IN_THE_DOCKET}
+RETAINED_COLUMNS = {"cases.docket_entries.details": IN_THE_DOCKET}
 """The columns that retain the marker of a blocked result, with the reason."""
 
 
@@ -63,12 +63,12 @@ class Markers(dict[str, str]):
             word += "@marker.example"
         return self.setdefault(field, f"1{digits}" if field.endswith("phone") else word)
 
-    async def found(self, office: Office) -> dict[str, set[str]]:
+    async def found(self, office: DeletionOffice) -> dict[str, set[str]]:
         """Return, for each field, the database columns that contain its marker."""
-        found = {field: await traces(office.urls, marker) for field, marker in self.items()}
+        found = {field: await find_traces(office.urls, marker) for field, marker in self.items()}
         return {field: columns for field, columns in found.items() if columns}
 
-    async def check_stored(self, office: Office, *routes: str) -> None:
+    async def check_stored(self, office: DeletionOffice, *routes: str) -> None:
         """Assert that every text field of ``routes`` has a marker or is listed as retained, and that every marker is
         stored.
         """
@@ -76,7 +76,7 @@ class Markers(dict[str, str]):
         for route in routes:
             body = document["paths"][route]["post"]["requestBody"]["content"]["application/json"]
             fields = set(text_fields(body["schema"], document["components"]["schemas"]))
-            kept = tuple(f"{name}." for name in KEPT_FIELDS[route])
+            kept = tuple(f"{name}." for name in RETAINED_FIELDS[route])
             assert {f for f in fields if not f"{f}.".startswith(kept)} <= self.keys(), route
         assert (await self.found(office)).keys() == self.keys()
 
@@ -93,43 +93,45 @@ def text_fields(schema: Mapping[str, Any], named: Mapping[str, Any], at: str = "
         yield at
 
 
-def key() -> dict[str, str]:
+def idempotency_header() -> dict[str, str]:
     """Return an ``Idempotency-Key`` header, which makes the service store the response as another copy of the data."""
     return {"Idempotency-Key": token_hex()}
 
 
-async def application_of(person: Reader, markers: Markers, identifier: str) -> Any:
-    body = {"identifier": identifier, **completed(), "remark": markers["remark"]}
+async def application_of(person: PortalClient, markers: Markers, identifier: str) -> Any:
+    body = {"identifier": identifier, **application_fields(), "remark": markers["remark"]}
     for name in ("legal_representative", "contact_email", "contact_phone"):
         body["particulars"][name] = markers[f"particulars.{name}"]
     del body["legal_representative_subject"]
     agent = {"name": markers["entrusted.name"], "subject": {"sub": "agent@home.example"}}
     body["entrusted"] = [{**agent, "valid_from": LONG_AGO}]
-    made = await person.api.post("/v1/applications", body, 201, headers=key())
+    made = await person.api.post("/v1/applications", body, 201, headers=idempotency_header())
     files = f"{path_of(made)}/documents?title={markers['file name']}.txt"
-    await person.api.post(files, content=markers["file"], expect=201, headers=key())
+    await person.api.post(files, content=markers["file"], expect=201, headers=idempotency_header())
     return await person.api.get(path_of(made))
 
 
-async def test_a_refused_application(office: Office) -> None:
-    markers, person = Markers(), Reader(office.suite, "refused@home.example")
-    application = await application_of(person, markers, invented_identifier(DRAW))
+async def test_deletion_leaves_no_copy_of_a_refused_application(office: DeletionOffice) -> None:
+    markers, person = Markers(), PortalClient(office.suite, "refused@home.example")
+    application = await application_of(person, markers, invented_identifier(RNG))
     await office.first.api.act(application, "refusal", REFUSAL)
     await office.suite.advance(3)
     await markers.check_stored(office, "/v1/applications")
-    await office.delete(await asked(person))
+    await office.delete(await request_deletion(person))
     assert await markers.found(office) == {}
 
 
 @pytest.mark.parametrize("days", [1, 40], ids=["waiting", "lapsed"])
-async def test_a_retracted_application_for_a_former_member(office: Office, days: int) -> None:
+async def test_deletion_leaves_no_copy_of_a_retracted_application_to_rejoin(
+    office: DeletionOffice, days: int
+) -> None:
     """One registrar has approved the application, so a pending request has the name and the former contact was
     e-mailed.
     """
     chief, unit = await office.admit(f"chief{days}@former.example")
     identifier = (await chief.get(unit))["identifier"]
     await chief.post(f"{unit}/withdrawal", {})
-    markers, person = Markers(), Reader(office.suite, f"returning{days}@home.example")
+    markers, person = Markers(), PortalClient(office.suite, f"returning{days}@home.example")
     application = await application_of(person, markers, identifier)
     await office.first.api.act(application, "approval", expect=409)
     await person.api.act(application, "retraction")
@@ -137,11 +139,13 @@ async def test_a_retracted_application_for_a_former_member(office: Office, days:
     await markers.check_stored(office, "/v1/applications")
     copies = (await markers.found(office))["particulars.legal_representative"]
     assert {"membership.pending_acts.question", "notifications.letters.texts"} <= copies
-    await office.delete(await asked(person))
+    await office.delete(await request_deletion(person))
     assert await markers.found(office) == {}
 
 
-async def test_a_mandate_an_invitation_and_a_former_contact(office: Office) -> None:
+async def test_deletion_leaves_no_copy_of_mandate_invitation_or_former_contact(
+    office: DeletionOffice,
+) -> None:
     mandate, invitation, contact = Markers(), Markers(), Markers()
     address = contact["email"]
     chief, unit = await office.admit("chief@mandates.example")
@@ -150,24 +154,32 @@ async def test_a_mandate_an_invitation_and_a_former_contact(office: Office) -> N
         {"contact_email": "next@mandates.example", "contact_phone": "010-12345678"},
     ):
         await chief.ask("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
-    person, invited = Reader(office.suite, "agent@mandates.example"), a_mandate("")
+    person, invited = PortalClient(office.suite, "agent@mandates.example"), a_mandate("")
     del invited["subject"]
     invited["name"] = invitation["name"]
-    code = (await chief.post(f"{unit}/invitations", invited, 201, headers=key()))["code"]
-    claimed = (await person.api.ask("POST", "/v1/claims", {"code": code}, headers=key())).json()
-    await chief.post(f"{unit}/representatives/{claimed['id']}/removal", headers=key())
+    code = (await chief.post(f"{unit}/invitations", invited, 201, headers=idempotency_header()))[
+        "code"
+    ]
+    claimed = (
+        await person.api.ask("POST", "/v1/claims", {"code": code}, headers=idempotency_header())
+    ).json()
+    await chief.post(
+        f"{unit}/representatives/{claimed['id']}/removal", headers=idempotency_header()
+    )
     given = a_mandate("agent@mandates.example", name=mandate["name"])
-    appointed = await chief.post(f"{unit}/representatives", given, 201, headers=key())
-    await chief.post(f"{path_of(appointed)}/removal", headers=key())
+    appointed = await chief.post(
+        f"{unit}/representatives", given, 201, headers=idempotency_header()
+    )
+    await chief.post(f"{path_of(appointed)}/removal", headers=idempotency_header())
     await office.suite.advance(3)
     await mandate.check_stored(office, "/v1/members/{member_id}/representatives")
     await invitation.check_stored(office, "/v1/members/{member_id}/invitations")
     await contact.check_stored(office)
-    await office.delete(await asked(person, person_email=address))
+    await office.delete(await request_deletion(person, person_email=address))
     assert [await one.found(office) for one in (mandate, invitation, contact)] == [{}, {}, {}]
 
 
-async def test_a_blocked_circular(office: Office) -> None:
+async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> None:
     markers, secretary = Markers(), office.first.api
     chief, unit = await office.admit("chief@reader.example", contact_email="desk@reader.example")
     draft = a_circular(
@@ -176,38 +188,43 @@ async def test_a_blocked_circular(office: Office) -> None:
         acknowledgement_required=True,
         audience={"kind": "members", "members": [unit.rpartition("/")[2]]},
     )
-    circular = await secretary.post("/v1/circulars", draft, 201, headers=key())
+    circular = await secretary.post("/v1/circulars", draft, 201, headers=idempotency_header())
     path = path_of(circular)
     file = await secretary.post(
-        f"{path}/documents?title=list.txt", content=markers["file"], expect=201, headers=key()
+        f"{path}/documents?title=list.txt",
+        content=markers["file"],
+        expect=201,
+        headers=idempotency_header(),
     )
-    await secretary.post(f"{path}/issue", headers={"If-Match": "*", **key()})
+    await secretary.post(f"{path}/issue", headers={"If-Match": "*", **idempotency_header()})
     mistake = {"mistake": markers["mistake"]}
     copy = await secretary.post(
-        f"{path}/correction", mistake, 201, headers={"If-Match": "*", **key()}
+        f"{path}/correction", mistake, 201, headers={"If-Match": "*", **idempotency_header()}
     )
-    await secretary.post(f"{path_of(copy)}/issue", headers={"If-Match": "*", **key()})
+    await secretary.post(
+        f"{path_of(copy)}/issue", headers={"If-Match": "*", **idempotency_header()}
+    )
     await office.suite.advance(1)
     await office.has_mail("desk@reader.example", "用户信息保护")
     *_, notice = (n for n in await chief.pages("/v1/inbox") if "circular.issued" in n["kind"])
-    read, same = f"{path_of(notice)}/read", key()
+    read, same = f"{path_of(notice)}/read", idempotency_header()
     assert markers["body.zh"] in (await chief.ask("POST", read, headers=same, expect=200)).text
     await markers.check_stored(office, "/v1/circulars")
 
     for blocked in (path, f"{path}/documents/{file['id']}"):
-        waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=key())
+        waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=idempotency_header())
         await office.second.api.agree(waits)
     await office.suite.advance(1)
     assert await markers.found(office) == {}
     assert markers["body.zh"] not in (await chief.ask("POST", read, headers=same, expect=200)).text
 
 
-async def with_a_member(office: Office, chief: str) -> tuple[Scenario, Caller]:
+async def with_a_member(office: DeletionOffice, chief: str) -> tuple[Scenario, Caller]:
     member, path = await office.admit(chief)
     return scenario_of(office.suite, [path.rpartition("/")[2]]), member
 
 
-async def test_a_blocked_result(office: Office) -> None:
+async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice) -> None:
     markers = Markers()
     words = {
         **{part: {x: markers[f"{part}.{x}"] for x in ("zh", "en")} for part in ("text", "summary")},
@@ -216,14 +233,14 @@ async def test_a_blocked_result(office: Office) -> None:
     scenario, member = await with_a_member(office, "chief@result.example")
     case = await scenario.case(0)
     await scenario.decided(case, "circular")
-    headers = {"If-Match": "*", **key()}
+    headers = {"If-Match": "*", **idempotency_header()}
     await scenario.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
     await scenario.days(1)
     await markers.check_stored(office, "/v1/violation-cases/{id}/publication")
     (result,) = await member.pages("/v1/case-results")
     await scenario.officer(3).agree(await scenario.officer(1).act(result, "blocking", WHY, 202))
     await scenario.days(1)
-    assert await traces(office.urls, *markers.values()) == KEPT_COLUMNS.keys()
+    assert await find_traces(office.urls, *markers.values()) == RETAINED_COLUMNS.keys()
 
     async def is_told() -> bool:
         return "cases.result.blocked" in str(await member.pages("/v1/inbox"))
@@ -231,14 +248,18 @@ async def test_a_blocked_result(office: Office) -> None:
     await eventually(is_told)
 
 
-async def test_a_person_who_reported_by_letter(office: Office) -> None:
+async def test_postal_reporters_details_are_deleted_after_retention_period(
+    office: DeletionOffice,
+) -> None:
     """The retention period starts only once the case is closed and the last letter is posted."""
     markers = Markers()
     sender = {name: markers[f"sender.{name}"] for name in ("name", "postal_address")}
     scenario, _ = await with_a_member(office, "chief@reported.example")
     officer = scenario.officer(3)
     body = {**REPORTED, "respondent": scenario.units[0], "text": "来信。"}
-    report = await officer.post("/v1/reports", body | {"sender": sender}, 201, headers=key())
+    report = await officer.post(
+        "/v1/reports", body | {"sender": sender}, 201, headers=idempotency_header()
+    )
     await markers.check_stored(office, "/v1/reports")
 
     async def is_kept_after(days: int) -> bool:
@@ -249,9 +270,11 @@ async def test_a_person_who_reported_by_letter(office: Office) -> None:
     async def post_letters() -> None:
         letters = f"{path_of(report)}/letters"
         for letter in (await officer.get(letters))["letters"]:
-            await officer.post(f"{letters}/{letter['number']}/posting", headers=key())
+            await officer.post(
+                f"{letters}/{letter['number']}/posting", headers=idempotency_header()
+            )
 
-    rule = saying("keeping.reporters", days=30)
+    rule = rule_change("keeping.reporters", days=30)
     await office.second.api.agree(await office.first.api.post("/v1/interpretations", rule, 409))
     await scenario.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
     (case,) = await officer.pages(f"/v1/violation-cases?unit={scenario.units[0]}")

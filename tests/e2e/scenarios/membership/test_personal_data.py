@@ -19,25 +19,25 @@ from shared.contracts.notifications import NotificationsReplayRequested
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import saying
-from tests.support.association import with_convention
-from tests.support.deleting import DRAW, Office
+from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
+from tests.support.association import ensure_convention
+from tests.support.deleting import RNG, DeletionOffice
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.mistake_requests import REFUSAL
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import embedded
-from tests.support.traces import traces
-from tests.support.world import a_circular, a_mandate, completed
+from tests.support.traces import find_traces
+from tests.support.world import a_circular, a_mandate, application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 REQUESTS = "/v1/deletion-requests"
-ASK = "POST deletion-requests"
+CREATE_REQUEST = "POST deletion-requests"
 LONG_AGO = "2020-01-01T00:00:00Z"
 
-ACCOUNT = {
+ACCOUNT_COLUMNS = {
     *(f"{service}.roster_mandates.subject" for service in ("cases", "amendments", "notifications")),
     *(f"{service}.incoming_events.body" for service in ("cases", "amendments", "notifications")),
     "membership.outgoing_events.body",
@@ -56,7 +56,7 @@ log.
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
+async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
     """A running suite with a mail server, in which users sign in by e-mail."""
     officers = "li@association.example secretary registrar, wang@association.example registrar"
     async with mailbox() as mails:
@@ -65,24 +65,26 @@ async def office(postgres: TestPostgres) -> AsyncIterator[Office]:
             patch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
             patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
             async with embedded(postgres) as suite:
-                await with_convention(suite)
-                yield Office(suite, postgres, mails)
+                await ensure_convention(suite)
+                yield DeletionOffice(suite, postgres, mails)
 
 
-async def asked(person: Reader, **fields: str) -> str:
-    sent = await person.send("/deletion-requests?do=new", ASK, **fields)
+async def request_deletion(person: PortalClient, **fields: str) -> str:
+    sent = await person.send("/deletion-requests?do=new", CREATE_REQUEST, **fields)
     assert sent.status_code == 303, sent.text
     return sent.headers["location"].removeprefix("/en")
 
 
-async def cells(reader: Reader, address: str) -> str:
+async def cells(reader: PortalClient, address: str) -> str:
     (sheet,) = load_workbook(BytesIO(await reader.file(address)))
     return " ".join(str(cell) for row in sheet.values for cell in row if cell)
 
 
-async def test_of_a_refused_application_only_what_the_answer_names_stays(office: Office) -> None:
+async def test_refused_applicant_can_export_and_delete_personal_data(
+    office: DeletionOffice,
+) -> None:
     own, contact, phone, name = "zhao@home.example", "Zhao@Work.example", "13900001111", "赵晓岚"
-    person, registrar = Reader(office.suite, own), office.first.api
+    person, registrar = PortalClient(office.suite, own), office.first.api
     application = await office.apply(
         own, own, contact_email=contact, contact_phone=phone, legal_representative=name
     )
@@ -96,38 +98,40 @@ async def test_of_a_refused_application_only_what_the_answer_names_stays(office:
     assert [one for one in secrets[:4] if one.lower() not in file.lower()] == []
     assert (
         phone
-        not in (await Reader(office.suite, "x@home.example").file("/zh/my-data.json")).decode()
+        not in (
+            await PortalClient(office.suite, "x@home.example").file("/zh/my-data.json")
+        ).decode()
     )
     readable = await cells(person, "/zh/my-data.xlsx")
     assert f"联系电话：{phone}" in readable
     assert "_" not in readable, "it has no names of the API"
-    assert "notifications.letters.address" in await traces(office.urls, *secrets)
+    assert "notifications.letters.address" in await find_traces(office.urls, *secrets)
 
-    page = await asked(person)
+    page = await request_deletion(person)
     assert (await person.api.post(REQUESTS, {}, 409))["code"] == "already_requested"
     assert page in await office.first.html("/")
     assert "Will be deleted" in await office.first.text(page)
     assert ("application", None) in await office.delete(page)
 
-    assert await traces(office.urls, *secrets) == set()
+    assert await find_traces(office.urls, *secrets) == set()
     await office.has_mail(own, "已有答复")
     assert "已删除" in await person.text(page, "zh")
     assert "已删除。" in await cells(person, f"/zh{page}/data.xlsx")
     assert "Your request for deletion was answered" in await person.text("/")
-    assert await traces(office.urls, own) <= ACCOUNT
+    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
     assert (await registrar.get(path_of(application)))["allowed_actions"] == []
     assert application["identifier"] in await office.first.text(page_of(application))
     await registrar.act(application, "reopening", {"reasons": "有误。"}, 409)
 
 
-async def test_a_former_representative_loses_name_and_address_and_the_register_stays_whole(
-    office: Office,
+async def test_deleting_a_former_representative_leaves_the_register_intact(
+    office: DeletionOffice,
 ) -> None:
     own, name, phone = "qian@unit.example", "钱若彤", "13900002222"
     chief, unit = await office.admit("chief@unit.example", contact_email=own, contact_phone=phone)
     invited = {"kind": "entrusted", "name": name, "scopes": ["vote"]}
     invitation = await chief.post(f"{unit}/invitations", invited, 201)
-    person = Reader(office.suite, own)
+    person = PortalClient(office.suite, own)
     claimed = await person.api.ask("POST", "/v1/claims", {"code": invitation["code"]})
     await chief.post(f"{unit}/representatives/{claimed.json()['id']}/removal")
     until = (await office.run("membership", _in_a_week)).isoformat()
@@ -135,10 +139,10 @@ async def test_a_former_representative_loses_name_and_address_and_the_register_s
     new = {"contact_email": "new@unit.example", "contact_phone": "010-12345678"}
     await chief.ask("PATCH", unit, new, headers=if_match(await chief.get(unit)), expect=200)
     await office.suite.advance(10)
-    assert "notifications.notices.body" in await traces(office.urls, name)
+    assert "notifications.notices.body" in await find_traces(office.urls, name)
     head = (await chief.get("/v1/register"))["register_head"]
 
-    page = await asked(person)
+    page = await request_deletion(person)
     text = await office.delete(page)
     assert (await person.text(page)).count("The account, which") == 1
     assert text == {
@@ -147,8 +151,8 @@ async def test_a_former_representative_loses_name_and_address_and_the_register_s
         ("backup", "recovery"),
         *(("sender", "record"), ("unread_message", "repair"), ("elsewhere", "not_shown")),
     }
-    assert await traces(office.urls, name, phone) == set()
-    assert await traces(office.urls, own) <= ACCOUNT
+    assert await find_traces(office.urls, name, phone) == set()
+    assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
     assert (await chief.get("/v1/register"))["register_head"] == head
     assert "new@unit.example" in await office.first.text(unit.removeprefix("/v1"))
 
@@ -160,9 +164,9 @@ async def test_a_former_representative_loses_name_and_address_and_the_register_s
         return bool(await office.run("notifications", _has_roster))
 
     await eventually(is_rebuilt)
-    assert await traces(office.urls, name, phone) == set()
+    assert await find_traces(office.urls, name, phone) == set()
     present = {"notifications.webhook_endpoints.url", "membership.outgoing_events.body"}
-    assert present <= await traces(office.urls, "new@unit.example")
+    assert present <= await find_traces(office.urls, "new@unit.example")
 
 
 async def _in_a_week(tx: Transaction) -> Any:
@@ -177,12 +181,14 @@ async def _has_roster(tx: Transaction) -> Any:
     return await tx.value("SELECT count(*) > 0 FROM roster_mandates")
 
 
-async def test_the_last_address_of_a_unit_stays_until_nothing_is_open(office: Office) -> None:
+async def test_former_members_email_is_retained_while_a_petition_is_open(
+    office: DeletionOffice,
+) -> None:
     address, registrar = "sun@gone.example", office.first.api
     chief, unit = await office.admit("chief@gone.example", contact_email=address)
     petition = await chief.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
     await chief.post(f"{unit}/withdrawal", {})
-    page = await asked(office.first, person_email=address)
+    page = await request_deletion(office.first, person_email=address)
     assert ("contact", "after_exit") in await office.delete(page)
     assert "Kept until" in await office.first.text(page)
     assert "does not list" in await office.first.text(page)
@@ -192,7 +198,7 @@ async def test_the_last_address_of_a_unit_stays_until_nothing_is_open(office: Of
     await office.suite.advance(366)
     await office.suite.advance(366)
     await office.hour_passes()
-    assert "open case or question" in await Reader(office.suite, address).text("/my-data")
+    assert "open case or question" in await PortalClient(office.suite, address).text("/my-data")
     await registrar.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
     before = len(office.mails.to(address))
     await office.hour_passes()
@@ -203,59 +209,66 @@ async def test_the_last_address_of_a_unit_stays_until_nothing_is_open(office: Of
     await eventually(is_answered)
     await office.suite.advance(31)
     await office.hour_passes()
-    assert await traces(office.urls, address) == set()
+    assert await find_traces(office.urls, address) == set()
 
 
-async def test_an_address_that_nobody_has_verified_shows_its_data_only_to_registrars(
-    office: Office,
+async def test_request_for_unverified_email_shows_data_only_to_registrars(
+    office: DeletionOffice,
 ) -> None:
     address, phone = "zhou@other.example", "13900003333"
     await office.admit("chief@other.example", contact_email=address, contact_phone=phone)
-    stranger = Reader(office.suite, "stranger@home.example")
-    page = await asked(stranger, person_email=address)
+    stranger = PortalClient(office.suite, "stranger@home.example")
+    page = await request_deletion(stranger, person_email=address)
     assert (await stranger.api.get(f"/v1{page}"))["places"] == []
     assert phone in await office.first.text(page)
     assert phone in (await office.first.file(f"/files{page}")).decode()
     for listing in ("/deletion-requests", "/agenda"):
         assert page in await office.first.html(listing, "zh")
     assert await office.first.file("/zh/sheets/deletion-requests.csv")
-    assert (await Reader(office.suite, address).answer(page)).status_code == 404
+    assert (await PortalClient(office.suite, address).answer(page)).status_code == 404
     await stranger.api.post(f"/v1{page}/deletion", expect=404)
 
     await office.first.done(page, f"POST {page[1:]}/closing", reasons="The address is not yours.")
     assert "The address is not yours." in await stranger.text(page)
     await office.first.api.post(f"/v1{page}/deletion", expect=409)
-    assert "membership.particulars.contact_phone" in await traces(office.urls, phone)
-    assert "membership.deletion_requests.address" not in await traces(office.urls, address)
+    assert "membership.particulars.contact_phone" in await find_traces(office.urls, phone)
+    assert "membership.deletion_requests.address" not in await find_traces(office.urls, address)
 
 
-async def test_cases_tells_membership_of_a_former_unit_in_an_open_case(office: Office) -> None:
+async def test_cases_notifies_membership_of_a_former_member_in_an_open_case(
+    office: DeletionOffice,
+) -> None:
     chief, unit = await office.admit("chief@accused.example")
-    member, officer = unit.rpartition("/")[2], Reader(office.suite, "he", Role.CASE_OFFICER).api
+    member, officer = (
+        unit.rpartition("/")[2],
+        PortalClient(office.suite, "he", Role.CASE_OFFICER).api,
+    )
     opening = {"respondent": member, "text": "立案。", "allegations": [CONDUCT]}
     await officer.post("/v1/violation-cases", opening, 201)
     assert await office.run("cases", list_units_in_cases) == 0
     await chief.post(f"{unit}/withdrawal", {})
     await office.suite.advance(1)
     await office.hour_passes()
-    assert "membership.open_matters.member_id" in await traces(office.urls, member)
+    assert "membership.open_matters.member_id" in await find_traces(office.urls, member)
     listed = (await officer.get("/v1/cases-personal-data"))["places"]
     assert "opening" in {one["data"].get("action") for one in listed}
 
 
-async def test_one_request_leaves_what_a_member_and_other_people_need(office: Office) -> None:
+async def test_deletion_retains_data_of_the_member_and_of_other_people(
+    office: DeletionOffice,
+) -> None:
     clerk, chief, contact, agent = (
         f"{one}@stays.example" for one in ("clerk", "chief", "li", "wu")
     )
-    body = {"identifier": invented_identifier(DRAW), **completed(chief)}
+    body = {"identifier": invented_identifier(RNG), **application_fields(chief)}
     body["particulars"] |= {"contact_email": contact}
     body["entrusted"] = [{"name": "吴思远", "subject": {"sub": agent}, "valid_from": LONG_AGO}]
-    applicant = Reader(office.suite, clerk).api
+    applicant = PortalClient(office.suite, clerk).api
     application = await applicant.post("/v1/applications", body, 201)
     files = f"{path_of(application)}/documents"
     await applicant.post(f"{files}?title=licence.txt", content=b"licence", expect=201)
     await office.first.api.act(await applicant.get(path_of(application)), "approval")
-    signer = Reader(office.suite, chief).api
+    signer = PortalClient(office.suite, chief).api
     signed = await signer.act(await signer.get(path_of(application)), "instrument")
     await office.suite.advance(1)
     unit, registrar = f"/v1/members/{signed['member_id']}", office.first.api
@@ -267,12 +280,12 @@ async def test_one_request_leaves_what_a_member_and_other_people_need(office: Of
     await office.suite.advance(1)
 
     for address in (contact, agent):
-        text = await office.delete(await asked(office.first, person_email=address))
+        text = await office.delete(await request_deletion(office.first, person_email=address))
         assert ("application", None) in text
-    assert "membership.applications.entrusted" not in await traces(office.urls, "吴思远")
-    assert "membership.applications.particulars" not in await traces(office.urls, contact)
+    assert "membership.applications.entrusted" not in await find_traces(office.urls, "吴思远")
+    assert "membership.applications.particulars" not in await find_traces(office.urls, contact)
     assert f"李或wang{contact}" in str(await registrar.get(unit))
-    page = await asked(Reader(office.suite, clerk))
+    page = await request_deletion(PortalClient(office.suite, clerk))
     answer = await registrar.post(f"/v1{page}/deletion")
     assert ("application", "membership") in {
         (p["place"], p["kept_because"]) for p in answer["places"]
@@ -280,7 +293,7 @@ async def test_one_request_leaves_what_a_member_and_other_people_need(office: Of
     assert [one["title"] for one in (await applicant.get(files))["items"]] == ["licence.txt"]
 
 
-async def listed(office: Office, path: str, column: str, value: str) -> None:
+async def import_change(office: DeletionOffice, path: str, column: str, value: str) -> None:
     file = f"id,{column}\n{path.rpartition('/')[2]},{value}\n".encode()
     sent = {"content": file, "headers": {"Content-Type": "text/csv"}}
     job = path_of(await office.first.api.post("/v1/imports?has_changes=true", expect=202, **sent))
@@ -292,34 +305,40 @@ async def listed(office: Office, path: str, column: str, value: str) -> None:
     await office.suite.advance(1)
 
 
-async def test_copies_in_import_reports_delivery_logs_and_letters_go(office: Office) -> None:
+async def test_deletion_covers_import_reports_delivery_logs_and_emails(
+    office: DeletionOffice,
+) -> None:
     earlier, dead = "earlier@copies.example", "dead@copies.example"
     registrar = office.first.api
     _, unit = await office.admit("chief@copies.example", contact_email=earlier)
 
     office.mails.refusals[dead] = "550 5.1.1 No such mailbox"
-    await listed(office, unit, "contact_email", dead)
+    await import_change(office, unit, "contact_email", dead)
     text = a_circular(audience={"kind": "members", "members": [unit.rpartition("/")[2]]})
     await registrar.act(await registrar.post("/v1/circulars", text, 201), "issue")
 
     async def was_tried() -> bool:
         await office.suite.advance(1)
-        return "notifications.webhook_attempts.target_url" in await traces(office.urls, dead)
+        return "notifications.webhook_attempts.target_url" in await find_traces(office.urls, dead)
 
     await eventually(was_tried)
-    await listed(office, unit, "contact_email", "alive@copies.example")
+    await import_change(office, unit, "contact_email", "alive@copies.example")
     copies = {"membership.import_rows.changes", "notifications.letters.address"}
-    assert copies <= await traces(office.urls, dead, earlier)
-    await office.delete(await asked(office.first, person_email=earlier))
-    await office.delete(await asked(office.first, person_email=dead))
-    assert await traces(office.urls, dead, earlier) == set()
+    assert copies <= await find_traces(office.urls, dead, earlier)
+    await office.delete(await request_deletion(office.first, person_email=earlier))
+    await office.delete(await request_deletion(office.first, person_email=dead))
+    assert await find_traces(office.urls, dead, earlier) == set()
 
 
-async def test_days_off_that_are_entered_later_move_the_last_day(office: Office) -> None:
+async def test_holidays_recorded_later_postpone_a_deletion_requests_deadline(
+    office: DeletionOffice,
+) -> None:
     first, second = office.first.api, office.second.api
-    await second.agree(await first.post("/v1/interpretations", saying("holidays.CN", days=1), 409))
+    await second.agree(
+        await first.post("/v1/interpretations", rule_change("holidays.CN", days=1), 409)
+    )
     await office.suite.advance(2)
-    path = f"/v1{await asked(office.first, person_email='late@home.example')}"
+    path = f"/v1{await request_deletion(office.first, person_email='late@home.example')}"
     was = date.fromisoformat((await first.get(path))["due_on"])
     week = f"{was - timedelta(days=8)} to {was - timedelta(days=2)}"
     await second.agree(await first.post("/v1/days-off", {"year": was.year, "days_off": week}, 202))
@@ -327,11 +346,13 @@ async def test_days_off_that_are_entered_later_move_the_last_day(office: Office)
     assert date.fromisoformat((await first.get(path))["due_on"]) > was
 
 
-async def test_a_replay_brings_the_present_address_and_not_the_deleted_one(office: Office) -> None:
+async def test_event_replay_restores_current_email_but_not_the_deleted_one(
+    office: DeletionOffice,
+) -> None:
     deleted, present = "deleted@replay.example", "present@replay.example"
     _, unit = await office.admit("chief@replay.example", contact_email=deleted)
-    await listed(office, unit, "contact_email", present)
-    await office.delete(await asked(office.first, person_email=deleted))
+    await import_change(office, unit, "contact_email", present)
+    await office.delete(await request_deletion(office.first, person_email=deleted))
 
     async def lose_contacts(tx: Transaction) -> None:
         await delete_contacts(tx, [unit.rpartition("/")[2]])
@@ -339,7 +360,7 @@ async def test_a_replay_brings_the_present_address_and_not_the_deleted_one(offic
             await tx.run(f"DELETE FROM {table} WHERE aggregate_id = :id", id=CONTACTS_ID)
 
     async def is_back() -> bool:
-        return "notifications.webhook_endpoints.url" in await traces(office.urls, present)
+        return "notifications.webhook_endpoints.url" in await find_traces(office.urls, present)
 
     await office.run("notifications", lose_contacts)
     assert not await is_back()
@@ -349,4 +370,4 @@ async def test_a_replay_brings_the_present_address_and_not_the_deleted_one(offic
     await office.run("notifications", lambda tx: tx.publish(request))
     await office.suite.advance(1)
     await eventually(is_back)
-    assert await traces(office.urls, deleted) == set()
+    assert await find_traces(office.urls, deleted) == set()

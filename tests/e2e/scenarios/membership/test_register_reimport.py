@@ -6,90 +6,90 @@ from itertools import combinations
 
 import pytest
 
-from services.membership.imports.domain.change_list import ListedUnit, listed_units
-from services.membership.imports.domain.columns import found_table
+from services.membership.imports.domain.change_list import ChangeRow, parse_change_rows
+from services.membership.imports.domain.columns import find_table
 from services.membership.imports.domain.extras import with_extras
 from tests.e2e.scenarios.membership.test_member_list_import import (
-    a_member,
     a_row,
     change,
-    downloaded,
-    imported,
+    download_rows,
+    import_list,
+    import_member,
     registrar_of,
     workbook,
 )
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-def without(lines: list[list[str]], gone: tuple[int, ...]) -> list[list[str]]:
+def without_columns(lines: list[list[str]], gone: tuple[int, ...]) -> list[list[str]]:
     return [[cell for place, cell in enumerate(line) if place not in gone] for line in lines]
 
 
-def unit_in(lines: list[list[str]]) -> ListedUnit:
-    (unit,) = listed_units(with_extras(found_table(list(enumerate(lines, start=1)))), {})
+def unit_in(lines: list[list[str]]) -> ChangeRow:
+    (unit,) = parse_change_rows(with_extras(find_table(list(enumerate(lines, start=1)))), {})
     return unit
 
 
 @pytest.mark.parametrize(
     "address", ["/zh/sheets/members.csv", "/en/sheets/members.csv", "/files/members.csv"]
 )
-async def test_a_download_changes_nothing_without_any_one_or_two_of_its_columns(
+async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
     suite: Suite, address: str
 ) -> None:
     registrar = registrar_of(suite)
-    row, _ = await a_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
+    row, _ = await import_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
     file = await registrar.file(f"{address}?q={row['信用代码']}")
     lines = list(csv.reader(io.StringIO(file.decode("utf-8-sig"), newline="")))
-    whole, meanings = unit_in(lines), found_table(list(enumerate(lines))).meanings
+    whole, meanings = unit_in(lines), find_table(list(enumerate(lines))).meanings
     keys = {meanings.index("id"), meanings.index("identifier")}
     places = range(len(lines[0]))
     for gone in (*combinations(places, 1), *combinations(places, 2)):
-        unit = unit_in(without(lines, gone))
+        unit = unit_in(without_columns(lines, gone))
         assert bool(unit.problems) == (set(gone) == keys), [lines[0][n] for n in gone]
         assert unit.values.items() <= whole.values.items(), [lines[0][n] for n in gone]
 
     for gone in ((), (meanings.index("version"),)):
         out = io.StringIO()
-        csv.writer(out).writerows(without(lines, gone))
-        report = await imported(suite, out.getvalue().encode(), has_changes="true")
+        csv.writer(out).writerows(without_columns(lines, gone))
+        report = await import_list(suite, out.getvalue().encode(), has_changes="true")
         assert (await registrar.api.get(f"/v1{report}/rows"))["items"] == []
         assert "nothing to do" in await registrar.text(report)
 
 
-async def test_the_report_says_of_each_change_whether_it_is_entered(suite: Suite) -> None:
+async def test_import_report_shows_whether_each_change_was_applied(suite: Suite) -> None:
     registrar = registrar_of(suite)
-    (first, path), (second, _) = await a_member(suite), await a_member(suite)
-    rows = {r["中文名称"]: r for r in await downloaded(registrar, "/zh/sheets/members.xlsx")}
+    (first, path), (second, _) = await import_member(suite), await import_member(suite)
+    rows = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
     stale, good = (rows[row["单位名称"]] | {"备注": "新"} for row in (first, second))
     wrong = stale | {"统一社会信用代码": a_row()["信用代码"]}
-    report = await imported(suite, workbook([wrong, good]), "refused", has_changes="true")
+    report = await import_list(suite, workbook([wrong, good]), "refused", has_changes="true")
     page = await registrar.html(report)
     assert "Nothing of this list is entered" in page
     assert page.count(">not entered<") == 2
 
-    unit = Reader.of_unit(suite, path.rpartition("/")[2])
+    unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
     await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
     file = workbook([stale, good])
-    report = await imported(suite, file, "checked", has_changes="true", dry_run="true")
+    report = await import_list(suite, file, "checked", has_changes="true", dry_run="true")
     page = await registrar.html(report)
     assert [text in page for text in ("no mistakes", ">can be entered<")] == [False, True]
     assert "has_changes=true" in page
     form = await registrar.html("/imports?has_changes=true")
     assert 'name="has_changes" value="true" checked' in form
-    page = await registrar.html(await imported(suite, file, has_changes="true"))
+    page = await registrar.html(await import_list(suite, file, has_changes="true"))
     assert (page.count(">entered<"), ">not entered<" in page) == (1, True)
 
 
-async def test_a_check_counts_the_good_rows_and_says_where_their_days_go(suite: Suite) -> None:
+async def test_dry_run_counts_valid_rows_and_names_column_for_join_dates(suite: Suite) -> None:
     rows = [a_row() | {"入会日期": "2019-05-06"} for _ in range(7)]
-    report = await imported(suite, workbook(rows), "checked", dry_run="true", joins_today="true")
+    report = await import_list(suite, workbook(rows), "checked", dry_run="true", joins_today="true")
     page = await registrar_of(suite).text(report, "zh")
     assert all(text in page for text in ("本页有7行没有问题", "原入会日期"))
     assert page.count(rows[0]["单位名称"]) == 1
 
 
-async def test_a_registrar_learns_who_has_the_figures(suite: Suite) -> None:
+async def test_statistics_page_refers_a_registrar_to_the_secretary(suite: Suite) -> None:
     assert "Ask the secretary" in await registrar_of(suite).text("/figures")

@@ -11,7 +11,7 @@ from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.topologies import Suite
-from tests.support.world import completed
+from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -120,7 +120,7 @@ async def try_to_represent_an_applicant(scenario: Scenario, zhao: Caller, honest
     straw_man = scenario.as_("straw man")
     application = await straw_man.post(
         "/v1/applications",
-        {"identifier": invented_identifier(random.Random(11)), **completed("straw man")},
+        {"identifier": invented_identifier(random.Random(11)), **application_fields("straw man")},
         expect=201,
     )
     await scenario.do(zhao, application, "approval")

@@ -16,12 +16,12 @@ from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
-from tests.support.association import Scenario, association, with_convention
+from tests.support.association import Scenario, association, ensure_convention
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import Reader
-from tests.support.receiving import confirming, receiving
+from tests.support.reader import PortalClient
+from tests.support.receiving import echo_challenge, running_receiver
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -32,7 +32,7 @@ DUTY, LIST = "Members that cannot be reached", "/members?lacks=reachability"
 
 
 @dataclass(frozen=True)
-class Post:
+class MailSuite:
     """The running suite, its mail server, and the notifications database."""
 
     suite: Suite
@@ -57,52 +57,54 @@ class Post:
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def post(postgres: TestPostgres) -> AsyncIterator[Post]:
+async def mail_suite(postgres: TestPostgres) -> AsyncIterator[MailSuite]:
     """Start the suite with its clock at 10:00 on a Tuesday, so that e-mail is not delayed until the morning."""
     async with mailbox() as box:
         with pytest.MonkeyPatch.context() as patch:
             patch.setenv("NOTIFICATIONS_SMTP_URL", box.url)
             patch.setenv("NOTIFICATIONS_MAIL_FROM", "office@association.example")
             async with embedded(postgres) as suite:
-                await with_convention(suite)
-                operator = Reader(suite, "operator", Role.OPERATOR).api
+                await ensure_convention(suite)
+                operator = PortalClient(suite, "operator", Role.OPERATOR).api
                 now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
                 now = now.astimezone(ZONE)
                 days, hours = divmod((34 - 24 * now.weekday() - now.hour) % 168, 24)
                 await operator.post("/v1/test-clock", {"days": days, "seconds": hours * 3600 + 1})
                 database = Database(postgres.server.url(*["notifications"] * 2), zone=ZONE)
-                yield Post(suite, box, database)
+                yield MailSuite(suite, box, database)
                 await database.close()
 
 
 @pytest.fixture
-def she(post: Post) -> Reader:
-    return Reader(post.suite, "first", Role.REGISTRAR)
+def first_registrar(mail_suite: MailSuite) -> PortalClient:
+    return PortalClient(mail_suite.suite, "first", Role.REGISTRAR)
 
 
-async def contact_of(she: Reader, unit: str) -> Any:
-    return (await she.api.get(f"/v1/members/{unit}"))["contact"]
+async def contact_of(first_registrar: PortalClient, unit: str) -> Any:
+    return (await first_registrar.api.get(f"/v1/members/{unit}"))["contact"]
 
 
-async def change(she: Reader, unit: str, expect: int = 200, **fields: Any) -> Any:
-    answer = await she.api.ask("PATCH", f"/v1/members/{unit}", fields, headers=ANY, expect=expect)
+async def change(first_registrar: PortalClient, unit: str, expect: int = 200, **fields: Any) -> Any:
+    answer = await first_registrar.api.ask(
+        "PATCH", f"/v1/members/{unit}", fields, headers=ANY, expect=expect
+    )
     return answer.json().get("contact")
 
 
-async def change_on_the_page(she: Reader, unit: str, **typed: str) -> None:
+async def change_on_the_page(first_registrar: PortalClient, unit: str, **typed: str) -> None:
     """Submit the member's edit form with all prefilled values, as a browser does."""
     page = f"/members/{unit}?do=change"
-    form = await she.html(page)
+    form = await first_registrar.html(page)
     texts = re.findall(r'<input(?![^>]*checkbox)[^>]* name="([\w.]+)"[^>]* value="([^"]*)"', form)
     fields: dict[str, Any] = {n: unescape(value) for n, value in texts if n != "act"}
     for name, options in re.findall(r'(?s)<select[^>]* name="([\w.]+)"(.*?)</select>', form):
         if chosen := re.findall(r'value="([^"]*)"[^>]* selected', options):
             fields[name] = chosen[0]
     fields["sectors"] = re.findall(r'name="sectors" value="(\w+)"[^>]* checked', form)
-    await she.done(page, f"PATCH members/{unit}", **(fields | typed))
+    await first_registrar.done(page, f"PATCH members/{unit}", **(fields | typed))
 
 
-async def issue(scenario: Scenario) -> None:
+async def issue_circular(scenario: Scenario) -> None:
     secretary, named = (
         scenario.holder(Role.SECRETARY),
         {"kind": "members", "members": scenario.units},
@@ -112,88 +114,98 @@ async def issue(scenario: Scenario) -> None:
     await secretary.act(draft, "issue")
 
 
-async def reached_at(post: Post, scenario: Scenario) -> str:
+async def set_working_email(mail_suite: MailSuite, scenario: Scenario) -> str:
     """Give the first unit a new contact e-mail address, wait until a circular arrives there, and return the address."""
     address = f"{scenario.units[0]}@unit.example"
     await change(
-        Reader.of_unit(post.suite, scenario.units[0]), scenario.units[0], contact_email=address
+        PortalClient.of_unit(mail_suite.suite, scenario.units[0]),
+        scenario.units[0],
+        contact_email=address,
     )
 
     async def is_known() -> bool:
         return address in str(await scenario.unit(0).get("/v1/webhook-endpoints"))
 
     await eventually(is_known)
-    await issue(scenario)
-    await eventually(lambda: post.to(address))
+    await issue_circular(scenario)
+    await eventually(lambda: mail_suite.to(address))
     return address
 
 
-async def test_a_dead_address_is_work_until_there_is_a_new_one(post: Post, she: Reader) -> None:
-    async with association(post.suite, 1) as scenario:
-        (unit,), address = scenario.units, await reached_at(post, scenario)
-        assert DUTY not in await she.text("/")
-        post.box.refusals[address] = "550 5.1.1 No such mailbox"
-        await issue(scenario)
+async def test_bounced_email_marks_member_unreachable_until_address_changes(
+    mail_suite: MailSuite, first_registrar: PortalClient
+) -> None:
+    async with association(mail_suite.suite, 1) as scenario:
+        (unit,), address = scenario.units, await set_working_email(mail_suite, scenario)
+        assert DUTY not in await first_registrar.text("/")
+        mail_suite.box.refusals[address] = "550 5.1.1 No such mailbox"
+        await issue_circular(scenario)
 
         async def is_marked() -> bool:
             await scenario.holder(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
-            return bool((await contact_of(she, unit))["unreachable"])
+            return bool((await contact_of(first_registrar, unit))["unreachable"])
 
         await eventually(is_marked)
-        assert DUTY in await she.text("/")
-        assert "联系邮箱不存在" in await she.text(LIST, "zh")
-        assert "The contact e-mail does not exist" in await Reader.of_unit(post.suite, unit).text(
-            "/"
-        )
+        assert DUTY in await first_registrar.text("/")
+        assert "联系邮箱不存在" in await first_registrar.text(LIST, "zh")
+        assert "The contact e-mail does not exist" in await PortalClient.of_unit(
+            mail_suite.suite, unit
+        ).text("/")
         await scenario.holder(Role.SECRETARY).ask("GET", f"/v1{LIST}", expect=403)
-        assert (await change(she, unit, contact_phone="010-12345678"))["email_refused"]
-        await change_on_the_page(she, unit, contact_email="new@unit.example")
-        assert not (await contact_of(she, unit))["unreachable"]
-        assert DUTY not in await she.text("/")
+        assert (await change(first_registrar, unit, contact_phone="010-12345678"))["email_refused"]
+        await change_on_the_page(first_registrar, unit, contact_email="new@unit.example")
+        assert not (await contact_of(first_registrar, unit))["unreachable"]
+        assert DUTY not in await first_registrar.text("/")
 
 
-async def test_returned_post_is_work_until_there_is_a_new_address(post: Post, she: Reader) -> None:
-    async with association(post.suite, 1) as scenario:
+async def test_returned_letter_marks_member_unreachable_until_address_changes(
+    mail_suite: MailSuite, first_registrar: PortalClient
+) -> None:
+    async with association(mail_suite.suite, 1) as scenario:
         (unit,) = scenario.units
-        own = Reader.of_unit(post.suite, unit)
+        own = PortalClient.of_unit(mail_suite.suite, unit)
         await change(own, unit, 403, post_returned=True)
-        assert "Note that a letter came back" in await she.text(f"/members/{unit}")
-        assert 'id="post_returned"' in await she.html(f"/members/{unit}?do=change", "en")
-        await change_on_the_page(she, unit, post_returned="true")
-        assert "Post came back" in await she.text(LIST)
+        assert "Note that a letter came back" in await first_registrar.text(f"/members/{unit}")
+        assert 'id="post_returned"' in await first_registrar.html(
+            f"/members/{unit}?do=change", "en"
+        )
+        await change_on_the_page(first_registrar, unit, post_returned="true")
+        assert "Post came back" in await first_registrar.text(LIST)
         for page in ("/", f"/members/{unit}?do=change"):
             assert "a registrar takes off this mark" in await own.text(page)
         assert (await change(own, unit, contact_person="王芳"))["unreachable"]
         assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
 
-        await change(she, unit, post_returned=True)
-        await change_on_the_page(she, unit, unreachable="false")
-        assert (await she.api.get(f"/v1{LIST}"))["total"] == 0
+        await change(first_registrar, unit, post_returned=True)
+        await change_on_the_page(first_registrar, unit, unreachable="false")
+        assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
-        await change(she, unit, unreachable=True)
+        await change(first_registrar, unit, unreachable=True)
         assert (await change(own, unit, postal_address="示例路10号"))["unreachable"]
-        assert "Marked by a registrar" in await she.text(LIST)
-        await change(she, unit, unreachable=False)
+        assert "Marked by a registrar" in await first_registrar.text(LIST)
+        await change(first_registrar, unit, unreachable=False)
 
 
-async def test_a_unit_whose_mandates_ended_is_work_until_somebody_acts_for_it(
-    post: Post, she: Reader
+async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
+    mail_suite: MailSuite, first_registrar: PortalClient
 ) -> None:
-    async with association(post.suite, 2) as scenario:
+    async with association(mail_suite.suite, 2) as scenario:
         second = scenario.as_("second", Role.REGISTRAR)
         for unit in scenario.units:
-            (mandate,) = await she.api.pages(f"/v1/members/{unit}/representatives")
-            for registrar in (she.api, second):
+            (mandate,) = await first_registrar.api.pages(f"/v1/members/{unit}/representatives")
+            for registrar in (first_registrar.api, second):
                 await registrar.act(mandate, "revocation", EVIDENCE)
-        assert (await she.text(LIST)).count("No representative for all matters is left") == 2
+        assert (await first_registrar.text(LIST)).count(
+            "No representative for all matters is left"
+        ) == 2
         claimed, called = scenario.units
-        assert not (await change(she, called, unreachable=False))["unreachable"]
+        assert not (await change(first_registrar, called, unreachable=False))["unreachable"]
         path = f"/v1/members/{claimed}/claim-code"
-        code = await she.api.post(path, {"reasons": "已离职。"}, expect=201)
+        code = await first_registrar.api.post(path, {"reasons": "已离职。"}, expect=201)
         await second.act(await second.get(f"/v1/claim-codes/{code['batch_id']}"), "release")
         claim = {"code": code["code"], "name": "李明"}
         await scenario.person().post("/v1/claims", claim, expect=201)
-        assert (await she.api.get(f"/v1{LIST}"))["total"] == 0
+        assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
 
 @pytest.mark.parametrize(
@@ -201,15 +213,15 @@ async def test_a_unit_whose_mandates_ended_is_work_until_somebody_acts_for_it(
     [("dissolution", "不再登记终止"), ("withdrawal", "收回退出声明")],
     ids=["by a registrar", "by the unit"],
 )
-async def test_entered_and_taken_back_three_times_is_one_message(
-    post: Post, she: Reader, ending: str, last: str
+async def test_termination_submitted_and_undone_three_times_sends_one_email(
+    mail_suite: MailSuite, first_registrar: PortalClient, ending: str, last: str
 ) -> None:
-    async with association(post.suite, 1) as scenario:
+    async with association(mail_suite.suite, 1) as scenario:
         own, address = (
-            Reader.of_unit(post.suite, scenario.units[0]),
-            await reached_at(post, scenario),
+            PortalClient.of_unit(mail_suite.suite, scenario.units[0]),
+            await set_working_email(mail_suite, scenario),
         )
-        by, body = (own, {}) if ending == "withdrawal" else (she, EVIDENCE)
+        by, body = (own, {}) if ending == "withdrawal" else (first_registrar, EVIDENCE)
         path = f"/v1/members/{scenario.units[0]}/{ending}"
         for _ in range(3):
             await by.api.post(path, body, headers=ANY)
@@ -222,21 +234,24 @@ async def test_entered_and_taken_back_three_times_is_one_message(
             )
 
         await eventually(has_all)
-        await post.send_what_waits()
-        _, only = post.box.to(address)
+        await mail_suite.send_what_waits()
+        _, only = mail_suite.box.to(address)
         assert last in only["Subject"]
         assert "Earlier notices about this (5)" in await own.text("/inbox")
         folded = 5 if by is own else 2
-        assert f"同一事项此前的通知（{folded}条）" in await she.text("/inbox", "zh")
+        assert f"同一事项此前的通知（{folded}条）" in await first_registrar.text("/inbox", "zh")
 
 
-async def test_one_system_knows_for_which_member_a_webhook_came(post: Post) -> None:
-    async with association(post.suite, 2) as scenario, receiving(confirming) as system:
+async def test_webhook_to_a_shared_url_identifies_the_member(mail_suite: MailSuite) -> None:
+    async with (
+        association(mail_suite.suite, 2) as scenario,
+        running_receiver(echo_challenge) as system,
+    ):
         for place in range(2):
             wanted = {"target_url": system.url("hook"), "event_types": ["notifications.*"]}
             await scenario.unit(place).post("/v1/webhook-endpoints", wanted, expect=201)
-        await eventually(post.is_idle)
-        await issue(scenario)
+        await eventually(mail_suite.is_idle)
+        await issue_circular(scenario)
 
         async def both() -> dict[str, Any]:
             bodies = {one.webhook_id: json.loads(one.body) for one in system.received}
@@ -249,22 +264,22 @@ async def test_one_system_knows_for_which_member_a_webhook_came(post: Post) -> N
             assert bodies[event["id"]]["member_id"] == event["body"]["member_id"] == unit
 
 
-async def test_email_that_may_be_muted_shows_how(post: Post) -> None:
-    async with association(post.suite, 1) as scenario:
-        address = await reached_at(post, scenario)
-        (circular,) = post.box.to(address)
+async def test_only_optional_email_has_an_unsubscribe_link(mail_suite: MailSuite) -> None:
+    async with association(mail_suite.suite, 1) as scenario:
+        address = await set_working_email(mail_suite, scenario)
+        (circular,) = mail_suite.box.to(address)
         assert not any("Unsubscribe" in part.get_content() for part in circular.iter_parts())
         await scenario.days(35)
 
         async def bulletins() -> list[EmailMessage]:
-            await post.send_what_waits()
-            return [email for email in post.box.to(address) if email["List-Id"]]
+            await mail_suite.send_what_waits()
+            return [email for email in mail_suite.box.to(address) if email["List-Id"]]
 
         bulletin, *_ = await eventually(bulletins)
         text, html = (part.get_content() for part in bulletin.iter_parts())
         (link,) = re.findall(r'<a href="([^"]+)">退订此类邮件 Unsubscribe', html)
         assert link in text
-        page = await post.suite.http.get(link)
+        page = await mail_suite.suite.http.get(link)
         (button,) = re.findall(r'action="([^"]+)"', page.text)
-        assert "You have unsubscribed" in (await post.suite.http.post(button)).text
+        assert "You have unsubscribed" in (await mail_suite.suite.http.post(button)).text
         assert (await scenario.unit(0).get("/v1/inbox/muted"))["email"] == ["register"]

@@ -10,7 +10,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -23,7 +23,7 @@ PROPOSAL = {
 }
 
 
-async def notice(scenario: Scenario, kind: str) -> dict[str, Any]:
+async def wait_for_notice(scenario: Scenario, kind: str) -> dict[str, Any]:
     """Wait for the first unit's only notice of this kind and return it with its body."""
 
     async def found() -> list[dict[str, Any]]:
@@ -34,11 +34,11 @@ async def notice(scenario: Scenario, kind: str) -> dict[str, Any]:
     return whole
 
 
-async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite: Suite) -> None:
+async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
         await scenario.days(16)
-        unit, page = Reader.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
+        unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         before = await unit.api.get(f"/v1{page}")
 
         async def can_vote() -> bool:
@@ -50,11 +50,11 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
 
         await unit.done(page, f"POST {page[1:]}/withdrawal")
         await eventually(cannot_vote)
-        told = await notice(scenario, "legal_representative_acted")
-        assert "by midnight" in told["body"]["en"]
+        received = await wait_for_notice(scenario, "legal_representative_acted")
+        assert "by midnight" in received["body"]["en"]
         assert "You can take back the withdrawal until midnight" in await unit.text("/")
         assert "Take back the withdrawal" in await unit.text(page)
-        assert "Take back the withdrawal" not in await Reader.of_unit(
+        assert "Take back the withdrawal" not in await PortalClient.of_unit(
             suite, scenario.units[1]
         ).text(page)
         await unit.done(page, f"DELETE {page[1:]}/withdrawal")
@@ -62,22 +62,22 @@ async def test_a_unit_takes_its_withdrawal_back_on_the_same_day_and_votes(suite:
         assert (after["status"], after["member_since"]) == ("member", before["member_since"])
         assert after["details"]["periods"] == before["details"]["periods"]
         await eventually(can_vote)
-        told = await notice(scenario, "ending_notified")
-        assert "never left" in told["body"]["en"]
-        assert told["title"]["zh"].endswith("：收回退出声明")
-        assert told["body"]["zh"].startswith("退出声明已收回。")
-        assert (await unit.api.get(told["link"][told["link"].index("/v1/") :]))[
+        received = await wait_for_notice(scenario, "ending_notified")
+        assert "never left" in received["body"]["en"]
+        assert received["title"]["zh"].endswith("：收回退出声明")
+        assert received["body"]["zh"].startswith("退出声明已收回。")
+        assert (await unit.api.get(received["link"][received["link"].index("/v1/") :]))[
             "outcome"
         ] == "annulled"
         shown = await scenario.public().pages("/v1/register/movements?by_day=true")
         assert "ceased" not in {one["kind"] for one in shown}
 
 
-async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Suite) -> None:
+async def test_later_reversal_requires_two_registrars_without_conflict(suite: Suite) -> None:
     """A bulletin has already published the withdrawal, so an erratum follows."""
     async with association(suite, 1) as scenario:
-        unit, page = Reader.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
-        first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
+        unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
+        first, second = (PortalClient(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
         await scenario.days(32)
         assert "Take back the withdrawal" not in await unit.text(page)
@@ -96,16 +96,16 @@ async def test_later_two_registrars_without_an_interest_bring_it_back(suite: Sui
             ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
         )
         assert "Next: Confirm" in text
-        own = Reader(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
+        own = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
         for registrar in (first, own):
             await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
         assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
         assert ending in await second.html("/")
         await second.done(ending, f"POST {ending[1:]}/confirmation")
-        assert "never left" in (await notice(scenario, "ending_notified"))["body"]["en"]
+        assert "never left" in (await wait_for_notice(scenario, "ending_notified"))["body"]["en"]
         (erratum, *_) = await scenario.public().pages("/v1/bulletins")
         wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
         assert erratum["members_count"] == wrong["members_count"] + 1
-        assert "has been a member all along" in await Reader(suite).text(
+        assert "has been a member all along" in await PortalClient(suite).text(
             f"/bulletins/{erratum['number']}"
         )

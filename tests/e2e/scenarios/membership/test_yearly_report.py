@@ -11,7 +11,7 @@ from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
 from tests.support.association import association
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -19,20 +19,22 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 EVER = "from_day=2000-01-01&to_day=2200-01-01"
 
 
-async def sheets(reader: Reader, address: str = f"/en/report.xlsx?{EVER}") -> dict[str, list[Any]]:
+async def sheets(
+    reader: PortalClient, address: str = f"/en/report.xlsx?{EVER}"
+) -> dict[str, list[Any]]:
     """Download the report and return the rows of each sheet, including the header."""
     book = load_workbook(io.BytesIO(await reader.file(address)))
     return {sheet.title: list(sheet.values) for sheet in book}
 
 
-async def rename(registrar: Reader, unit: str, name: str, day: object) -> None:
+async def rename(registrar: PortalClient, unit: str, name: str, day: object) -> None:
     path = f"/v1/members/{unit}"
     etag = (await registrar.api.ask("GET", path)).headers["etag"]
     body = {"legal_name_zh": name, "valid_from": str(day)}
     await registrar.api.ask("PATCH", path, body, headers={"If-Match": etag}, expect=200)
 
 
-async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(suite: Suite) -> None:
+async def test_report_lists_former_members_but_only_registrars_see_reasons(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         for place, unit in enumerate(scenario.units):
             await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
@@ -40,7 +42,7 @@ async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(su
             "DELETE", f"/v1/members/{scenario.units[1]}/withdrawal", expect=200
         )
         gone = await scenario.public().get(f"/v1/members/{scenario.units[0]}")
-    authority = Reader(suite, "authority", Role.AUTHORITY)
+    authority = PortalClient(suite, "authority", Role.AUTHORITY)
     page = await authority.html("/figures", "zh")
     last_year, this_year, _ = map(unescape, re.findall(r'href="(/zh/report[^"]+)"', page))
     book = await sheets(authority, this_year)
@@ -50,14 +52,14 @@ async def test_the_authority_gets_the_names_beside_the_figures_but_no_reasons(su
     assert book["退出的单位"] == [("日期", "中文名称", "英文名称", "统一社会信用代码"), row]
     assert dict(book["数据"])["退出或终止"] == 1
     assert (await sheets(authority, last_year))["退出的单位"][1:] == []
-    assert (await sheets(Reader(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [row]
-    book = await sheets(Reader(suite, "both", Role.SECRETARY, Role.REGISTRAR))
+    assert (await sheets(PortalClient(suite, "secretary", Role.SECRETARY)))["Left"][1:] == [row]
+    book = await sheets(PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR))
     assert book["Left"][1:] == [(*row, "withdrawal from the convention")]
     assert dict(book["Figures"])["Joined"] == len(book["Joined"]) - 1 >= 2
 
 
-async def test_a_slip_in_a_name_and_a_plan_are_no_change_of_name(suite: Suite) -> None:
-    registrar = Reader(suite, "both", Role.SECRETARY, Role.REGISTRAR)
+async def test_corrected_typos_and_future_names_are_not_listed_as_renames(suite: Suite) -> None:
+    registrar = PortalClient(suite, "both", Role.SECRETARY, Role.REGISTRAR)
     async with association(suite, 4) as scenario:
         units = [await registrar.api.get(f"/v1/members/{unit}") for unit in scenario.units]
     renamed, misspelt, restored, planning = units
@@ -80,12 +82,12 @@ async def test_a_slip_in_a_name_and_a_plan_are_no_change_of_name(suite: Suite) -
     assert joined[renamed["identifier"]] == renamed["legal_name_zh"]
 
 
-async def test_a_corrected_first_day_moves_a_unit_to_that_year(suite: Suite) -> None:
-    first, second = (Reader(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
+async def test_report_uses_the_corrected_join_date(suite: Suite) -> None:
+    first, second = (PortalClient(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
     async with association(suite, 1) as scenario:
         path = f"/v1/members/{scenario.units[0]}"
     unit = await first.api.get(path)
     await first.api.act(unit, "correction", {"member_since": "2001-06-01", "evidence": "登记表"})
     await second.api.act(unit, "correction-confirmation")
-    book = await sheets(Reader(suite, "secretary", Role.SECRETARY))
+    book = await sheets(PortalClient(suite, "secretary", Role.SECRETARY))
     assert [row[0] for row in book["Joined"] if unit["identifier"] in row] == ["2001-06-01"]

@@ -12,9 +12,9 @@ from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.mistake_requests import REFUSAL
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
-from tests.support.world import a_circular, completed
+from tests.support.world import a_circular, application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -27,7 +27,7 @@ def officers(scenario: Scenario, role: Role) -> tuple[Caller, Caller]:
     return scenario.as_(f"first {role}", role), scenario.as_(f"second {role}", role)
 
 
-async def hears(scenario: Scenario, kind: str) -> list[dict[str, Any]]:
+async def wait_for_notices(scenario: Scenario, kind: str) -> list[dict[str, Any]]:
     """Wait until the first unit has a notice of this kind, and return all such notices."""
 
     async def has_one() -> bool:
@@ -37,7 +37,7 @@ async def hears(scenario: Scenario, kind: str) -> list[dict[str, Any]]:
     return await scenario.inbox(0, kind)
 
 
-async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite) -> None:
+async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         secretary, unit = scenario.holder(Role.SECRETARY), scenario.unit(0)
         draft, key = a_circular(body={"zh": SECRET}), {"Idempotency-Key": "draft"}
@@ -45,15 +45,15 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
         wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
         await secretary.act(wrong, "issue")
         copy = await secretary.act(wrong, "correction", expect=201)
-        (notice,) = await hears(scenario, "notifications.circular.issued")
+        (notice,) = await wait_for_notices(scenario, "notifications.circular.issued")
         original = await unit.ask("GET", f"{path_of(notice)}/original", expect=200)
         seen = await unit.ask("GET", path_of(notice))
         assert (await unit.get("/v1/notifications-agenda"))["items"]
 
-        waits = await secretary.act(wrong, "blocking", WHY, 202)
-        await secretary.agree(waits, 403)
+        pending = await secretary.act(wrong, "blocking", WHY, 202)
+        await secretary.agree(pending, 403)
         assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
-        await scenario.holder(Role.REGISTRAR).agree(waits)
+        await scenario.holder(Role.REGISTRAR).agree(pending)
 
         (block,) = (await unit.get(path_of(wrong)))["blocked"]
         assert block["sha256"] == hashlib.sha256(original.content).hexdigest()
@@ -66,13 +66,13 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
             await unit.ask("GET", "/v1/events", expect=200),
             await secretary.ask("GET", "/v1/circulars", expect=200),
             await secretary.ask("GET", f"{path_of(copy)}/preview", expect=200),
-            await secretary.ask("GET", path_of(waits), expect=200),
+            await secretary.ask("GET", path_of(pending), expect=200),
             await secretary.ask("POST", "/v1/circulars", draft, headers=key, expect=201),
         ]
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
         assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
         for page in (page_of(wrong), page_of(notice)):
-            text = await Reader.of_unit(suite, scenario.units[0]).text(page)
+            text = await PortalClient.of_unit(suite, scenario.units[0]).text(page)
             assert SECRET not in text
             assert all(
                 w in text for w in (WHY["reasons"], block["sha256"], "cannot be called back")
@@ -82,10 +82,10 @@ async def test_a_blocked_text_is_given_to_nobody_and_its_hash_stays(suite: Suite
         assert (await unit.get("/v1/notifications-agenda"))["items"] == []
         await secretary.act(wrong, "reminder", expect=409)
         await secretary.act(wrong, "blocking", WHY, 409)
-        assert len(await hears(scenario, BLOCKED)) == 1
+        assert len(await wait_for_notices(scenario, BLOCKED)) == 1
 
 
-async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once(
+async def test_blocking_a_file_also_covers_the_correction_and_notifies_once(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
@@ -107,43 +107,48 @@ async def test_a_blocked_file_leaves_the_correction_too_and_each_unit_hears_once
             (block,) = (await unit.get(path_of(circular)))["blocked"]
             assert (block["file_name"], block["sha256"]) == ("list.xlsx", file["sha256"])
             await first.get(f"{path_of(circular)}/documents/{block['document_id']}", 409)
-        assert len(await hears(scenario, BLOCKED)) == 1
+        assert len(await wait_for_notices(scenario, BLOCKED)) == 1
         old, new = await scenario.inbox(0, "notifications.circular.issued")
         assert ["acknowledgement" in n["allowed_actions"] for n in (old, new)] == [False, True]
         assert "The day was wrong." in (await unit.get(path_of(new)))["body"]["zh"]
-        assert page_of(right) in await Reader.of_unit(suite, scenario.units[0]).html(page_of(old))
+        assert page_of(right) in await PortalClient.of_unit(suite, scenario.units[0]).html(
+            page_of(old)
+        )
         await unit.ask("GET", f"{path_of(old)}/original", expect=200)
 
 
-async def test_two_secretaries_correct_an_answer_and_the_first_words_stay(suite: Suite) -> None:
+async def test_correcting_an_answer_needs_approval_and_retains_the_original(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         (first, second), unit = officers(scenario, Role.SECRETARY), scenario.unit(0)
         petition = await unit.post("/v1/petitions", {"title": "接口", "text": "何时？"}, 201)
         await first.act(petition, "correction", {"text": "六月。"}, 409)
         await first.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
         await first.act(petition, "correction", {"text": "五月。"}, 422)
-        waits = await first.act(petition, "correction", {"text": "六月。"}, 202)
+        pending = await first.act(petition, "correction", {"text": "六月。"}, 202)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
-        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).agree(waits, 403)
-        await second.agree(waits)
+        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).agree(pending, 403)
+        await second.agree(pending)
         steps = (await unit.get(path_of(petition)))["steps"]
         assert [(s["text"], s["is_replaced"]) for s in steps] == [
             ("五月。", True),
             ("六月。", False),
         ]
-        assert len(await hears(scenario, "notifications.petition.corrected")) == 1
+        assert len(await wait_for_notices(scenario, "notifications.petition.corrected")) == 1
 
 
-async def test_two_registrars_correct_a_refusal_and_then_take_it_back(suite: Suite) -> None:
+async def test_two_registrars_correct_a_refusal_and_reopen_the_application(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        (first, second), applicant = officers(scenario, Role.REGISTRAR), Reader(suite, "applicant")
-        asked = {"identifier": invented_identifier(Random(46)), **completed("applicant")}
+        (first, second), applicant = (
+            officers(scenario, Role.REGISTRAR),
+            PortalClient(suite, "applicant"),
+        )
+        asked = {"identifier": invented_identifier(Random(46)), **application_fields("applicant")}
         made = await applicant.api.post("/v1/applications", asked, 201)
         await first.act(made, "refusal", REFUSAL)
         await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
-        waits = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
-        await scenario.as_("applicant", Role.REGISTRAR).agree(waits, 403)
-        await second.agree(waits)
+        pending = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
+        await scenario.as_("applicant", Role.REGISTRAR).agree(pending, 403)
+        await second.agree(pending)
         assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
 
         await first.agree(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))

@@ -14,7 +14,7 @@ from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, main_of
+from tests.support.reader import PortalClient, main_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -32,7 +32,7 @@ Units = list[dict[str, Any]]
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def units(suite: Suite) -> Units:
     """Import one member for each item of ``FUNCTIONS`` and return the members in that order."""
-    registrar = Reader(suite, "registrar", Role.REGISTRAR).api
+    registrar = PortalClient(suite, "registrar", Role.REGISTRAR).api
     header, *rows = csv.reader(io.StringIO(invented_member_list(len(FUNCTIONS)).decode()))
     file = io.StringIO()
     lines = ([*row, function] for row, function in zip(rows, FUNCTIONS, strict=True))
@@ -49,17 +49,17 @@ async def units(suite: Suite) -> Units:
 
 
 @pytest.fixture
-def she(suite: Suite) -> Reader:
-    return Reader(suite, "secretary", Role.SECRETARY)
+def secretary(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "secretary", Role.SECRETARY)
 
 
-async def write(she: Reader, kind: str, **fields: Any) -> httpx.Response:
-    return await she.send(*WRITE, **TEXT, **{"audience.kind": kind}, **fields)
+async def submit_draft(secretary: PortalClient, kind: str, **fields: Any) -> httpx.Response:
+    return await secretary.send(*WRITE, **TEXT, **{"audience.kind": kind}, **fields)
 
 
-async def draft_of(she: Reader, sent: httpx.Response) -> Any:
+async def draft_of(secretary: PortalClient, sent: httpx.Response) -> Any:
     assert sent.status_code == 303, main_of(sent)
-    return await she.api.get(sent.headers["location"].replace("/en/", "/v1/"))
+    return await secretary.api.get(sent.headers["location"].replace("/en/", "/v1/"))
 
 
 def names_in(form: str) -> str:
@@ -71,43 +71,55 @@ def ids(units: Units) -> list[str]:
 
 
 @pytest.mark.usefixtures("units")
-async def test_the_form_offers_each_function_once_however_it_was_typed(she: Reader) -> None:
-    offered = re.findall(r'name="functions" value="([^"]+)"', await she.html(WRITE[0], "zh"))
+async def test_the_form_offers_each_function_once_however_it_was_typed(
+    secretary: PortalClient,
+) -> None:
+    offered = re.findall(r'name="functions" value="([^"]+)"', await secretary.html(WRITE[0], "zh"))
     assert sorted(offered) == sorted(["副会长", "标准工作组", "常务理事", "理事", "监事"])
-    assert "理事（61家）" in await she.text(WRITE[0], "zh")
+    assert "理事（61家）" in await secretary.text(WRITE[0], "zh")
 
 
-async def test_a_unit_with_two_chosen_functions_is_named_once(she: Reader, units: Units) -> None:
-    draft = await draft_of(she, await write(she, "function", functions=["副会长", "标准工作组"]))
-    meant = [units[place] for place in (0, 1, 3, 4)]
-    assert sorted(draft["audience"]["members"]) == ids(meant)
+async def test_unit_with_two_selected_functions_is_listed_once(
+    secretary: PortalClient, units: Units
+) -> None:
+    draft = await draft_of(
+        secretary, await submit_draft(secretary, "function", functions=["副会长", "标准工作组"])
+    )
+    expected = [units[place] for place in (0, 1, 3, 4)]
+    assert sorted(draft["audience"]["members"]) == ids(expected)
     for query in ("", "?do=issue"):
-        page = await she.text(f"/circulars/{draft['id']}{query}", "zh")
+        page = await secretary.text(f"/circulars/{draft['id']}{query}", "zh")
         assert "收件单位（4家）" in page
-        assert [unit for unit in units if unit["legal_name_zh"] in page] == meant
+        assert [unit for unit in units if unit["legal_name_zh"] in page] == expected
 
 
-async def test_a_sector_narrows_a_function(she: Reader, units: Units) -> None:
+async def test_a_sector_narrows_a_function(secretary: PortalClient, units: Units) -> None:
     council = [units[3], *units[6:66]]
     (sector,) = units[6]["sectors"]
-    draft = await draft_of(she, await write(she, "function", functions="理事", of_sector=sector))
-    meant = [unit for unit in council if unit["sectors"] == [sector]]
-    assert sorted(draft["audience"]["members"]) == ids(meant) != ids(council)
+    draft = await draft_of(
+        secretary, await submit_draft(secretary, "function", functions="理事", of_sector=sector)
+    )
+    expected = [unit for unit in council if unit["sectors"] == [sector]]
+    assert sorted(draft["audience"]["members"]) == ids(expected) != ids(council)
 
 
 @pytest.mark.parametrize("kind", ["function", "again"])
 @pytest.mark.usefixtures("units")
-async def test_a_choice_of_nobody_keeps_the_text(she: Reader, kind: str) -> None:
-    sent = await write(she, kind)
+async def test_empty_audience_is_rejected_and_the_form_retains_the_text(
+    secretary: PortalClient, kind: str
+) -> None:
+    sent = await submit_draft(secretary, kind)
     assert sent.status_code == 422
     assert re.search('class="mistake">(No member fits|Choose a circular)', sent.text)
     assert ">请出席。</textarea>" in sent.text
 
 
-async def test_a_long_list_is_edited_by_names(she: Reader, units: Units) -> None:
-    draft = await draft_of(she, await write(she, "function", functions="理事"))
+async def test_long_recipient_list_is_edited_as_a_list_of_names(
+    secretary: PortalClient, units: Units
+) -> None:
+    draft = await draft_of(secretary, await submit_draft(secretary, "function", functions="理事"))
     page = f"/circulars/{draft['id']}?do=draft"
-    form = await she.html(page)
+    form = await secretary.html(page)
     council = [units[3], *units[6:66]]
     assert sorted(names_in(form).splitlines()) == sorted(u["legal_name_zh"] for u in council)
     typed = {
@@ -115,58 +127,62 @@ async def test_a_long_list_is_edited_by_names(she: Reader, units: Units) -> None
         "audience.kind": "members",
         "audience.members": f"{names_in(form)}\n{units[2]['legal_name_en']}",
     }
-    sent = await she.send(page, f"PUT circulars/{draft['id']}/draft", **TEXT, **typed)
-    assert sorted((await draft_of(she, sent))["audience"]["members"]) == ids([*council, units[2]])
+    sent = await secretary.send(page, f"PUT circulars/{draft['id']}/draft", **TEXT, **typed)
+    assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(
+        [*council, units[2]]
+    )
 
 
-async def test_writing_again_names_who_has_left_and_leaves_them_out(
-    suite: Suite, she: Reader, units: Units
+async def test_reusing_an_audience_reports_and_excludes_former_members(
+    suite: Suite, secretary: PortalClient, units: Units
 ) -> None:
     gone, *rest = units[66:]
-    first = await draft_of(she, await write(she, "function", functions="监事"))
+    first = await draft_of(secretary, await submit_draft(secretary, "function", functions="监事"))
 
     async def reaches_all() -> bool:
-        return bool((await she.api.get(f"/v1/circulars/{first['id']}/preview"))["reach"] == 3)
+        return bool((await secretary.api.get(f"/v1/circulars/{first['id']}/preview"))["reach"] == 3)
 
     await eventually(reaches_all)
-    await she.api.act(first, "issue")
-    page = await she.html(f"/circulars/{first['id']}")
-    form = await she.html(unescape(re.findall(r'href="/en([^"]+again=[^"]+)"', page)[0]))
+    await secretary.api.act(first, "issue")
+    page = await secretary.html(f"/circulars/{first['id']}")
+    form = await secretary.html(unescape(re.findall(r'href="/en([^"]+again=[^"]+)"', page)[0]))
     assert 'value="again" required checked' in form
     assert (
         form.count(f'value="{first["id"]}"') == form.count(f'value="{first["id"]}" selected') == 1
     )
-    assert re.search(r"开会通知 \([\d-]+, to 3\)", await she.text(WRITE[0]))
-    waiting = await draft_of(she, await write(she, "again", again=first["id"]))
+    assert re.search(r"开会通知 \([\d-]+, to 3\)", await secretary.text(WRITE[0]))
+    waiting = await draft_of(secretary, await submit_draft(secretary, "again", again=first["id"]))
     assert waiting["audience"] == first["audience"]
 
-    await Reader.of_unit(suite, gone["id"]).api.post(f"/v1/members/{gone['id']}/withdrawal", {})
-    told = await she.text(f"/circulars/{waiting['id']}")
-    assert f"Take them out of the draft: {gone['legal_name_en']}" in told
-    form = main_of(await write(she, "again", again=first["id"]))
+    await PortalClient.of_unit(suite, gone["id"]).api.post(
+        f"/v1/members/{gone['id']}/withdrawal", {}
+    )
+    draft_page = await secretary.text(f"/circulars/{waiting['id']}")
+    assert f"Take them out of the draft: {gone['legal_name_en']}" in draft_page
+    form = main_of(await submit_draft(secretary, "again", again=first["id"]))
     assert f"left out: {gone['legal_name_en']}. The other 2 are" in form
     assert 'value="members" required checked' in form
     for sent in (
-        await write(she, "members", **{"audience.members": names_in(form)}),
-        await write(she, "function", functions="监事"),
+        await submit_draft(secretary, "members", **{"audience.members": names_in(form)}),
+        await submit_draft(secretary, "function", functions="监事"),
     ):
-        assert sorted((await draft_of(she, sent))["audience"]["members"]) == ids(rest)
+        assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(rest)
 
 
-async def test_only_the_office_finds_members_by_function(
-    suite: Suite, she: Reader, units: Units
+async def test_only_officers_can_filter_members_by_function(
+    suite: Suite, secretary: PortalClient, units: Units
 ) -> None:
-    page = await she.html("/members?function=常务理事", "zh")
+    page = await secretary.html("/members?function=常务理事", "zh")
     assert [unit for unit in units if unit["legal_name_zh"] in page] == [units[2]]
     (address,) = re.findall(r'href="([^"]+members\.csv[^"]+)"', page)
-    assert len((await she.file(unescape(address))).splitlines()) == 2
-    for other in (Reader(suite), Reader.of_unit(suite, units[0]["id"])):
+    assert len((await secretary.file(unescape(address))).splitlines()) == 2
+    for other in (PortalClient(suite), PortalClient.of_unit(suite, units[0]["id"])):
         await other.api.ask("GET", "/v1/members?function=理事", expect=403)
         assert 'name="function"' not in await other.html("/members")
 
 
-async def test_a_circular_can_name_all_of_a_large_association(she: Reader) -> None:
+async def test_circular_can_list_3000_recipients(secretary: PortalClient) -> None:
     named = {"kind": "members", "members": [new_id("mem") for _ in range(3000)]}
     body = {"category": "policy", "title": {"zh": "通知"}, "body": {"zh": "文"}, "audience": named}
-    draft = await she.api.post("/v1/circulars", body, expect=201)
-    assert "Receivers (3,000)" in await she.text(f"/circulars/{draft['id']}")
+    draft = await secretary.api.post("/v1/circulars", body, expect=201)
+    assert "Receivers (3,000)" in await secretary.text(f"/circulars/{draft['id']}")

@@ -9,12 +9,12 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association, with_convention
+from tests.support.association import Scenario, association, ensure_convention
 from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.postgres import TestPostgres
-from tests.support.reader import Reader, page_of
+from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite, embedded
 from tests.support.world import a_circular
 
@@ -42,7 +42,7 @@ async def suite(postgres: TestPostgres, mails: Mailbox) -> AsyncIterator[Suite]:
                 await suite.advance(days)
                 await release_waiting_mail(postgres)
 
-            await with_convention(suite)
+            await ensure_convention(suite)
             yield replace(suite, advance=advance)
 
 
@@ -51,7 +51,7 @@ async def address_of(scenario: Scenario, place: int) -> str:
     return str(unit["contact"]["contact_email"])
 
 
-async def has_left(scenario: Scenario, place: int) -> None:
+async def wait_until_former_member(scenario: Scenario, place: int) -> None:
     async def is_known() -> bool:
         paths = "/v1/webhook-endpoints", "/v1/case-results/statistics"
         return {(await scenario.unit(place).ask("GET", p)).status_code for p in paths} == {404}
@@ -59,7 +59,7 @@ async def has_left(scenario: Scenario, place: int) -> None:
     await eventually(is_known)
 
 
-async def letter(scenario: Scenario, mails: Mailbox, address: str, words: str) -> str:
+async def wait_for_email(scenario: Scenario, mails: Mailbox, address: str, words: str) -> str:
     """Wait for the only e-mail to ``address`` that contains ``words`` and return its text.
 
     The clock is advanced, because e-mail is sent only during office hours.
@@ -78,12 +78,12 @@ async def letter(scenario: Scenario, mails: Mailbox, address: str, words: str) -
     return text
 
 
-async def answer(scenario: Scenario, petition: dict[str, Any], text: str) -> None:
+async def answer_petition(scenario: Scenario, petition: dict[str, Any], text: str) -> None:
     body = {"petitions": [petition["id"]], "text": text}
     await scenario.holder(Role.SECRETARY).post("/v1/petitions/answer", body)
 
 
-async def circular(scenario: Scenario, title: str) -> dict[str, Any]:
+async def issue_circular(scenario: Scenario, title: str) -> dict[str, Any]:
     secretary = scenario.holder(Role.SECRETARY)
     draft = a_circular(title={"zh": title})
     issued: dict[str, Any] = await secretary.act(
@@ -92,7 +92,7 @@ async def circular(scenario: Scenario, title: str) -> dict[str, Any]:
     return issued
 
 
-async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
+async def test_former_member_gets_answers_and_reads_only_its_own_records(
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
@@ -100,24 +100,28 @@ async def test_a_unit_that_has_left_gets_its_answers_and_reads_what_is_its_own(
         own, foreign = await scenario.case(A), await scenario.case(B)
         petition = await unit.post("/v1/petitions", PETITION, expect=201)
         certificate = await unit.post(f"/v1/members/{scenario.units[A]}/certificates", expect=201)
-        got = await circular(scenario, "退出前的通函")
+        got = await issue_circular(scenario, "退出前的通函")
         await unit.post(f"/v1/members/{scenario.units[A]}/withdrawal", {})
-        await has_left(scenario, A)
-        later = await circular(scenario, "退出后的通函")
+        await wait_until_former_member(scenario, A)
+        later = await issue_circular(scenario, "退出后的通函")
 
-        await answer(scenario, petition, ANSWER)
-        answered = await letter(scenario, mails, address, ANSWER)
+        await answer_petition(scenario, petition, ANSWER)
+        answered = await wait_for_email(scenario, mails, address, ANSWER)
         assert page_of(petition) in answered
         assert "If it does not open, ask office@association.example" in answered
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
             await scenario.decided(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
-        decided = await letter(scenario, mails, address, "A case about your unit was decided")
+        decided = await wait_for_email(
+            scenario, mails, address, "A case about your unit was decided"
+        )
         assert "internal circular" not in decided, "e-mail has only the title"
         (result,) = await unit.pages("/v1/case-results")
-        assert page_of(result) in await letter(scenario, mails, address, "Internal circular")
+        assert page_of(result) in await wait_for_email(
+            scenario, mails, address, "Internal circular"
+        )
 
-        pages = Reader.of_unit(suite, scenario.units[A])
+        pages = PortalClient.of_unit(suite, scenario.units[A])
         for language in ("zh", "en"):
             assert "甲违反" in await pages.text(page_of(result), language)
             assert "乙违反" not in await pages.text("/case-results", language)
@@ -144,25 +148,27 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
         ending = (await registrar.pages("/v1/endings"))[0]
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
         await scenario.days(12)
-        await has_left(scenario, A)
+        await wait_until_former_member(scenario, A)
 
-        await answer(scenario, petition, "已转请研究。")
-        await letter(scenario, mails, address, "已转请研究。")
-        await letter(scenario, mails, await address_of(scenario, B), "Your request was answered")
-        assert "已转请研究。" in await Reader.of_unit(suite, scenario.units[B]).text(
+        await answer_petition(scenario, petition, "已转请研究。")
+        await wait_for_email(scenario, mails, address, "已转请研究。")
+        await wait_for_email(
+            scenario, mails, await address_of(scenario, B), "Your request was answered"
+        )
+        assert "已转请研究。" in await PortalClient.of_unit(suite, scenario.units[B]).text(
             page_of(petition)
         )
         correction = f"{path_of(petition)}/correction"
-        waits = await scenario.holder(Role.SECRETARY).post(
+        pending = await scenario.holder(Role.SECRETARY).post(
             correction, {"text": "不予采纳。"}, expect=202
         )
-        await scenario.as_("second secretary", Role.SECRETARY).agree(waits)
-        await letter(scenario, mails, address, "不予采纳。")
+        await scenario.as_("second secretary", Role.SECRETARY).agree(pending)
+        await wait_for_email(scenario, mails, address, "不予采纳。")
         mails.refusals[address] = "550 5.1.1 Unknown"
-        waits = await scenario.holder(Role.SECRETARY).post(
+        pending = await scenario.holder(Role.SECRETARY).post(
             correction, {"text": "采纳。"}, expect=202
         )
-        await scenario.as_("second secretary", Role.SECRETARY).agree(waits)
+        await scenario.as_("second secretary", Role.SECRETARY).agree(pending)
 
         async def registrars_know() -> bool:
             await scenario.days(1)

@@ -18,10 +18,10 @@ from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
 from tests.support.association import association
-from tests.support.association_requests import picture
+from tests.support.association_requests import png_image
 from tests.support.mailbox import mailbox
 from tests.support.postgres import ZONE
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
 
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 SEAL = re.compile(r'<img[^>]* src="(/v1/association/seals/\w+)"')
 
 
-class Secretary(Reader):
+class Secretary(PortalClient):
     def __init__(self, suite: Suite) -> None:
         super().__init__(suite, "secretary", Role.SECRETARY)
         self._cookie = f"{TOKEN}={suite.issuer.token(sub='secretary', roles=[Role.SECRETARY])}"
@@ -47,10 +47,10 @@ class Secretary(Reader):
 
     async def names(self, zh: str, en: str, shade: int) -> None:
         await self.submit("PUT association", name_zh=zh, name_en=en)
-        await self.submit("PUT association/seal", picture(shade))
+        await self.submit("PUT association/seal", png_image(shade))
 
 
-class Network(httpx.AsyncHTTPTransport):
+class RecordingTransport(httpx.AsyncHTTPTransport):
     """Transport that forwards requests to the suite and records their paths in ``asked``.
 
     While ``hangs`` is true, requests for ``/v1/association`` never return.
@@ -71,22 +71,22 @@ class Network(httpx.AsyncHTTPTransport):
 
 
 @pytest_asyncio.fixture(loop_scope="module")
-async def network(suite: Suite) -> AsyncIterator[Network]:
-    async with Network(suite) as network:
+async def network(suite: Suite) -> AsyncIterator[RecordingTransport]:
+    async with RecordingTransport(suite) as network:
         yield network
 
 
-def visitor_of(app: Starlette) -> httpx.AsyncClient:
+def client_for(app: Starlette) -> httpx.AsyncClient:
     return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=URL)
 
 
-def new_pages(network: Network) -> httpx.AsyncClient:
+def new_portal_client(network: RecordingTransport) -> httpx.AsyncClient:
     """Return a client for a new portal instance, whose cache is empty."""
     api = httpx.AsyncClient(transport=network, base_url=URL)
-    return visitor_of(Starlette(routes=Portal(api, list, ZONE, URL).routes()))
+    return client_for(Starlette(routes=Portal(api, list, ZONE, URL).routes()))
 
 
-async def test_names_and_office_stand_on_every_page_at_once(suite: Suite) -> None:
+async def test_name_and_office_details_appear_on_pages_immediately(suite: Suite) -> None:
     await suite.http.get("/en/members")
     office = {"office_address": "示例路1号", "telephone": "123", "icp_number": "京ICP备1号"}
     names = {"name_zh": "云川协会", "name_en": "A & <B>"}
@@ -106,10 +106,10 @@ async def test_names_and_office_stand_on_every_page_at_once(suite: Suite) -> Non
 
 async def test_a_seal_can_be_cached_and_removed(suite: Suite) -> None:
     secretary = Secretary(suite)
-    await secretary.submit("PUT association/seal", picture(1))
+    await secretary.submit("PUT association/seal", png_image(1))
     (address,) = SEAL.findall((await suite.http.get("/en/members")).text)
     file = await suite.http.get(address)
-    assert (file.content, file.headers["content-type"]) == (picture(1), "image/png")
+    assert (file.content, file.headers["content-type"]) == (png_image(1), "image/png")
     assert "immutable" in file.headers["cache-control"]
     assert not SEAL.search((await secretary.submit("DELETE association/seal")).text)
 
@@ -120,7 +120,7 @@ async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) 
     before = await secretary.api.get("/v1/association")
     for file, text in (
         (b"<svg/>", "no complete PNG"),
-        (picture().ljust(3_000_000), "500 kB. Make"),
+        (png_image().ljust(3_000_000), "500 kB. Make"),
     ):
         page = await secretary.submit("PUT association/seal", file)
         assert (page.status_code, text in page.text) == (422, True)
@@ -129,22 +129,22 @@ async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) 
     assert await secretary.api.get("/v1/association") == before
 
 
-async def test_changes_at_the_same_time_all_count(suite: Suite) -> None:
+async def test_concurrent_name_and_seal_updates_are_both_saved(suite: Suite) -> None:
     api = Secretary(suite).api
     for number in range(5):
         named, sealed = await asyncio.gather(
             api.put("/v1/association", {"name_zh": f"第{number}协会"}),
-            api.ask("PUT", "/v1/association/seal", content=picture(10 + number), expect=200),
+            api.ask("PUT", "/v1/association/seal", content=png_image(10 + number), expect=200),
         )
         expected = {**named, "seal_url": sealed.json()["seal_url"]}
         assert await api.get("/v1/association") == expected
 
 
-async def test_what_was_issued_keeps_its_name_and_seal(suite: Suite) -> None:
+async def test_issued_notices_and_certificates_retain_original_name_and_seal(suite: Suite) -> None:
     secretary = Secretary(suite)
     async with association(suite, 1) as scenario:
         (unit,) = scenario.units
-        member = Reader.of_unit(suite, unit)
+        member = PortalClient.of_unit(suite, unit)
         await secretary.names("旧协会", "Former Association", 3)
         drafts = [await secretary.api.post("/v1/circulars", a_circular(), 201) for _ in range(2)]
         await secretary.api.act(drafts[0], "issue")
@@ -154,18 +154,18 @@ async def test_what_was_issued_keeps_its_name_and_seal(suite: Suite) -> None:
         for path in (f"/inbox/{notice['id']}", page_of(certificate)):
             issued = await member.html(path)
             assert ("Former Association" in issued, "Present" in issued) == (True, False)
-            assert await member.file(*SEAL.findall(issued)) == picture(3)
+            assert await member.file(*SEAL.findall(issued)) == png_image(3)
         assert "Present Association" in await secretary.html(page_of(drafts[1]))
 
 
-async def test_many_pages_cost_one_call_and_the_page_for_complaints_none(
-    suite: Suite, network: Network
+async def test_association_is_fetched_once_and_never_for_the_oversight_page(
+    suite: Suite, network: RecordingTransport
 ) -> None:
     await Secretary(suite).names("云川协会", "Yunchuan", 5)
     assert SEAL.search((await suite.http.get("/en/members")).text)
     complaints = (await suite.http.get("/en/oversight")).text
     assert ("Yunchuan" in complaints, "/v1/association" in complaints) == (True, False)
-    async with new_pages(network) as visitor:
+    async with new_portal_client(network) as visitor:
         await visitor.get("/en/oversight")
         assert network.asked == []
         for _ in range(3):
@@ -173,11 +173,11 @@ async def test_many_pages_cost_one_call_and_the_page_for_complaints_none(
     assert network.asked.count("/v1/association") == 1
 
 
-async def test_pages_open_with_the_last_name_while_notifications_hangs(
-    suite: Suite, network: Network, monkeypatch: pytest.MonkeyPatch
+async def test_pages_use_the_cached_name_while_notifications_hangs(
+    suite: Suite, network: RecordingTransport, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await Secretary(suite).names("云川协会", "Yunchuan", 6)
-    async with new_pages(network) as visitor:
+    async with new_portal_client(network) as visitor:
         monkeypatch.setattr(kept, "CACHE_SECONDS", 0)
         await visitor.get("/en/members")
         network.hangs = True
@@ -187,14 +187,14 @@ async def test_pages_open_with_the_last_name_while_notifications_hangs(
     assert network.asked.count("/v1/association") == 2, "only one page has waited"
 
 
-async def test_the_page_and_the_email_to_sign_in_name_the_association(
-    suite: Suite, network: Network, tmp_path: Path
+async def test_sign_in_page_and_email_show_the_associations_name(
+    suite: Suite, network: RecordingTransport, tmp_path: Path
 ) -> None:
     await Secretary(suite).names("云川协会", "Yunchuan", 7)
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with mailbox() as mails:
         provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), network)
-        async with visitor_of(provider) as visitor:
+        async with client_for(provider) as visitor:
             page = await visitor.post(form, data={"address": LI})
     assert "云川协会</title>" in page.text
     assert SEAL.search(page.text)

@@ -11,15 +11,15 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 SLIP = "是否参加：参加/不参加\n大人/小孩：数字\n盖章件：文件\n每人\n姓名\n手机"
-COMES = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
-STAYS = [{"是否参加": "不参加"}]
+ATTENDING = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
+NOT_ATTENDING = [{"是否参加": "不参加"}]
 PDF = b"%PDF-1.7"
 
 
@@ -57,17 +57,17 @@ class Slip:
         return sorted(found, key=lambda one: self.scenario.units.index(one["member_id"]))
 
 
-async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: Suite) -> None:
+async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         slip, system = await Slip.issued(scenario), scenario.unit(0)
-        await slip.reply(1, STAYS)
+        await slip.reply(1, NOT_ATTENDING)
         assert slip.id in (await system.ask("GET", "/v1/events", expect=200)).text
         notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
         assert [q["kind"] for q in notice["questions"]][:4] == ["choice", "number", "file", "text"]
         assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
         assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
         assert (await system.get("/v1/notifications-agenda"))["items"]
-        member = Reader.of_unit(suite, scenario.units[0])
+        member = PortalClient.of_unit(suite, scenario.units[0])
         assert "Fill in the reply slip" in await member.text("/")
         assert "reply by" in await member.text("/inbox")
         await scenario.holder(Role.SECRETARY).act(slip.circular, "reminder")
@@ -77,25 +77,28 @@ async def test_a_system_hears_of_a_slip_and_is_reminded_until_it_replies(suite: 
 
         await eventually(is_reminded)
         assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
-        assert (await slip.reply(0, COMES))["reply"]["answers"] == COMES
+        assert (await slip.reply(0, ATTENDING))["reply"]["answers"] == ATTENDING
         assert not (await system.get("/v1/notifications-agenda"))["items"]
         assert "reply by" not in await member.text("/inbox")
 
 
-async def test_after_the_last_day_only_the_secretary_changes_a_reply(suite: Suite) -> None:
+async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         slip = await Slip.issued(scenario)
-        await slip.reply(0, STAYS)
-        assert (await slip.reply(0, COMES))["status"] == "acknowledged"
+        await slip.reply(0, NOT_ATTENDING)
+        assert (await slip.reply(0, ATTENDING))["status"] == "acknowledged"
         await scenario.days(40)
-        assert (await slip.reply(0, STAYS, 409))["code"] == "reply_fixed"
-        assert (await slip.reply(1, STAYS))["allowed_actions"] == []
-        office, page = Reader(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
+        assert (await slip.reply(0, NOT_ATTENDING, 409))["code"] == "reply_fixed"
+        assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
+        office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
         act = f"PUT {page[1:]}/{scenario.units[0]}"
         assert "=甲" in await office.html(f"{page}?do={act}")
         await office.done(page, act, **{"answers.0.是否参加": "不参加"})
-        assert [one["reply"]["answers"] for one in await slip.table()] == [STAYS, STAYS]
-        seen = await Reader.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
+        assert [one["reply"]["answers"] for one in await slip.table()] == [
+            NOT_ATTENDING,
+            NOT_ATTENDING,
+        ]
+        seen = await PortalClient.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
         assert "The office entered your reply" in seen
 
 
@@ -107,14 +110,16 @@ async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None
         for reader in (secretary, scenario.unit(0)):
             assert (await reader.ask("GET", file, expect=200)).content == PDF
         await scenario.unit(1).get(file, 404)
-        refused = await slip.reply(1, [{**STAYS[0], "盖章件": file.rpartition("/")[2]}], 422)
+        refused = await slip.reply(
+            1, [{**NOT_ATTENDING[0], "盖章件": file.rpartition("/")[2]}], 422
+        )
         assert refused["errors"][0]["code"] == "not_a_file"
 
 
-async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Suite) -> None:
+async def test_reply_totals_and_workbook_include_former_members(suite: Suite) -> None:
     async with association(suite, 3) as scenario:
-        slip, office = await Slip.issued(scenario), Reader(suite, "li", Role.SECRETARY)
-        await slip.reply(0, COMES)
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        await slip.reply(0, ATTENDING)
         await slip.stamped(1)
         await scenario.unit(1).post(f"/v1/members/{scenario.units[1]}/withdrawal", {})
 
@@ -122,7 +127,7 @@ async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Su
             return bool((await slip.table())[1]["has_left"])
 
         await eventually(has_left)
-        assert "reply by" not in await Reader.of_unit(suite, scenario.units[1]).text("/inbox")
+        assert "reply by" not in await PortalClient.of_unit(suite, scenario.units[1]).text("/inbox")
         page = f"/notices/{slip.id}/replies"
         assert page in await office.html(page_of(slip.circular))
         text = await office.text(page, "zh")
@@ -140,19 +145,21 @@ async def test_the_office_gets_sums_and_a_workbook_with_those_who_left(suite: Su
         assert "f" not in {cell.data_type for row in sheet.rows for cell in row}
 
 
-async def test_who_does_not_come_and_leaves_names_is_summed_apart(suite: Suite) -> None:
+async def test_totals_are_separate_for_attending_and_non_attending_units(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         slip = await Slip.issued(scenario)
-        await slip.reply(0, COMES)
-        await slip.reply(1, [{**STAYS[0], "大人/小孩": 5, "姓名": "丙"}])
-        text = await Reader(suite, "li", Role.SECRETARY).text(f"/notices/{slip.id}/replies", "zh")
+        await slip.reply(0, ATTENDING)
+        await slip.reply(1, [{**NOT_ATTENDING[0], "大人/小孩": 5, "姓名": "丙"}])
+        text = await PortalClient(suite, "li", Role.SECRETARY).text(
+            f"/notices/{slip.id}/replies", "zh"
+        )
         for message in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
             assert message in text
 
 
-async def test_a_refused_form_keeps_what_was_typed_and_uploaded(suite: Suite) -> None:
+async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        slip, member = await Slip.issued(scenario), Reader.of_unit(suite, scenario.units[0])
+        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
         page, act = f"/inbox/{slip.id}", f"PUT inbox/{slip.id}/reply"
         typed = {
             "answers.0.是否参加": "参加",
@@ -162,16 +169,20 @@ async def test_a_refused_form_keeps_what_was_typed_and_uploaded(suite: Suite) ->
         html = main_of(await member.upload(page, act, PDF, "answers.0.盖章件", **typed))
         assert '大人/小孩</label><strong class="mistake">Type a whole number' in html
         assert "&lt;乙&gt;" in html
-        kept = "doc_" + html.partition('value="doc_')[2].partition('"')[0]
-        typed |= {"answers.0.大人/小孩": "0", "answers.0.盖章件": kept, "file:answers.0.盖章件": ""}
+        document_id = "doc_" + html.partition('value="doc_')[2].partition('"')[0]
+        typed |= {
+            "answers.0.大人/小孩": "0",
+            "answers.0.盖章件": document_id,
+            "file:answers.0.盖章件": "",
+        }
         await member.done(page, act, **typed)
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["answers.0.盖章件"]
         assert 'value="0"' in await member.html(page)
 
 
-async def test_a_draft_keeps_its_slip_until_somebody_removes_it(suite: Suite) -> None:
-    office = Reader(suite, "li", Role.SECRETARY)
+async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite: Suite) -> None:
+    office = PortalClient(suite, "li", Role.SECRETARY)
     draft = await office.api.post("/v1/circulars", a_circular(reply_slip=SLIP), 201)
     path, star = f"{path_of(draft)}/draft", {"If-Match": "*"}
     await office.api.ask("PUT", path, a_circular(), headers=star, expect=200)
@@ -191,12 +202,12 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         (unit,) = await new.table()
         assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
-        assert (await old.reply(0, STAYS, 409))["code"] == "reply_to_corrected"
+        assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
 
-        waits = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
-        await scenario.holder(Role.REGISTRAR).agree(waits)
+        pending = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
+        await scenario.holder(Role.REGISTRAR).agree(pending)
         for slip in (old, new):
             for reader, path in (
                 (scenario.unit(0), f"/v1/inbox/{slip.id}"),
@@ -205,10 +216,10 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
             ):
                 assert "是否参加" not in (await reader.ask("GET", path, expect=200)).text
         await secretary.get(file, 404)
-        assert (await new.reply(0, STAYS, 409))["code"] == "no_reply_asked"
+        assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
 
 
-async def test_copied_text_is_cleaned_and_every_answer_is_exported(suite: Suite) -> None:
+async def test_pasted_text_is_sanitized_and_every_answer_is_exported(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         secretary, audience = (
             scenario.holder(Role.SECRETARY),

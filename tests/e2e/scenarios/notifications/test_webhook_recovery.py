@@ -14,13 +14,13 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.integration.notifications.delivery.owners import said
+from tests.integration.notifications.delivery.owners import webhook_body
 from tests.integration.notifications.delivery.test_example_receivers import program, running
 from tests.support.association import Scenario, association
-from tests.support.credentials import credential_of
+from tests.support.credentials import create_client_credentials
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
-from tests.support.receiving import Reply, confirming, receiving
+from tests.support.receiving import Reply, echo_challenge, running_receiver
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -34,7 +34,7 @@ PROPOSAL = {
 }
 
 
-async def issue(scenario: Scenario, count: int) -> None:
+async def issue_circulars(scenario: Scenario, count: int) -> None:
     """Issue circulars to the first unit."""
     secretary = scenario.holder(Role.SECRETARY)
     for number in range(count):
@@ -100,9 +100,9 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
     url, receiver = str(suite.http.base_url).rstrip("/"), program("receiver.py")
     async with association(suite, 1) as scenario:
         unit = scenario.unit(0)
-        client_id, client_secret = await credential_of(url, scenario.units[0])
+        client_id, client_secret = await create_client_credentials(url, scenario.units[0])
         shell = {"URL": url, "CLIENT_ID": client_id, "CLIENT_SECRET": client_secret}
-        await issue(scenario, 1)
+        await issue_circulars(scenario, 1)
         friday = await events_of(unit, "circular.issued", 1)
         assert friday[0]["body"]["type"] == "membership.member.acceded.v1"
         async with (
@@ -110,9 +110,9 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
             forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed,
         ):
             await until_printed(printed, friday[-1]["id"])
-        await issue(scenario, 3)
+        await issue_circulars(scenario, 3)
         await scenario.days(3)
-        await issue(scenario, 1)
+        await issue_circulars(scenario, 1)
         monday = await events_of(unit, "circular.issued", 5)
         async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
             await until_printed(printed, "does not answer")
@@ -125,9 +125,9 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
         assert expected[0] not in after
 
 
-async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
+async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(suite: Suite) -> None:
     """The receiver drops connections for six days. The backlog is larger than one batch of the delivery worker."""
-    async with association(suite, 1) as scenario, receiving(confirming) as receiver:
+    async with association(suite, 1) as scenario, running_receiver(echo_challenge) as receiver:
         unit = scenario.unit(0)
         body = {"target_url": receiver.url("in"), "event_types": ["notifications.circular.*"]}
         endpoint = path_of(await unit.post("/v1/webhook-endpoints", body, expect=201))
@@ -147,24 +147,24 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
         await until(endpoint, status="active")
         (check,) = (await unit.get(f"{endpoint}/deliveries"))["items"]
         receiver.behave = lambda _: Reply(cut=True)
-        await issue(scenario, 1)
+        await issue_circulars(scenario, 1)
         await eventually(is_failing)
         (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
         await until(path_of(first), tried=2)
         await scenario.days(3)
         await until(path_of(first), tried=3)
-        await issue(scenario, 22)
+        await issue_circulars(scenario, 22)
         assert (await unit.get(endpoint))["status"] == "active"
         await scenario.days(3)
         await until(endpoint, status="disabled", disabled_reason="failing")
-        await issue(scenario, 1)
+        await issue_circulars(scenario, 1)
         events = await events_of(unit, "circular.issued", 24)
         missed = [e["id"] for e in events if "circular.issued" in e["body"]["type"]]
 
         async def is_quiet() -> bool:
             return not (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
 
-        receiver.behave = confirming
+        receiver.behave = echo_challenge
         await unit.post(f"{endpoint}/enabling")
         await until(endpoint, status="active")
         await eventually(is_quiet)
@@ -173,7 +173,7 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
         await until(endpoint, is_recovering=False)
         await eventually(is_quiet)
         assert [request.webhook_id for request in receiver.received] == missed
-        times = [said(request)["timestamp"] for request in receiver.received]
+        times = [webhook_body(request)["timestamp"] for request in receiver.received]
         assert times == sorted(times)
         # The suite's clock is days ahead of the system clock.
         receiver.received.clear()
@@ -183,7 +183,7 @@ async def test_an_outage_is_rehearsed_with_the_clock(suite: Suite) -> None:
         assert [request.webhook_id for request in receiver.received] == missed[-1:]
 
 
-async def test_the_event_about_a_ballot_has_the_last_day_of_the_agenda(suite: Suite) -> None:
+async def test_ballot_opened_event_has_the_same_deadline_as_the_agenda(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         unit = scenario.unit(0)
         proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)

@@ -17,7 +17,7 @@ from services.portal.sign_in import MEMBER, TOKEN, TRIED
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
-from tests.support.reader import Reader, main_of
+from tests.support.reader import PortalClient, main_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -88,7 +88,7 @@ def take_a_break(suite: Suite, client: httpx.AsyncClient, sub: str) -> None:
 async def test_an_application_is_not_filed_with_an_open_question(
     suite: Suite, wrong: dict[str, str], text: str
 ) -> None:
-    lawyer = Reader(suite, "hasty")
+    lawyer = PortalClient(suite, "hasty")
     page = await lawyer.send(*APPLY, **application(1, **wrong))
     assert page.status_code == 422
     assert page.text.count(text) == 2, "above the form, and at its field"
@@ -97,7 +97,10 @@ async def test_an_application_is_not_filed_with_an_open_question(
 
 
 async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suite: Suite) -> None:
-    lawyer, registrar = Reader(suite, "lawyer"), Reader(suite, "registrar", Role.REGISTRAR)
+    lawyer, registrar = (
+        PortalClient(suite, "lawyer"),
+        PortalClient(suite, "registrar", Role.REGISTRAR),
+    )
     boss = {"is_legal_representative": "false", "legal_representative_subject.sub": "boss"}
     page = made_by(await lawyer.send(*APPLY, **application(2, **boss)))
     filed = await lawyer.api.get(f"/v1{page}")
@@ -116,7 +119,7 @@ async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suit
 
 async def test_a_wrong_chinese_name_is_no_mistake_in_the_empty_english_one(suite: Suite) -> None:
     named = application(3, **{"particulars.legal_name_zh": "=公司"})
-    page = await Reader(suite, "typist").send(*APPLY, **named)
+    page = await PortalClient(suite, "typist").send(*APPLY, **named)
     assert re.findall(r'<a href="#(particulars[^"]*)"', page.text) == ["particulars.legal_name_zh"]
 
 
@@ -124,7 +127,7 @@ async def test_a_customer_complains_from_the_page_of_a_member(
     suite: Suite, scenario: Scenario
 ) -> None:
     """She names neither the unit, nor a rule, nor a last day."""
-    public, she, unit = Reader(suite), Reader(suite, "customer"), scenario.units[0]
+    public, she, unit = PortalClient(suite), PortalClient(suite, "customer"), scenario.units[0]
     assert link(await public.html("/"), "Complain about a member") == "/en/complain"
     first = link(await public.html(f"/members/{unit}"), "Complain about this member")
     told = await public.html(first.removeprefix("/en"))
@@ -161,7 +164,7 @@ async def test_somebody_who_may_only_vote_for_a_unit_is_led_to_complain_in_perso
 async def test_a_link_with_an_unknown_member_leads_to_the_empty_form(
     suite: Suite, member: str
 ) -> None:
-    she = Reader(suite, "customer")
+    she = PortalClient(suite, "customer")
     assert "<h1>Complain about a member</h1>" in await she.html(f"/complain?member={member}")
     assert 'name="respondent" type="text"' in await she.html(f"/reports?do=new&respondent={member}")
 
@@ -169,11 +172,11 @@ async def test_a_link_with_an_unknown_member_leads_to_the_empty_form(
 async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
     suite: Suite, scenario: Scenario
 ) -> None:
-    form = await Reader.of_unit(suite, scenario.units[1]).html("/disputes?do=new")
+    form = await PortalClient.of_unit(suite, scenario.units[1]).html("/disputes?do=new")
     assert re.findall(r"<small>(\d of \d)</small>", form) == ["1 of 3", "2 of 3", "3 of 3"]
     assert re.findall(r'href="#(question-\d)"', form) == re.findall(r'id="(question-[23])"', form)
     assert 'name="follows"' not in form
-    she = Reader.of_unit(suite, scenario.units[1])
+    she = PortalClient.of_unit(suite, scenario.units[1])
     own = await scenario.public().get(f"/v1/members/{scenario.units[1]}")
     (mark,) = re.findall(r"S\d+", own["legal_name_zh"])  # the only part that all three names have
     asked = main_of(await she.send("/disputes?do=new", "POST disputes", parties=mark, text="欠款"))
@@ -188,14 +191,14 @@ async def test_a_circular_leaves_out_what_belongs_to_an_answer_that_was_changed(
     suite: Suite,
 ) -> None:
     """Such fields are hidden, but the browser still sends them."""
-    she = Reader(suite, "writer", Role.SECRETARY)
+    she = PortalClient(suite, "writer", Role.SECRETARY)
     hidden = {"audience.members": "没有", "audience.sector": "x", "acknowledge_by": "2199-01-01"}
     draft = await she.api.get(f"/v1{made_by(await she.send(*WRITE, **A_CIRCULAR, **hidden))}")
     assert (draft["audience"]["kind"], draft["acknowledgement_required"]) == ("all", False)
 
 
 async def test_a_draft_that_somebody_else_has_changed_keeps_the_typed_text(suite: Suite) -> None:
-    she = Reader(suite, "writer", Role.SECRETARY)
+    she = PortalClient(suite, "writer", Role.SECRETARY)
     page = made_by(await she.send(*WRITE, **A_CIRCULAR))
     edit = (f"{page}?do=draft", f"PUT {page[1:]}/draft")
     form = await she.html(edit[0])
@@ -210,7 +213,7 @@ async def test_a_draft_that_somebody_else_has_changed_keeps_the_typed_text(suite
 
 
 async def test_one_missing_field_unfolds_only_what_was_filled_in(suite: Suite) -> None:
-    she, act = Reader(suite, "founder", Role.SECRETARY), "POST founding"
+    she, act = PortalClient(suite, "founder", Role.SECRETARY), "POST founding"
     form = await she.html("/founding?do=new&each=1")
     empty = dict.fromkeys(re.findall(r'name="(units\.[^"]+)" type="text"', form), "")
     assert "units.0.entrusted_subject.sub" in empty
@@ -276,7 +279,7 @@ async def test_a_form_that_is_sent_after_a_break_is_kept(
 
 async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) -> None:
     wrong = {"identifier": "123", "particulars.sectors": "bakery", "particulars.contact_email": "x"}
-    sent = await Reader(suite, "hasty").send(*APPLY, **application(1, **wrong))
+    sent = await PortalClient(suite, "hasty").send(*APPLY, **application(1, **wrong))
     assert sent.status_code == 422
     at_fields = " ".join(re.findall('class="mistake">([^<]+)', main_of(sent)))
     for text in ("must have 18 characters", "no such sector", "one whole e-mail address"):
@@ -285,7 +288,7 @@ async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) 
 
 @pytest.mark.usefixtures("scenario")
 async def test_a_day_that_a_rule_refuses_is_marked_at_its_field(suite: Suite) -> None:
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     draft = made_by(await secretary.send(*WRITE, **A_CIRCULAR))
     page, act = f"{draft}?do=scheduling", f"POST {draft[1:]}/scheduling"
     sent = await secretary.send(page, act, issue_at="2001-01-01T08:00", etag="*")

@@ -18,7 +18,7 @@ from shared.kernel.actor import Role
 from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -37,14 +37,14 @@ def rows_of(file: bytes) -> list[dict[str, str]]:
     return list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"), newline="")))
 
 
-async def sheet_on(reader: Reader, page: str, language: str, ending: str = "csv") -> bytes:
+async def sheet_on(reader: PortalClient, page: str, language: str, ending: str = "csv") -> bytes:
     """The spreadsheet to which a page links."""
     html = await reader.html(page, language)
     (address,) = re.findall(rf'href="([^"]*/sheets/[^"]*\.{ending}[^"]*)"', html)
     return await reader.file(unescape(address))
 
 
-async def checked(registrar: Reader, file: bytes, query: str = "") -> list[dict[str, Any]]:
+async def checked(registrar: PortalClient, file: bytes, query: str = "") -> list[dict[str, Any]]:
     """What an import would do with the rows of ``file``."""
     headers = {"Content-Type": "application/octet-stream"}
     path = f"/v1/imports?dry_run=true{query}"
@@ -62,7 +62,7 @@ async def checked(registrar: Reader, file: bytes, query: str = "") -> list[dict[
 async def test_the_register_comes_back_with_a_change(
     suite: Suite, language: str, heading: str
 ) -> None:
-    registrar = Reader(suite, "registrar", Role.REGISTRAR)
+    registrar = PortalClient(suite, "registrar", Role.REGISTRAR)
     file = await sheet_on(registrar, "/members", language)
     assert not re.search(r"[a-z]_[a-z]+[,;]", re.sub(r"mem_\w+", "", file.decode())), "no keys"
     assert [row["problems"] for row in await checked(registrar, file)] == [["already_member"]] * 3
@@ -81,7 +81,7 @@ async def test_the_register_comes_back_with_a_change(
     assert ("去导入" if language == "zh" else "Go on to the import") in page
     assert f"{heading} {heading}" not in page
     assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
-    assert heading not in rows_of(await sheet_on(Reader(suite), "/members", language))[0]
+    assert heading not in rows_of(await sheet_on(PortalClient(suite), "/members", language))[0]
 
 
 async def test_a_spreadsheet_has_names_words_and_local_times(
@@ -92,7 +92,7 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
     for title in ("answered", "=1+1"):
         body = {"title": title, "text": "请反映。"}
         made = await scenario.unit(A).post("/v1/petitions", body, expect=201)
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     latest, first = rows_of(await sheet_on(secretary, "/petitions?status=submitted", "zh"))
     unit = await secretary.api.get(f"/v1/members/{scenario.units[A]}")
     assert first["标题"] == "answered"
@@ -108,13 +108,15 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
     assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
 
     await scenario.dispute(A, B)
-    (row,) = rows_of(await sheet_on(Reader.of_unit(suite, scenario.units[A]), "/disputes", "zh"))
+    (row,) = rows_of(
+        await sheet_on(PortalClient.of_unit(suite, scenario.units[A]), "/disputes", "zh")
+    )
     assert unit["legal_name_zh"] in row["当事人"]
     assert re.fullmatch(r"答复争议: [\d-]{10} \(进行中\)", row["期限"])
 
 
 async def test_a_document_gets_its_ending(suite: Suite) -> None:
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     draft = await secretary.api.post("/v1/circulars", circular("草稿"), expect=201)
     await secretary.api.post(
         f"{path_of(draft)}/documents?title=日程", content=b"%PDF-1", expect=201
@@ -128,7 +130,7 @@ async def test_a_document_gets_its_ending(suite: Suite) -> None:
 async def test_codes_are_shown_in_fours_and_typed_in_any_way(
     suite: Suite, scenario: Scenario
 ) -> None:
-    anybody, unit = Reader(suite), scenario.units[B]
+    anybody, unit = PortalClient(suite), scenario.units[B]
     filed = await anybody.send("/oversight", "POST oversight-reports", text="未回避。")
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
     assert code.replace(" ", "") not in filed.text
@@ -138,13 +140,15 @@ async def test_codes_are_shown_in_fours_and_typed_in_any_way(
     assert (await anybody.send("/oversight", follow_up, code=code[:-1])).status_code == 422
 
     fields = {"name": "王芳", "kind": "entrusted", "scopes": "vote"}
-    invited = await Reader.of_unit(suite, unit).send(
+    invited = await PortalClient.of_unit(suite, unit).send(
         f"/members/{unit}", f"POST members/{unit}/invitations", **fields
     )
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", main_of(invited))
     assert re.search(r"<code>http\S+/en/mandates</code>", invited.text)
     typed = code.lower().translate(FULL_WIDTH)
-    used = await Reader(suite, "wang").send("/mandates", "POST claims", code=typed, name="王芳")
+    used = await PortalClient(suite, "wang").send(
+        "/mandates", "POST claims", code=typed, name="王芳"
+    )
     assert used.status_code == 303, main_of(used)
 
 
@@ -171,12 +175,12 @@ async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
             assert [one["number"] for one in found] == [number], (typed, path)
     for typed in ("年会 安全", f"C-{year}-003", f"R-{year}-002", "-"):
         assert (await member.get(f"/v1/circulars?q={quote(typed)}"))["items"] == []
-    page = await Reader.of_unit(suite, scenario.units[A]).html(f"/inbox?q={number}", "zh")
+    page = await PortalClient.of_unit(suite, scenario.units[A]).html(f"/inbox?q={number}", "zh")
     assert ("网络安全" in page, "年会" in page, 'name="q"' in page) == (True, False, True)
 
     (notice,) = (await secretary.get(f"/v1/notices?q={number}"))["items"]
     address = f"/en/sheets/notices/{notice['id']}/addressees.csv?status=outstanding"
-    file = await Reader(suite, "secretary", Role.SECRETARY).get(address)
+    file = await PortalClient(suite, "secretary", Role.SECRETARY).get(address)
     assert f"{number}.csv" in file.headers["content-disposition"]
     assert {row["Status"] for row in rows_of(file.content)} == {"not acknowledged"}
 
@@ -189,7 +193,7 @@ async def test_a_circular_of_the_early_morning_stands_on_its_own_day(
     morning = (now.astimezone(ZONE) + timedelta(days=1)).replace(hour=7, minute=30, second=1)
     step = {"days": (morning - now).days, "seconds": (morning - now).seconds}
     await scenario.as_("dev:operator", Role.OPERATOR).post("/v1/test-clock", step)
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     draft = await secretary.api.post("/v1/circulars", circular("清晨的通知"), expect=201)
     await secretary.api.act(draft, "issue")
     rows = rows_of(await sheet_on(secretary, "/circulars", "zh"))

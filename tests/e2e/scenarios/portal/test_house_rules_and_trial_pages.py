@@ -13,7 +13,7 @@ from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.suite import SUITE
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 VALUE = "rule_changes.0.value."
 
 
-async def change_rule(by: Reader, key: str, **value: Any) -> httpx.Response:
+async def change_rule(by: PortalClient, key: str, **value: Any) -> httpx.Response:
     """Send the short form as a browser does: with what it holds, and the new value."""
     page = f"/rulebook?rule={key}"
     held = dict(re.findall(r'name="([^"]+)"[^>]*?\svalue="([^"]*)"', await by.html(page)))
@@ -32,8 +32,11 @@ async def change_rule(by: Reader, key: str, **value: Any) -> httpx.Response:
 
 
 async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:
-    secretary, registrar = Reader(suite, "s", Role.SECRETARY), Reader(suite, "r", Role.REGISTRAR)
-    text = await Reader(suite).text("/rulebook")
+    secretary, registrar = (
+        PortalClient(suite, "s", Role.SECRETARY),
+        PortalClient(suite, "r", Role.REGISTRAR),
+    )
+    text = await PortalClient(suite).text("/rulebook")
     assert text.count("Art. ") == len(REFERENCE_RULEBOOK.entries)
     assert "A second officer must agree: yes" in text
     assert "Majority for an amendment: at least 2/3 of the members" in text
@@ -58,7 +61,10 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
 async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
     suite: Suite, key: str, value: dict[str, int], text: str
 ) -> None:
-    author, second = Reader(suite, "s", Role.SECRETARY), Reader(suite, "r", Role.REGISTRAR)
+    author, second = (
+        PortalClient(suite, "s", Role.SECRETARY),
+        PortalClient(suite, "r", Role.REGISTRAR),
+    )
     sent = await change_rule(author, key, **value)
     assert sent.status_code == 303, main_of(sent)
     act = sent.headers["location"].removeprefix("/en")
@@ -80,13 +86,15 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
 
 
 async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:
-    sent = await change_rule(Reader(suite, "s", Role.SECRETARY), "dispute.answer_term", days=2)
+    sent = await change_rule(
+        PortalClient(suite, "s", Role.SECRETARY), "dispute.answer_term", days=2
+    )
     assert sent.status_code == 422
     assert all(part in main_of(sent) for part in ('role="alert"', 'value="2"', "工作需要。"))
 
 
 async def test_a_trial_says_why_roles_do_not_change(suite: Suite) -> None:
-    secretary = Reader(suite, "s", Role.SECRETARY)
+    secretary = PortalClient(suite, "s", Role.SECRETARY)
     named = await secretary.api.post("/v1/officers", {"name": "林晓", "account": "lin"}, 201)
     for page in ("/officers", "/officers?do=new", f"{page_of(named)}?do=change"):
         text = await secretary.text(page, "zh")
@@ -104,7 +112,7 @@ async def test_a_member_of_the_example_keeps_its_place_in_the_bar(suite: Suite) 
 
 async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) -> None:
     async with association(suite, 1):
-        secretary = Reader(suite, "dev:secretary", Role.SECRETARY)
+        secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY)
         draft = a_circular(body={"zh": "六月三日。", "en": "The third of June."})
         draft["acknowledgement_required"] = False
         wrong = await secretary.api.post("/v1/circulars", draft, 201)
@@ -128,6 +136,6 @@ async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) 
         asked = await secretary.html(page_of(waits))
         assert "erased for good" in asked
         assert f'href="/en{page}"' in asked
-        await Reader(suite, "r", Role.REGISTRAR).api.agree(waits)
+        await PortalClient(suite, "r", Role.REGISTRAR).api.agree(waits)
         listed = await secretary.text("/circulars")
         assert all(mark in listed for mark in ("blocked part", "was corrected", "is a correction"))

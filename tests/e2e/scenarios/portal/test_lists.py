@@ -14,13 +14,13 @@ from services.portal.app import Portal
 from services.portal.pages import SECTIONS
 from services.portal.sign_in import TOKEN, SignIn
 from services.portal.words import names
-from shared.db.acts import BACKUPS, record_act
+from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.events import add_dead_event
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import Reader
+from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -42,7 +42,7 @@ WITH_A_BUTTON = {
 async def at_first(suite: Suite) -> dict[str, str]:
     """The lists of a new association, before any test has added to them."""
     return {
-        path: await Reader(suite, role.value, role).html(f"/{path}")
+        path: await PortalClient(suite, role.value, role).html(f"/{path}")
         for role, paths in READERS.items()
         for path in paths.split()
     }
@@ -63,7 +63,7 @@ async def test_an_empty_list_says_what_belongs_there_and_has_at_most_one_button(
 async def test_filters_are_folded_until_one_is_set_and_say_when_nothing_is_left(
     suite: Suite,
 ) -> None:
-    secretary = Reader(suite, "secretary", Role.SECRETARY)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     draft = {"title": {"zh": "年会"}, "body": {"zh": "请出席。"}}
     to_all = {"category": "self_discipline", "audience": {"kind": "all"}}
     await secretary.api.post("/v1/circulars", draft | to_all, expect=201)
@@ -79,7 +79,7 @@ async def test_filters_are_folded_until_one_is_set_and_say_when_nothing_is_left(
 
 async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        public, path = Reader(suite), f"/members/{scenario.units[0]}"
+        public, path = PortalClient(suite), f"/members/{scenario.units[0]}"
         unit = await public.api.get(f"/v1{path}")
         search = f"/members?q={unit['identifier']}"
         assert "that has left" not in await public.text(search)
@@ -102,11 +102,11 @@ async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
 async def test_the_operator_reads_what_is_wrong_and_what_to_do(
     suite: Suite, postgres: TestPostgres
 ) -> None:
-    operator = Reader(suite, "operator", Role.OPERATOR)
+    operator = PortalClient(suite, "operator", Role.OPERATOR)
     assert "There is no backup yet" in await operator.text("/operator")
     database = Database(postgres.server.url("membership", "membership"), zone=ZONE)
     async with database.begin() as tx:
-        await record_act(tx, OPERATOR, "backup", BACKUPS, None)
+        await record_act(tx, OPERATOR, "backup", BACKUPS_RESOURCE, None)
     page = await operator.text("/operator")
     assert "The last backup was 1 minute ago" in page
     assert "gongyue backup" not in page
@@ -128,13 +128,13 @@ async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite
     cookies = {TOKEN: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
     async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
         assert "set CASES_AUTHORITY_KEY" in (await they.get("/en/operator")).text
-    operator = Reader(suite, "operator", Role.OPERATOR)
+    operator = PortalClient(suite, "operator", Role.OPERATOR)
     assert "CASES_AUTHORITY_KEY" not in await operator.text("/operator")
 
 
 async def test_each_gauge_that_can_show_a_fault_has_advice(suite: Suite) -> None:
     """The page would leave it out otherwise."""
-    operator = Reader(suite, "operator", Role.OPERATOR)
+    operator = PortalClient(suite, "operator", Role.OPERATOR)
     for service in SERVICES:
         for name in (await operator.api.get(f"/operations/{service}/gauges"))["gauges"]:
             assert f"{name}?" in names() or name.endswith(("_waiting", "_made")), name

@@ -13,8 +13,8 @@ from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import Reader, page_of
-from tests.support.receiving import confirming, receiving
+from tests.support.reader import PortalClient, page_of
+from tests.support.receiving import echo_challenge, running_receiver
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -29,7 +29,7 @@ def withheld(resource: dict[str, Any]) -> dict[str, str]:
     return found
 
 
-async def apply(applicant: Reader, seed: int, **but: Any) -> dict[str, Any]:
+async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any]:
     particulars = {
         "legal_name_zh": f"北京第{seed}新成员有限公司",
         "legal_name_en": f"Newcomer {seed} Ltd.",
@@ -47,12 +47,12 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
     """Before she submits it, on her home page, and on the proposal."""
     who = "Who can: a secretary who neither proposed nor supported it."
     async with association(suite) as scenario:
-        she, other = (Reader(suite, name, Role.SECRETARY) for name in ("she", "other"))
+        she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
         base = (await she.api.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
-        for author in (she, Reader.of_unit(suite, scenario.units[A])):
+        for author in (she, PortalClient.of_unit(suite, scenario.units[A])):
             kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
             assert (who in await author.text(page_of(kept))) == (author is she)
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
@@ -60,12 +60,14 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         await scenario.days(16)
         assert "投票中" in await she.text(page, "zh")
         for member in await she.api.pages("/v1/members"):
-            await Reader.of_unit(suite, member["id"]).api.put(f"{path}/vote", {"choice": "for"})
-        unit = Reader.of_unit(suite, scenario.units[A])
+            await PortalClient.of_unit(suite, member["id"]).api.put(
+                f"{path}/vote", {"choice": "for"}
+            )
+        unit = PortalClient.of_unit(suite, scenario.units[A])
         text = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
         assert "Next: Close of the ballot" in text
         assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
-        voter = Reader(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
+        voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:
             assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
@@ -85,7 +87,10 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
 
 
 async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Suite) -> None:
-    applicant, registrar = Reader(suite, "careless"), Reader(suite, "first", Role.REGISTRAR)
+    applicant, registrar = (
+        PortalClient(suite, "careless"),
+        PortalClient(suite, "first", Role.REGISTRAR),
+    )
     form = await applicant.html("/applications?do=new")
     assert 'name="accepts_rules" value="true" required' in form
     application = await apply(applicant, 1, accepts_rules=False)
@@ -93,12 +98,15 @@ async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Su
         assert "Not for you: Approve. The application cannot be approved" in await registrar.text(
             place
         )
-    own = await Reader(suite, "careless", Role.REGISTRAR).api.get(path_of(application))
+    own = await PortalClient(suite, "careless", Role.REGISTRAR).api.get(path_of(application))
     assert withheld(own)["refusal"] == "handler_is_party"
 
 
 async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) -> None:
-    applicant, registrar = Reader(suite, "returned"), Reader(suite, "first", Role.REGISTRAR)
+    applicant, registrar = (
+        PortalClient(suite, "returned"),
+        PortalClient(suite, "first", Role.REGISTRAR),
+    )
     application = await apply(applicant, 21)
     await registrar.api.act(application, "returning", {"missing": ["营业执照"]})
     page = await applicant.html(page_of(application))
@@ -109,7 +117,7 @@ async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) 
 
 async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        she, other = (Reader(suite, name, Role.REGISTRAR) for name in ("first", "second"))
+        she, other = (PortalClient(suite, name, Role.REGISTRAR) for name in ("first", "second"))
         unit = await she.api.get(f"/v1/members/{scenario.units[A]}")
         code = await she.api.act(unit, "claim-code", {"reasons": "代表已离职。"}, 201)
         evidence = {"evidence": "来函〔2026〕第 8 号"}
@@ -145,7 +153,7 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
 
 async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        she, other = (Reader(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
+        she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
         assert "Before you do this: Who opened" in await she.text("/violation-cases?do=new")
         opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
         case = await she.api.post("/v1/violation-cases", opening, expect=201)
@@ -173,9 +181,9 @@ async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Sui
 
 
 async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite) -> None:
-    colleague, boss, agent = (Reader(suite, name) for name in ("colleague", "boss", "agent"))
+    colleague, boss, agent = (PortalClient(suite, name) for name in ("colleague", "boss", "agent"))
     application = await apply(colleague, 3, legal_representative_subject={"sub": "boss"})
-    await Reader(suite, "first", Role.REGISTRAR).api.act(application, "approval")
+    await PortalClient(suite, "first", Role.REGISTRAR).api.act(application, "approval")
     term, waits = (
         "Signature to join: Newcomer 3 Ltd. by ",
         "Not for you: Sign and join",
@@ -194,7 +202,10 @@ async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) 
     """Not its own, which is the latest, and none that was replaced or refused."""
     async with association(suite, 3) as scenario:
         dispute = await scenario.dispute(A, B, C)
-        she, form = Reader.of_unit(suite, scenario.units[B]), f"{page_of(dispute)}?do=acceptance"
+        she, form = (
+            PortalClient.of_unit(suite, scenario.units[B]),
+            f"{page_of(dispute)}?do=acceptance",
+        )
 
         async def choices() -> str:
             return (await she.html(form)).partition("<form")[2].partition("</form>")[0]
@@ -213,10 +224,13 @@ async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) 
 
 
 async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
-    applicant, registrar = Reader(suite, "signs"), Reader(suite, "first", Role.REGISTRAR)
-    secretary = Reader(suite, "she", Role.SECRETARY)
+    applicant, registrar = (
+        PortalClient(suite, "signs"),
+        PortalClient(suite, "first", Role.REGISTRAR),
+    )
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
 
-    async def above_the_button(reader: Reader, resource: dict[str, Any], action: str) -> str:
+    async def above_the_button(reader: PortalClient, resource: dict[str, Any], action: str) -> str:
         page, button, _ = (await reader.html(f"{page_of(resource)}?do={action}")).partition("<form")
         assert button
         return page
@@ -235,12 +249,12 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
         words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
         proposal = await scenario.unit(A).post("/v1/proposals", draft, expect=201)
-        supporter = Reader.of_unit(suite, scenario.units[B])
+        supporter = PortalClient.of_unit(suite, scenario.units[B])
         assert "另一" in await above_the_button(supporter, proposal, "support")
         unit = await registrar.api.get(f"/v1/members/{scenario.units[A]}")
         await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
         ending, *_ = await registrar.api.pages("/v1/endings")
-        second = Reader(suite, "second", Role.REGISTRAR)
+        second = PortalClient(suite, "second", Role.REGISTRAR)
         assert "登记机关公告" in await above_the_button(second, ending, "confirmation")
 
     content = {
@@ -261,7 +275,10 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
 
 async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        customer, officer = Reader(suite, "customer"), Reader(suite, "asks", Role.CASE_OFFICER)
+        customer, officer = (
+            PortalClient(suite, "customer"),
+            PortalClient(suite, "asks", Role.CASE_OFFICER),
+        )
         alleged = {
             "citation": "第十三条",
             "facts": "泄露数据。",
@@ -283,8 +300,10 @@ async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
 async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         form = f"/members/{scenario.units[A]}?do=change"
-        assert 'name="unreachable"' in await Reader(suite, "first", Role.REGISTRAR).html(form)
-        assert 'name="unreachable"' not in await Reader.of_unit(suite, scenario.units[A]).html(form)
+        assert 'name="unreachable"' in await PortalClient(suite, "first", Role.REGISTRAR).html(form)
+        assert 'name="unreachable"' not in await PortalClient.of_unit(
+            suite, scenario.units[A]
+        ).html(form)
 
 
 async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> None:
@@ -299,7 +318,7 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
             await scenario.unit(place).post(
                 f"/v1/members/{scenario.units[place]}/representatives", mandate, 201
             )
-        for_a, for_b = (Reader(suite, "lawyer", member=unit) for unit in scenario.units)
+        for_a, for_b = (PortalClient(suite, "lawyer", member=unit) for unit in scenario.units)
         dispute = await scenario.dispute(A, B)
 
         async def is_known() -> bool:
@@ -321,16 +340,16 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
 async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         (unit,) = scenario.units
-        seller, buyer = Reader.of_unit(suite, unit), Reader(suite, "buyer", member=unit)
+        seller, buyer = PortalClient.of_unit(suite, unit), PortalClient(suite, "buyer", member=unit)
         path, page = f"/v1/members/{unit}", f"/members/{unit}"
         mandate = {"kind": "entrusted", "name": "卖方律师", "scopes": ["all"]}
         lawyer = await seller.api.post(
             f"{path}/representatives", {**mandate, "subject": {"sub": "counsel"}}, 201
         )
-        counsel = Reader(suite, "counsel", member=unit)
+        counsel = PortalClient(suite, "counsel", member=unit)
         await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
         assert "Not for you: Remove the representative" in await counsel.text(page)
-        async with receiving(confirming) as receiver:
+        async with running_receiver(echo_challenge) as receiver:
             hook = await seller.api.post(
                 "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
             )
@@ -344,11 +363,11 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
         for reader, place in (
             (seller, "/"),
             (counsel, page),
-            (Reader(suite, "first", Role.REGISTRAR), page),
+            (PortalClient(suite, "first", Role.REGISTRAR), page),
         ):
             assert warning in await reader.text(place)
             assert f"{old} can hand over" in await reader.text(place)
-        assert "买方王总" not in await Reader(suite).text(page)
+        assert "买方王总" not in await PortalClient(suite).text(page)
 
         successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
         invitation = await seller.api.post(f"{path}/invitations", successor, 201)

@@ -18,11 +18,11 @@ from services.portal.home import MOST_DUTIES, MOST_UNITS
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.association import Scenario, association, with_convention
-from tests.support.convention import an_import
+from tests.support.association import Scenario, association, ensure_convention
+from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import Reader, main_of, page_of
+from tests.support.reader import PortalClient, main_of, page_of
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -37,13 +37,13 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
         yield suite
 
 
-async def lines(reader: Reader, heading: str = "Waiting for you") -> list[str]:
+async def lines(reader: PortalClient, heading: str = "Waiting for you") -> list[str]:
     """The lines under a heading of the home page."""
     section = (await reader.html("/")).partition(f">{heading}</h")[2].partition("</section>")[0]
     return [Markup(line).striptags() for line in re.findall(r"<li.*?</li>", section, re.S)]
 
 
-async def about(reader: Reader, matter: dict[str, Any]) -> list[str]:
+async def about(reader: PortalClient, matter: dict[str, Any]) -> list[str]:
     return [line for line in await lines(reader) if short_id(matter["id"]) in line]
 
 
@@ -56,60 +56,62 @@ async def issue_circular(scenario: Scenario, **audience: Any) -> None:
     await secretary.act(made, "issue")
 
 
-async def check_a_text(secretary: Reader) -> None:
+async def check_a_text(secretary: PortalClient) -> None:
     """The check brings the filled form back, which imports."""
     text = '第一章 总则\n第一条 "甲" & <乙>。\n又一款。\n第二条 丙。'
     page, fields = "/convention?do=imports", {"text": text, "title.zh": "公约"}
     form = main_of(await secretary.send(page, "POST convention/imports", more="check", **fields))
     assert '第一条 "甲" & <乙>。' in unescape(form.partition("<textarea")[2])
     assert "Done: Import" in await secretary.done(page, "POST convention/imports", **fields)
-    await secretary.api.post("/v1/convention/imports", an_import(), expect=201)  # for other tests
+    await secretary.api.post(
+        "/v1/convention/imports", convention_import_body(), expect=201
+    )  # for other tests
 
 
 async def test_an_association_and_its_members_are_led_through_their_first_steps(
     suite: Suite,
 ) -> None:
-    async def done(reader: Reader) -> list[bool]:
+    async def done(reader: PortalClient) -> list[bool]:
         return ["✓" in line for line in await lines(reader, "First steps")]
 
-    async def follow_links(reader: Reader) -> None:
+    async def follow_links(reader: PortalClient) -> None:
         steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
         for link in re.findall('href="/en([^"]+)"', steps):
             assert "<form" in await reader.html(unescape(link)) or "?" not in link
 
-    officer = Reader(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
+    officer = PortalClient(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
     assert await done(officer) == [False] * 6
     assert "Nothing waits" not in await officer.text("/")
     await follow_links(officer)
     await check_a_text(officer)
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 1) as scenario:
         assert await done(officer) == [False, False, True, True, True, False]
-        steps = await lines(Reader(suite, "secretary", Role.SECRETARY), "First steps")
+        steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
         assert ["seen only by" in step for step in steps] == [n == 3 for n in range(6)]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
         await issue_circular(scenario, kind="all")
         assert await done(officer) == []
 
-        member = Reader.of_unit(suite, scenario.units[A])
+        member = PortalClient.of_unit(suite, scenario.units[A])
         assert await done(member) == [False] * 3
         await follow_links(member)
         assert "<details><summary>Get only some" in await member.html("/webhook-endpoints?do=new")
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
         await member.api.post(f"/v1/members/{scenario.units[A]}/invitations", invited, expect=201)
         assert await done(member) == [True, False, False]
-        assert "<svg" in await Reader(suite).html("/")
+        assert "<svg" in await PortalClient(suite).html("/")
         assert "<svg" not in await member.html("/")
 
 
 async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 3) as scenario:
-        unit = Reader.of_unit(suite, scenario.units[B])
-        officer = Reader(suite, "had no part", Role.CASE_OFFICER)
-        secretary = Reader(suite, "did not propose", Role.SECRETARY)
-        authority = Reader(suite, "authority", Role.AUTHORITY)
+        unit = PortalClient.of_unit(suite, scenario.units[B])
+        officer = PortalClient(suite, "had no part", Role.CASE_OFFICER)
+        secretary = PortalClient(suite, "did not propose", Role.SECRETARY)
+        authority = PortalClient(suite, "authority", Role.AUTHORITY)
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
         proposal = await scenario.holder(Role.SECRETARY).post(
@@ -132,7 +134,7 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await issue_circular(scenario, kind="all")
         await scenario.days(16)
         for member in await scenario.public().pages("/v1/members"):
-            voter = Reader.of_unit(suite, member["id"]).api
+            voter = PortalClient.of_unit(suite, member["id"]).api
             await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
         await scenario.days(65)
         await scenario.dispute(A, B)
@@ -163,21 +165,21 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
 
 
 async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 1) as scenario:
         for _ in range(MOST_DUTIES):
             await issue_circular(scenario, kind="members", members=[scenario.units[A]])
         await scenario.days(16)
         await issue_circular(scenario, kind="members", members=[scenario.units[A]])
-        found = await lines(Reader.of_unit(suite, scenario.units[A]))
+        found = await lines(PortalClient.of_unit(suite, scenario.units[A]))
         late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
         assert late == [True] * MOST_DUTIES + [False]
 
 
 async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 3) as scenario:
-        first, second = (Reader.of_unit(suite, scenario.units[place]) for place in (A, B))
+        first, second = (PortalClient.of_unit(suite, scenario.units[place]) for place in (A, B))
         dispute, _ = await scenario.dispute(A, B), await scenario.dispute(C, B)
         page = page_of(dispute)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
@@ -210,9 +212,9 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
 async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
     suite: Suite,
 ) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, MOST_UNITS + 1) as scenario:
-        counsel = Reader(suite, "counsel", member=scenario.units[A])
+        counsel = PortalClient(suite, "counsel", member=scenario.units[A])
 
         async def entrust(place: int) -> None:
             mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "counsel"}}
@@ -235,7 +237,7 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         assert f'name="acting_for" value="{scenario.units[A]}"' in await counsel.html(
             "/petitions?do=new"
         )
-        as_other = Reader(suite, "counsel", member=scenario.units[B])
+        as_other = PortalClient(suite, "counsel", member=scenario.units[B])
         assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
         petition = {"acting_for": scenario.units[A], "title": "建议", "text": TEXT}
         kept = await as_other.send("/petitions", "POST petitions", **petition)
@@ -266,7 +268,7 @@ async def home_without(suite: Suite, unit: str, paths: str) -> str:
 
 
 async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 2) as scenario:
         dispute, unit = await scenario.dispute(A, B), scenario.units[B]
         for paths in ("convention|rulebook|amendments", "register|member|mandates|applications"):
@@ -274,15 +276,15 @@ async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) ->
             assert short_id(dispute["id"]) in page
             assert "may be incomplete" in page
         assert "Nothing waits" not in await home_without(suite, unit, ".")
-        assert "may be incomplete" not in await Reader.of_unit(suite, unit).text("/")
+        assert "may be incomplete" not in await PortalClient.of_unit(suite, unit).text("/")
 
 
 async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadline(
     suite: Suite,
 ) -> None:
-    await with_convention(suite)
+    await ensure_convention(suite)
     async with association(suite, 2) as scenario:
-        secretary = Reader(suite, "dev:secretary", Role.SECRETARY)
+        secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY)
         year = int((await secretary.api.get("/v1/amendments-agenda"))["until"][:4])
         draft = {
             "category": "regulation",

@@ -24,14 +24,14 @@ from tests.support.case_stages import (
     RESULT,
     STATEMENT,
     an_inspection,
-    decided,
+    decided_case,
     do,
     officer,
 )
 from tests.support.documented import document_of
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.suite import code_of
-from tests.support.world import Who, World, peopled_world
+from tests.support.suite import status_and_code
+from tests.support.world import Who, World, populated_world
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -43,12 +43,12 @@ OLDER = "This English text is older than the Chinese one"
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def world(postgres: TestPostgres) -> AsyncIterator[World]:
-    async with peopled_world(postgres) as world:
+    async with populated_world(postgres) as world:
         yield world
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def read(world: World) -> AsyncIterator[Read]:
+async def read_page(world: World) -> AsyncIterator[Read]:
     """A function that returns a page's text, by default as seen by the representative of the unit ``own``."""
     api = httpx.AsyncClient(transport=httpx.ASGITransport(world.host), base_url=world.http.base_url)
     sign_in = SignIn(
@@ -80,7 +80,7 @@ async def today(world: World) -> date:
 
 async def amend(world: World, *changes: Json, days: int = 1, **draft: Any) -> tuple[int, date]:
     """Adopt and promulgate an amendment that takes effect in ``days`` days. Return its version and effective date."""
-    adopted = await ballots.decided(world, changes=list(changes), **draft)
+    adopted = await ballots.adopted_proposal(world, changes=list(changes), **draft)
     day = await today(world) + days * DAY
     path = f"{path_of(adopted)}/promulgation"
     done = await world.as_(Who.SECRETARY).post(path, {"in_force_on": str(day)})
@@ -94,7 +94,9 @@ async def accuse(world: World, provision: str, first: date, last: date) -> httpx
     return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/violation-cases", body)
 
 
-async def alleged(world: World, provision: str, first: date, last: date) -> list[tuple[str, str]]:
+async def allegation_periods(
+    world: World, provision: str, first: date, last: date
+) -> list[tuple[str, str]]:
     """Open a violation case and return the start and end date of each allegation."""
     case = (await accuse(world, provision, first, last)).raise_for_status().json()
     opening, *_ = (await world.as_(Who.CASE_OFFICER).get(f"{path_of(case)}/docket"))["items"]
@@ -113,13 +115,15 @@ async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") 
     return [await reader.get(path_of(n)) for n in inbox if n["kind"] == f"amendments.{kind}.v1"]
 
 
-async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
-    world: World, read: Read
+async def test_chinese_only_amendment_marks_english_text_as_outdated(
+    world: World, read_page: Read
 ) -> None:
     english, secretary = "The wording of Art. 8.", world.as_(Who.SECRETARY)
-    ballot = await ballots.proposed(world, changes=[change("replace", "art_8", zh="其一。")])
+    ballot = await ballots.submitted_proposal(
+        world, changes=[change("replace", "art_8", zh="其一。")]
+    )
     for path in (path_of(ballot), f"{path_of(ballot)}?do=vote"):
-        shown = await read(path)
+        shown = await read_page(path)
         assert f"{english} (This English text does not show the change that is proposed" in shown
         assert "deleted" not in shown
         assert OLDER not in shown
@@ -131,7 +135,7 @@ async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
         return found["texts"]["en"], found["is_translation_older"]
 
     assert await article() == (english, True)
-    assert f"{english} ({OLDER}" in await read(f"/convention?version={version}")
+    assert f"{english} ({OLDER}" in await read_page(f"/convention?version={version}")
     for kind in ("text/markdown", "application/akn+xml"):
         file = await secretary.ask("GET", "/v1/convention?lang=en", headers={"Accept": kind})
         assert f"(translation of an earlier wording) {english}" in file.text
@@ -140,26 +144,26 @@ async def test_a_change_in_chinese_keeps_the_english_text_and_marks_it_as_older(
     assert await article() == (english, False)
 
 
-async def test_the_correction_of_a_result_begins_with_both_of_its_languages(
-    world: World, read: Read
+async def test_result_correction_form_is_prefilled_in_both_languages(
+    world: World, read_page: Read
 ) -> None:
     """If the form were empty, a correction in Chinese would drop the English text and the summary."""
     result = {"text": {"zh": "其结果。", "en": "Its result."}, "summary": {"zh": "其摘要。"}}
-    case = await do(officer(world, 1), await decided(world), "publication", result)
-    form = await read(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
+    case = await do(officer(world, 1), await decided_case(world), "publication", result)
+    form = await read_page(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
     assert all(words in form for words in ("其结果。", "Its result.", "其摘要。"))
 
 
 async def test_an_article_that_a_vote_inserted_can_be_enforced(world: World) -> None:
     _, day = await amend(world, change("insert", "art_4-1", zh="新的义务。"))
     await world.pass_time(DAY)
-    assert await alleged(world, "art_4-1", day - DAY, day) == [(str(day), str(day))]
+    assert await allegation_periods(world, "art_4-1", day - DAY, day) == [(str(day), str(day))]
     assert (await inspect(world, "art_4-1")).status_code == 201
     reported = [{**REPORTED["allegations"][0], "provision": "art_4-1"}]
     report = {**REPORTED, "respondent": world.other, "allegations": reported}
     await world.as_(Who.FULL).post("/v1/reports", report, expect=201)
     await world.as_(Who.FULL).get("/v1/case-results?provision=art_4-1")
-    assert await alleged(world, "art_4", day - DAY, day) == [(str(day - DAY), str(day))]
+    assert await allegation_periods(world, "art_4", day - DAY, day) == [(str(day - DAY), str(day))]
 
 
 async def test_a_repealed_article_binds_only_until_its_repeal(world: World) -> None:
@@ -167,22 +171,25 @@ async def test_a_repealed_article_binds_only_until_its_repeal(world: World) -> N
     assert (await inspect(world, "art_12")).status_code == 201
     await world.pass_time(DAY)
     before = day - DAY
-    assert await alleged(world, "art_12", before, day) == [(str(before), str(before))]
+    assert await allegation_periods(world, "art_12", before, day) == [(str(before), str(before))]
     for refused in (await accuse(world, "art_12", day, day), await inspect(world, "art_12")):
-        assert code_of(refused) == (422, "provision_repealed")
+        assert status_and_code(refused) == (422, "provision_repealed")
         assert str(day) in refused.json()["detail"]
 
 
-async def test_a_new_item_is_a_change_of_its_article(world: World) -> None:
+async def test_inserting_an_item_counts_as_a_change_of_its_article(world: World) -> None:
     _, day = await amend(world, change("insert", "art_9_5", zh="新的一项。"))
     await world.pass_time(DAY)
     before, first = str(day - DAY), str(day)
-    assert await alleged(world, "art_9", day - DAY, day) == [(before, before), (first, first)]
-    assert await alleged(world, "art_9_5", day - DAY, day) == [(first, first)]
-    assert await alleged(world, "art_9_1", day - DAY, day) == [(before, first)]
+    assert await allegation_periods(world, "art_9", day - DAY, day) == [
+        (before, before),
+        (first, first),
+    ]
+    assert await allegation_periods(world, "art_9_5", day - DAY, day) == [(first, first)]
+    assert await allegation_periods(world, "art_9_1", day - DAY, day) == [(before, first)]
 
 
-async def test_versions_that_the_first_releases_published_come_right(world: World) -> None:
+async def test_versions_published_by_early_releases_are_backfilled(world: World) -> None:
     """The first releases published no ``ConventionDescribed`` event and set no reminder. No notice is sent twice."""
     _, day = await amend(world, change("repeal", "art_14"), days=2)
     published = await notices(world, "convention.promulgated")
@@ -195,27 +202,31 @@ async def test_versions_that_the_first_releases_published_come_right(world: Worl
     begun = await notices(world, "convention.came_into_force")
     await world.pass_time(timedelta(seconds=1))
     await world.pass_time(3 * DAY)
-    assert code_of(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
+    assert status_and_code(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
     assert await notices(world, "convention.promulgated") == published
     latest, *earlier = await notices(world, "convention.came_into_force")
     assert earlier == begun
     assert "Art. 14 (repealed)" in latest["body"]["en"]
 
 
-async def test_the_ballot_says_what_a_vote_does(world: World, read: Read) -> None:
-    ballot = await ballots.opened(world)
+async def test_ballot_page_and_notice_explain_the_effect_of_a_vote(
+    world: World, read_page: Read
+) -> None:
+    ballot = await ballots.proposal_with_open_ballot(world)
     await world.pass_time(timedelta(seconds=1))
     notice, *_ = await notices(world, "proposal.opened")
-    for words in (await read(path_of(ballot)), notice["body"]["en"]):
+    for words in (await read_page(path_of(ballot)), notice["body"]["en"]):
         assert "bstaining or not voting has the effect of a “no”" in words
         assert "After the close, everybody can see how" in words
 
 
-async def test_a_unit_sees_its_vote_after_the_close(world: World, read: Read) -> None:
-    assert "Your unit voted “For”." in await read(path_of(await ballots.decided(world)))
+async def test_a_unit_sees_its_vote_after_the_close(world: World, read_page: Read) -> None:
+    assert "Your unit voted “For”." in await read_page(
+        path_of(await ballots.adopted_proposal(world))
+    )
 
 
-async def test_the_notice_of_a_version_has_the_old_and_the_new_words(world: World) -> None:
+async def test_promulgation_notice_quotes_old_and_new_wording(world: World) -> None:
     await amend(
         world,
         change("replace", "art_16", zh="{{ 新的 }}文字。", en="Other words."),
@@ -235,11 +246,13 @@ async def test_the_notice_of_a_version_has_the_old_and_the_new_words(world: Worl
     assert "第16条：“第十六条的示例文字。”改为“{{ 新的 }}文字。”" in notice["body"]["zh"]
 
 
-async def test_a_unit_that_joins_before_the_first_day_of_a_version_hears_of_it(
-    world: World, read: Read
+async def test_unit_that_joins_before_a_version_takes_effect_is_notified(
+    world: World, read_page: Read
 ) -> None:
     version, _ = await amend(world, change("replace", "art_7", zh="以后的条文。"), days=3)
-    assert f"Version {version} is published, and binds all members" in await read("/convention")
+    assert f"Version {version} is published, and binds all members" in await read_page(
+        "/convention"
+    )
     unit = await world.member("newcomer")
     await world.pass_time(4 * DAY)
     notice, *_ = await notices(world, "convention.came_into_force", "newcomer", unit)
@@ -248,7 +261,7 @@ async def test_a_unit_that_joins_before_the_first_day_of_a_version_hears_of_it(
 
 
 async def test_application_and_certificate_name_the_wording_that_was_signed(
-    world: World, read: Read
+    world: World, read_page: Read
 ) -> None:
     """The signed version is the one in force at signing, not an upcoming or later one."""
     registrar = world.as_(Who.REGISTRAR)
@@ -273,19 +286,21 @@ async def test_application_and_certificate_name_the_wording_that_was_signed(
     assert (await certificate(founder["id"]))["signed_text"] == await wording(1)
     assert (await certificate(await world.imported()))["signed_text"] is None
     own = await certificate(world.own)
-    shown = await read(f"/members/{world.own}/certificates/{own['id']}")
+    shown = await read_page(f"/members/{world.own}/certificates/{own['id']}")
     assert "It signed version 1 of the convention." in shown
 
 
-async def test_records_cite_the_wording_that_counted(world: World, read: Read) -> None:
-    case = await do(officer(world, 1), await decided(world), "publication", RESULT)
+async def test_records_link_to_the_convention_version_that_applied(
+    world: World, read_page: Read
+) -> None:
+    case = await do(officer(world, 1), await decided_case(world), "publication", RESULT)
     inspection, asked_on = await an_inspection(world), await today(world)
     result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
     (applied,) = result["applied"]
     old, new = applied["convention_version"], "A new duty."
     version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
     await world.pass_time(DAY)
-    assert new in await read("/convention")
+    assert new in await read_page("/convention")
 
     for path, query in (
         (path_of(case), f"version={old}"),
@@ -293,18 +308,20 @@ async def test_records_cite_the_wording_that_counted(world: World, read: Read) -
         ("/case-results", f"version={old}"),
         (path_of(inspection), f"on={asked_on}"),
     ):
-        page = await read(path, as_html=True)
+        page = await read_page(path, as_html=True)
         assert f'<a href="/en/convention?{query}#art_13">Article 13 (' in page
         assert new not in page.rpartition("</search>")[2]
-        assert new not in await read(f"/convention?{query}")
-    form = await read("/violation-cases?do=new", Who.CASE_OFFICER)
+        assert new not in await read_page(f"/convention?{query}")
+    form = await read_page("/violation-cases?do=new", Who.CASE_OFFICER)
     assert f"Article 13 (since version {version}) {new}" in form
 
 
-async def test_a_proposal_begins_with_the_latest_version(world: World, read: Read) -> None:
+async def test_proposal_form_is_prefilled_from_the_latest_version(
+    world: World, read_page: Read
+) -> None:
     """The API accepts only the latest version as the base, even before it is in force."""
     version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
-    form = await read("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
+    form = await read_page("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
     await world.pass_time(DAY)
     assert f'name="base_version" value="{version}"' in form
     assert f"Version {version} is published" in form

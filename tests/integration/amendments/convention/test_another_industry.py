@@ -8,7 +8,7 @@ import pytest
 
 from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
 from tests.integration.amendments.office import Office, a_draft
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 from tests.unit.amendments.text_import.test_published_pages import CHINESE, ENGLISH
 
 pytestmark = pytest.mark.slow
@@ -80,7 +80,7 @@ async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
 
     wrong = a_draft("art_3")
     refused = await empty.secretary.ask("POST", "/v1/proposals", wrong)
-    assert (code_of(refused)[0], refused.json()["keys"]) == (422, ["amendment.adoption"])
+    assert (status_and_code(refused)[0], refused.json()["keys"]) == (422, ["amendment.adoption"])
 
 
 async def test_an_english_convention_is_binding_in_english_and_can_be_amended(

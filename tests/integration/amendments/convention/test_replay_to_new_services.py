@@ -9,7 +9,7 @@ from sqlalchemy import text
 
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
-from services.cases.violations.store import convention_in_versions
+from services.cases.violations.store import list_convention_versions
 from shared.db.database import Database
 from shared.db.retention import delete_old_rows
 from shared.db.rulebooks import newest_rulebook
@@ -19,7 +19,7 @@ from shared.service import Service
 from tests.integration.amendments.convention.test_texts import IMPORTS
 from tests.integration.amendments.office import Office, a_draft
 from tests.integration.amendments.proposals.test_proposals import ADOPTION, INITIATIVE
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, create_tables
 from tests.support.suite import SUITE, running
@@ -55,7 +55,7 @@ async def test_a_service_that_is_installed_later_receives_all_versions_and_the_r
     async with running(replace(service, suite=ALONE), bus) as app:
         async with app.database.begin() as tx:
             office = Office(app, service, tx.now)
-        await office.secretary.post(IMPORTS, an_import(), expect=201)
+        await office.secretary.post(IMPORTS, convention_import_body(), expect=201)
         await office.members(1)
         draft = a_draft("art_27", rule_changes=[ADOPTION, INITIATIVE])
         await office.promulgate(await office.adopt(draft))
@@ -64,7 +64,7 @@ async def test_a_service_that_is_installed_later_receives_all_versions_and_the_r
 
             async def knows_both() -> bool:
                 async with newcomer.database.begin() as tx:
-                    versions = [v.number for v in await convention_in_versions(tx)]
+                    versions = [v.number for v in await list_convention_versions(tx)]
                     rulebook = await newest_rulebook(tx)
                 return versions == [1, 2] and rulebook.ratio("amendment.adoption") == Ratio(3, 4)
 

@@ -9,8 +9,8 @@ from services.amendments.optional.formats.akoma_ntoso import MEDIA_TYPE as AKOMA
 from shared.kernel.actor import Role
 from shared.kernel.chain import canonical
 from tests.integration.amendments.office import Office, a_draft
-from tests.support.convention import an_import, published_page
-from tests.support.suite import code_of
+from tests.support.convention import convention_import_body, published_page
+from tests.support.suite import status_and_code
 from tests.unit.amendments.codes import FOUR_LEVELS
 
 IMPORTS, CONVENTION = "/v1/convention/imports", "/v1/convention"
@@ -18,14 +18,14 @@ SEALED = """
 SELECT CAST(body AS json) -> 'data' ->> 'digest' FROM outgoing_events
 WHERE type = 'amendments.text.sealed.v1' AND aggregate_id = :text_id
 """
-MEANING = {
+INTERPRETATION = {
     "provision_id": "art_27",
     "text": {"zh": "“以上”含本数。", "en": "The number itself is included."},
     "reasons": {"zh": "依法律用语通例。"},
 }
 
 
-async def by_two(office: Office, path: str, body: object) -> None:
+async def post_with_approval(office: Office, path: str, body: object) -> None:
     """Submit a request as the secretary and approve it as a registrar."""
     kept = await office.secretary.post(path, body, expect=409)
     await office.app.as_("registrar", Role.REGISTRAR).agree(kept)
@@ -34,26 +34,30 @@ async def by_two(office: Office, path: str, body: object) -> None:
 async def test_a_summary_is_shown_until_a_text_is_imported(empty: Office) -> None:
     shown = await empty.public.get(CONVENTION)
     assert (shown["is_summary"], shown["version"]["version"]) == (True, 0)
-    assert code_of(await empty.secretary.ask("POST", "/v1/proposals", a_draft())) == (
+    assert status_and_code(await empty.secretary.ask("POST", "/v1/proposals", a_draft())) == (
         409,
         "convention_not_imported",
     )
 
 
-async def test_a_dry_run_reports_all_faults_and_imports_nothing(empty: Office) -> None:
+async def test_dry_run_reports_all_errors_and_imports_nothing(empty: Office) -> None:
     page = published_page()
     broken = page.replace("第三条 ", "第四十条 ").replace("（三）", "(x)")
-    refused = await empty.secretary.ask("POST", f"{IMPORTS}?dry_run=true", an_import(text=broken))
-    assert code_of(refused) == (422, "published_text_unreadable")
+    refused = await empty.secretary.ask(
+        "POST", f"{IMPORTS}?dry_run=true", convention_import_body(text=broken)
+    )
+    assert status_and_code(refused) == (422, "published_text_unreadable")
     lines = page.split("\n")
     found = {lines[error["line"] - 1][:3] for error in refused.json()["errors"]}
     assert {"第三条", "（三）"} <= found
-    tried = await empty.secretary.post(f"{IMPORTS}?dry_run=true", an_import(), expect=201)
+    tried = await empty.secretary.post(
+        f"{IMPORTS}?dry_run=true", convention_import_body(), expect=201
+    )
     assert (tried["articles"], tried["not_translated"]) == (31, ["art_9_2"])
     assert (await empty.public.get(CONVENTION))["is_summary"]
 
 
-async def test_a_refused_text_comes_back_marked_and_its_deep_items_can_be_cited(
+async def test_rejected_import_returns_marked_text_and_nested_items_can_be_cited(
     empty: Office,
 ) -> None:
     body = {"text": FOUR_LEVELS.replace("\n", "\r\n"), "title": {"zh": "茶叶行业自律公约"}}
@@ -63,26 +67,26 @@ async def test_a_refused_text_comes_back_marked_and_its_deep_items_can_be_cited(
     assert (await empty.secretary.post(IMPORTS, decided, expect=201))["marked"] == decided["text"]
     export = await empty.public.ask("GET", CONVENTION, headers={"Accept": "text/plain"})
     assert "\n#### （2） 季节。 {art_1_1_2_2}\n" in export.text
-    meaning = {**MEANING, "provision_id": "art_1_1_2_2"}
+    meaning = {**INTERPRETATION, "provision_id": "art_1_1_2_2"}
     await empty.secretary.post("/v1/interpretations", meaning, expect=201)
     (found,) = (await empty.public.get("/v1/interpretations?provision=art_1_1_2_2"))["items"]
     assert found["citation"] == "1(1)(2)(2)"
 
 
-async def test_members_get_another_text_only_from_two_officers(office: Office) -> None:
+async def test_reimport_needs_approval_once_there_are_members(office: Office) -> None:
     await office.members(1)
-    wrong = an_import(text=published_page().replace("示例文字", "错误文字"))
+    wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await office.secretary.post(f"{IMPORTS}?dry_run=true", wrong, expect=201)
-    assert code_of(await office.secretary.ask("POST", IMPORTS, wrong)) == (
+    assert status_and_code(await office.secretary.ask("POST", IMPORTS, wrong)) == (
         409,
         "awaits_second_officer",
     )
     assert "错误" not in str(await office.public.get(CONVENTION))
-    await by_two(office, IMPORTS, wrong)
+    await post_with_approval(office, IMPORTS, wrong)
     assert "错误" in str(await office.public.get(CONVENTION))
 
 
-async def test_the_rules_of_a_first_text_apply_at_once_and_one_officer_is_enough_later(
+async def test_imported_rules_apply_immediately_but_single_officer_rule_is_delayed(
     empty: Office,
 ) -> None:
     async def rules() -> tuple[int, int]:
@@ -93,51 +97,57 @@ async def test_the_rules_of_a_first_text_apply_at_once_and_one_officer_is_enough
     await empty.members(1)
     one = {"key": "organ.four_eyes", "value": {"numerator": 1, "denominator": 2, "of": "officers"}}
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
-    text = an_import(rule_changes=[{**one, "article": "18"}, {**term, "article": "21"}])
-    await by_two(empty, IMPORTS, text)
-    await by_two(empty, IMPORTS, text)  # Importing again does not shorten the ten-day delay.
+    text = convention_import_body(
+        rule_changes=[{**one, "article": "18"}, {**term, "article": "21"}]
+    )
+    await post_with_approval(empty, IMPORTS, text)
+    await post_with_approval(
+        empty, IMPORTS, text
+    )  # Importing again does not shorten the ten-day delay.
     await empty.at("2027-01-21T23:59:00+08:00")
     assert await rules() == (20, 2)
     await empty.at("2027-01-22T00:00:01+08:00")
     assert await rules() == (20, 1)
 
 
-async def test_a_named_article_fixes_a_rule_only_if_the_import_says_that_it_states_it(
+async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
     empty: Office,
 ) -> None:
     term = {"key": "dispute.answer_term", "value": {"days": 20}}
     most = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
     annex = {"key": "annex.adoption", "value": {"numerator": 2, "denominator": 3}}
-    text = an_import(rule_changes=[{**one, "article": "21"} for one in (term, most, annex)])
-    meaning = {**MEANING, "rule_changes": [{**term, "value": {"days": 25}}]}
+    text = convention_import_body(
+        rule_changes=[{**one, "article": "21"} for one in (term, most, annex)]
+    )
+    meaning = {**INTERPRETATION, "rule_changes": [{**term, "value": {"days": 25}}]}
     await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
     rules = {e["key"]: e["value"] for e in (await empty.public.get("/v1/rulebook"))["entries"]}
     assert rules["annex.adoption"]["denominator"] == 3
     refused = await empty.secretary.ask("POST", "/v1/interpretations", meaning)
-    assert code_of(refused) == (422, "changes_not_applicable")
+    assert status_and_code(refused) == (422, "changes_not_applicable")
     await empty.secretary.post(IMPORTS, text, expect=201)
-    await by_two(empty, "/v1/interpretations", meaning)
+    await post_with_approval(empty, "/v1/interpretations", meaning)
 
 
 async def test_a_sector_needs_no_key(empty: Office) -> None:
     sectors = [{"name_zh": "绿茶", "name_en": "Green tea"}, {"name_zh": "茶具", "name_en": "茶具"}]
-    await empty.secretary.post(IMPORTS, an_import(sectors=sectors), expect=201)
+    await empty.secretary.post(IMPORTS, convention_import_body(sectors=sectors), expect=201)
     found = (await empty.public.get("/v1/rulebook"))["sectors"]
     assert [one["key"][:7] for one in found] == ["green_t", "sector_"]
 
 
 async def test_a_founding_without_units_names_the_missing_field(empty: Office) -> None:
     refused = await empty.secretary.ask("POST", "/v1/founding", {})
-    assert code_of(refused) == (422, "invalid_request")
+    assert status_and_code(refused) == (422, "invalid_request")
     assert [(e["pointer"], e["code"]) for e in refused.json()["errors"]] == [("/units", "missing")]
 
 
-def one_officer() -> dict[str, object]:
+def single_officer_interpretation() -> dict[str, object]:
     one = {"key": "organ.four_eyes", "value": {"numerator": 1, "denominator": 2, "of": "officers"}}
-    return {**MEANING, "rule_changes": [one]}
+    return {**INTERPRETATION, "rule_changes": [one]}
 
 
-async def test_an_amendment_does_not_hasten_the_day_from_which_one_officer_sets_house_rules(
+async def test_amendment_does_not_shorten_the_delay_of_the_single_officer_rule(
     office: Office,
 ) -> None:
     async def rules() -> tuple[int, int]:
@@ -147,7 +157,7 @@ async def test_an_amendment_does_not_hasten_the_day_from_which_one_officer_sets_
     await office.members(2)
     term = {"key": "ballot.notice_term", "value": {"days": 21}}
     adopted = await office.adopt(a_draft(rule_changes=[term]))
-    await by_two(office, "/v1/interpretations", one_officer())
+    await post_with_approval(office, "/v1/interpretations", single_officer_interpretation())
     assert (await office.promulgate(adopted)).is_success
     assert await rules() == (21, 2)
     await office.at(office.register.now + timedelta(days=9))
@@ -155,20 +165,22 @@ async def test_an_amendment_does_not_hasten_the_day_from_which_one_officer_sets_
     await office.at(office.register.now + timedelta(days=1))
     assert await rules() == (21, 1)
     house = {"key": "inspection.answer_term", "value": {"days": 35}}
-    await office.secretary.post("/v1/interpretations", {**MEANING, "rule_changes": [house]}, 201)
+    await office.secretary.post(
+        "/v1/interpretations", {**INTERPRETATION, "rule_changes": [house]}, 201
+    )
     (told,) = (await office.announced("amendments.rules.changed.v1"))[-1]["changes"]
     assert told["key"] == house["key"]
 
 
 async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Office) -> None:
-    wrong = an_import(text=published_page().replace("示例文字", "错误文字"))
+    wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await empty.secretary.post(IMPORTS, wrong, expect=201)
-    await empty.secretary.post(IMPORTS, an_import(), expect=201)
+    await empty.secretary.post(IMPORTS, convention_import_body(), expect=201)
     texts = [p["texts"]["zh"] for p in (await empty.public.get(CONVENTION))["provisions"]]
     assert not [text for text in texts if "错误" in text]
     await empty.propose()
-    again = await empty.secretary.ask("POST", IMPORTS, an_import())
-    assert code_of(again) == (409, "convention_in_use")
+    again = await empty.secretary.ask("POST", IMPORTS, convention_import_body())
+    assert status_and_code(again) == (409, "convention_in_use")
 
 
 async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(office: Office) -> None:
@@ -181,9 +193,9 @@ async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(offic
         shown = await office.public.get(f"{CONVENTION}{query}")
         assert shown["version"]["version"] == number
     missing = await office.public.ask("GET", f"{CONVENTION}?on=2001-12-31")
-    assert code_of(missing) == (404, "not_yet_in_force")
+    assert status_and_code(missing) == (404, "not_yet_in_force")
     both = await office.public.ask("GET", f"{CONVENTION}?on={later}&version=1")
-    assert code_of(both) == (422, "day_or_version")
+    assert status_and_code(both) == (422, "day_or_version")
     history = await office.public.get(f"{CONVENTION}/articles/5/history")
     assert [entry["version"]["version"] for entry in history["entries"]] == [1, 2]
     redline = await office.public.get(f"{CONVENTION}/redline?from=1&to=2")
@@ -212,10 +224,10 @@ async def test_the_translation_can_be_changed_without_a_ballot(office: Office) -
     (item,) = (p for p in after["provisions"] if p["id"] == "art_9_2")
     assert item["texts"]["en"] == "the second item;"
     again = await office.secretary.ask("POST", path, body)
-    assert code_of(again) == (422, "translation_not_possible")
+    assert status_and_code(again) == (422, "translation_not_possible")
 
 
-async def test_a_dry_run_says_what_becomes_of_every_line(empty: Office) -> None:
+async def test_dry_run_reports_how_each_line_is_parsed(empty: Office) -> None:
     page = "首页\n第一条 保护信息。\n泄露的，应当告知。\n第二条 自公布之日起施行。\n\n打印本页"
     path = f"{CONVENTION}/imports?dry_run=true"
     body = {"text": page, "title": {"zh": "示例公约"}}
@@ -227,7 +239,7 @@ async def test_a_dry_run_says_what_becomes_of_every_line(empty: Office) -> None:
     ]
     doubtful = {**body, "text": page.replace("打印本页", "本公约由协会解释。")}
     refused = await empty.secretary.ask("POST", path, doubtful)
-    assert code_of(refused) == (422, "published_text_unreadable")
+    assert status_and_code(refused) == (422, "published_text_unreadable")
     (error,) = refused.json()["errors"]
     assert (error["line"], error["code"]) == (6, "perhaps_the_last_paragraph")
 
@@ -235,8 +247,8 @@ async def test_a_dry_run_says_what_becomes_of_every_line(empty: Office) -> None:
 async def test_a_provision_is_shown_with_its_valid_interpretations(office: Office) -> None:
     """An interpretation can be superseded. It is marked as stale when the provision changes (Art. 30)."""
     await office.members(1)
-    first = await office.secretary.post("/v1/interpretations", MEANING, expect=201)
-    second = {**MEANING, "supersedes": first["id"], "in_own_case": True}
+    first = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
+    second = {**INTERPRETATION, "supersedes": first["id"], "in_own_case": True}
     made = await office.secretary.post("/v1/interpretations", second, expect=201)
     (beside,) = (await office.public.get(f"{CONVENTION}/articles/27"))["provisions"][0][
         "interpretations"
@@ -245,7 +257,7 @@ async def test_a_provision_is_shown_with_its_valid_interpretations(office: Offic
     earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
     assert earlier["superseded_by"] == made["id"]
     again = await office.secretary.ask("POST", "/v1/interpretations", second)
-    assert code_of(again) == (409, "interpretation_superseded")
+    assert status_and_code(again) == (409, "interpretation_superseded")
     rules = [
         {"key": f"amendment.{key}", "value": {"numerator": 1, "denominator": of}}
         for key, of in (("adoption", 2), ("initiative", 10))
@@ -257,14 +269,14 @@ async def test_a_provision_is_shown_with_its_valid_interpretations(office: Offic
     assert [item["number"] for item in listed["items"]] == [2, 1]
 
 
-async def test_an_amendment_marks_only_interpretations_of_what_it_changes_as_stale(
+async def test_amendment_marks_only_interpretations_of_changed_provisions_as_stale(
     office: Office,
 ) -> None:
     await office.members(1)
     about = ("art_5", "art_9_2", "art_9_3", "art_9", "art_27")
     made = [
         await office.secretary.post(
-            "/v1/interpretations", {**MEANING, "provision_id": provision}, expect=201
+            "/v1/interpretations", {**INTERPRETATION, "provision_id": provision}, expect=201
         )
         for provision in about
     ]
@@ -282,8 +294,8 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
 ) -> None:
     """For example, an interpretation can set the time limit for answering an inspection (Art. 30)."""
     rule = {"key": "inspection.answer_term", "value": {"months": 0, "days": 35}}
-    text = {**MEANING, "provision_id": "art_19", "rule_changes": [rule]}
-    await by_two(office, "/v1/interpretations", text)
+    text = {**INTERPRETATION, "provision_id": "art_19", "rule_changes": [rule]}
+    await post_with_approval(office, "/v1/interpretations", text)
     rulebook = await office.public.get("/v1/rulebook")
     (entry,) = (e for e in rulebook["entries"] if e["key"] == "inspection.answer_term")
     assert entry["value"] == {"months": 0, "days": 35}
@@ -296,21 +308,21 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
     assert shown["shortest_days"] == 7
     rule["key"] = "ballot.voting_term"
     refused = await office.secretary.ask("POST", "/v1/interpretations", text)
-    assert (code_of(refused), refused.json()["reason"]) == (
+    assert (status_and_code(refused), refused.json()["reason"]) == (
         (422, "changes_not_applicable"),
         "given by members",
     )
 
 
-async def test_terms_end_on_working_days_if_the_organ_takes_on_the_days_off_of_china(
+async def test_deadlines_fall_on_working_days_once_chinese_holidays_are_enabled(
     office: Office,
 ) -> None:
     """The Spring Festival of 2027 ends on Saturday, 13 February. The Sunday after it is a working day."""
     await office.at("2027-01-22T12:00:00+08:00")
     before = await office.secretary.post("/v1/proposals", a_draft("art_5"), expect=201)
     rule = {"key": "holidays.CN", "value": {"months": 0, "days": 1}}
-    text = {**MEANING, "provision_id": "art_22", "rule_changes": [rule]}
-    await by_two(office, "/v1/interpretations", text)
+    text = {**INTERPRETATION, "provision_id": "art_22", "rule_changes": [rule]}
+    await post_with_approval(office, "/v1/interpretations", text)
     await office.at("2027-01-23T12:00:00+08:00")
     after = await office.secretary.post("/v1/proposals", a_draft("art_6"), expect=201)
     agenda = await office.secretary.get("/v1/amendments-agenda")
@@ -318,11 +330,11 @@ async def test_terms_end_on_working_days_if_the_organ_takes_on_the_days_off_of_c
     assert last_days == {before["id"]: "2027-02-06", after["id"]: "2027-02-14"}
 
 
-async def test_anybody_can_compute_what_the_public_log_says_of_rules_and_interpretations(
+async def test_logged_digests_of_rulebook_and_interpretations_can_be_recomputed(
     office: Office,
 ) -> None:
     """The digests are computed from API responses, in the same way as with ``jq -cSj`` and ``sha256sum``."""
-    made = await office.secretary.post("/v1/interpretations", MEANING, expect=201)
+    made = await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
     rulebook = await office.public.get("/v1/rulebook?version=1")
     rules = [
         {name: entry[name] for name in ("key", "value", "article", "given_by")}

@@ -7,21 +7,21 @@ from random import Random
 from deploy.demo.member_list import invented_identifier
 from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
 from tests.integration.amendments.office import Json, Office
-from tests.support.convention import an_import
-from tests.support.founding import ONE_AGREES, an_initiating_unit
-from tests.support.suite import code_of
+from tests.support.convention import convention_import_body
+from tests.support.founding import ONE_VOTE_ADOPTS, an_initiating_unit
+from tests.support.suite import status_and_code
 
 FOUNDING = "/v1/founding"
 
 
-async def name_units(office: Office, count: int, **but: str) -> Json:
+async def name_units(office: Office, count: int, **overrides: str) -> Json:
     """Import a text that awaits founding and name ``count`` initiating units. ``overrides`` applies to the first
     unit.
     """
-    await office.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)
-    draw = Random(count)
-    units = [an_initiating_unit(invented_identifier(draw), f"legal {n}") for n in range(count)]
-    units[0] |= but
+    await office.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
+    rng = Random(count)
+    units = [an_initiating_unit(invented_identifier(rng), f"legal {n}") for n in range(count)]
+    units[0] |= overrides
     named: Json = await office.secretary.post(FOUNDING, {"units": units}, expect=201)
     return named
 
@@ -32,15 +32,15 @@ async def test_the_last_signature_makes_the_convention_valid(empty: Office) -> N
     assert (named["status"], len(named["units"])) == ("named", 12)
     signatories = [empty.app.as_(f"legal {n}") for n in range(12)]
     early = await empty.secretary.ask("POST", f"{FOUNDING}/publication")
-    assert code_of(early) == (409, "not_allowed_now")
+    assert status_and_code(early) == (409, "not_allowed_now")
     signed = await asyncio.gather(*(s.post(f"{FOUNDING}/signatures") for s in signatories))
     assert sorted(answer["status"] for answer in signed) == ["named"] * 11 + ["valid"]
     (founded,) = await empty.announced("amendments.convention.founded.v1")
     assert len(founded["initiating_units"]) == 12
     again = await signatories[0].ask("POST", f"{FOUNDING}/signatures")
-    assert code_of(again) == (409, "signed_already")
+    assert status_and_code(again) == (409, "signed_already")
     stranger = await empty.app.as_("stranger").ask("POST", f"{FOUNDING}/signatures")
-    assert code_of(stranger) == (404, "not_found")
+    assert status_and_code(stranger) == (404, "not_found")
 
 
 async def test_a_late_publication_is_recorded_as_late_but_valid(empty: Office) -> None:
@@ -61,23 +61,31 @@ async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office
     """
     await name_units(empty, 2)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
-    await empty.secretary.post(IMPORTS, an_import(awaits_founding=True), expect=201)
+    await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
     assert (await empty.public.get(FOUNDING))["units"][0]["signed_at"]
     read = {"rulebook_version": (await empty.public.get(CONVENTION))["version"]["rulebook_version"]}
-    other = an_import(awaits_founding=True, rule_changes=[ONE_AGREES])
+    other = convention_import_body(awaits_founding=True, rule_changes=[ONE_VOTE_ADOPTS])
     await empty.secretary.post(IMPORTS, other, expect=201)
     first, _ = (await empty.public.get(FOUNDING))["units"]
     assert (first["signed_at"], first["emails"]) == (None, [])
     stale = await empty.app.as_("legal 0").ask("POST", f"{FOUNDING}/signatures", read)
-    assert code_of(stale) == (409, "text_changed")
+    assert status_and_code(stale) == (409, "text_changed")
     for n in range(2):
         await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures")
     units = {"units": [an_initiating_unit(invented_identifier(Random(9)), "legal 9")]}
-    assert code_of(await empty.secretary.ask("POST", FOUNDING, units)) == (409, "founding_begun")
-    assert code_of(await empty.secretary.ask("POST", IMPORTS, other)) == (409, "convention_in_use")
+    assert status_and_code(await empty.secretary.ask("POST", FOUNDING, units)) == (
+        409,
+        "founding_begun",
+    )
+    assert status_and_code(await empty.secretary.ask("POST", IMPORTS, other)) == (
+        409,
+        "convention_in_use",
+    )
 
 
-async def test_a_signed_convention_is_published_by_itself_after_the_last_day(empty: Office) -> None:
+async def test_signed_convention_is_published_automatically_after_the_deadline(
+    empty: Office,
+) -> None:
     await name_units(empty, 1)
     await empty.app.as_("legal 0").post(f"{FOUNDING}/signatures")
     (due,) = (await empty.secretary.get("/v1/amendments-agenda?mine=true"))["items"]
@@ -89,5 +97,8 @@ async def test_a_signed_convention_is_published_by_itself_after_the_last_day(emp
 
 async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
     units = {"units": [an_initiating_unit(invented_identifier(Random(1)), "legal 0")]}
-    assert code_of(await office.secretary.ask("POST", FOUNDING, units)) == (409, "already_valid")
+    assert status_and_code(await office.secretary.ask("POST", FOUNDING, units)) == (
+        409,
+        "already_valid",
+    )
     await office.public.get(FOUNDING, expect=404)

@@ -11,8 +11,8 @@ from services.amendments.settings import AmendmentsSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.integration.amendments.office import Json, Office, a_draft
-from tests.support.convention import an_import
-from tests.support.office import migrated
+from tests.support.convention import convention_import_body
+from tests.support.office import migrated_service
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
 
@@ -33,7 +33,7 @@ RULES: list[tuple[str, Json, str]] = [
 ]
 
 
-class Life:
+class Scenario:
     """A fixed schedule of proposals, votes and extensions, and their outcomes."""
 
     def __init__(self, office: Office) -> None:
@@ -98,29 +98,31 @@ class Life:
         return self.votes if of == "votes" else self.extensions
 
 
-async def lived(postgres: TestPostgres, rule: Json | None, question: Json | None = None) -> Any:
+async def run_scenario(
+    postgres: TestPostgres, rule: Json | None, question: Json | None = None
+) -> Any:
     """Play the scenario on a new database with ``rule``. Return the scenario and the effect of the draft
     ``question``.
     """
-    service = await migrated(postgres, amendments, AmendmentsSettings)
+    service = await migrated_service(postgres, amendments, AmendmentsSettings)
     async with running(service, MemoryBus(), parts={Part.API}) as app:
         async with app.database.begin() as tx:
             office = Office(app, service, tx.now)
         rules = [{**rule, "article": "27"}] if rule else []
         await office.secretary.post(
-            "/v1/convention/imports", an_import(rule_changes=rules), expect=201
+            "/v1/convention/imports", convention_import_body(rule_changes=rules), expect=201
         )
-        life = Life(office)
-        await life.live()
+        scenario = Scenario(office)
+        await scenario.live()
         effect = None
         if question:
             latest = (await office.secretary.get("/v1/convention"))["version"]["version"]
             proposal = await office.propose(draft={**question, "base_version": latest})
             effect = await office.secretary.get(f"{path_of(proposal)}/effect")
-        return life, effect
+        return scenario, effect
 
 
-def amending(key: str, value: Json) -> Json:
+def rule_change_draft(key: str, value: Json) -> Json:
     """Return a draft that changes a rule, and also its article if the text states the rule."""
     same = {"numerator": 1, "denominator": 10, **SHARE}
     if key != "amendment.adoption":
@@ -133,8 +135,8 @@ def amending(key: str, value: Json) -> Json:
 async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
     postgres: TestPostgres, key: str, value: Json, of: str
 ) -> None:
-    past, effect = await lived(postgres, None, amending(key, value))
-    again, _ = await lived(postgres, {"key": key, "value": value})
+    past, effect = await run_scenario(postgres, None, rule_change_draft(key, value))
+    again, _ = await run_scenario(postgres, {"key": key, "value": value})
     before, after = past.outcomes(of), again.outcomes(of)
     (answer,) = (one for one in effect["rules"] if one["key"] == key)
     changed = sum(was != now for was, now in zip(before, after, strict=True))
@@ -142,8 +144,8 @@ async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
     assert str(changed) in answer["sentence"]["en"]
 
 
-async def test_the_record_cannot_tell_what_a_longer_notice_would_have_done(office: Office) -> None:
-    draft = amending("ballot.notice_term", {"months": 0, "days": 30})
+async def test_effect_of_a_longer_notice_period_is_reported_as_unknown(office: Office) -> None:
+    draft = rule_change_draft("ballot.notice_term", {"months": 0, "days": 30})
     proposal = await office.propose(draft=draft)
     (answer,) = (await office.secretary.get(f"{path_of(proposal)}/effect"))["rules"]
     assert (answer["looked_at"], answer["changed"]) == (None, None)

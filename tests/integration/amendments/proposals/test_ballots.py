@@ -7,12 +7,12 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from services.amendments.proposals.errors import UnknownProposalOfRoll
 from shared.contracts.membership import Ending
-from shared.db.roster_changes import start_over
+from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from tests.integration.amendments.office import Office, a_draft
-from tests.support.suite import ISSUER, code_of
-from tests.unit.amendments.ballots import recounted
+from tests.support.suite import ISSUER, status_and_code
+from tests.unit.amendments.ballots import verify_record
 
 ROLL_REQUESTED = "amendments.roll.requested.v1"
 
@@ -38,7 +38,7 @@ async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_resu
         "needed": 3,
         "reached": False,
     }
-    assert code_of(await office.promulgate(decided)) == (409, "not_allowed_now")
+    assert status_and_code(await office.promulgate(decided)) == (409, "not_allowed_now")
 
 
 async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None:
@@ -58,12 +58,12 @@ async def test_a_ballot_is_counted_without_any_other_service(office: Office) -> 
     (first, second, _) = await office.votes(ballot, units)
     await office.at(ballot["closes_at"])
     assert (await office.read(ballot))["status"] == "closed"
-    assert code_of(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
+    assert status_and_code(await office.vote(ballot, units[0], "against")) == (409, "voting_closed")
     assert await office.run_timer("proposals") == 1
     decided = await office.read(ballot)
     assert decided["status"] == "adopted"
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=[first, second], seal=decided["seal"]).errors == []
+    assert verify_record(record, receipts=[first, second], seal=decided["seal"]).errors == []
     (announced,) = await office.announced("amendments.proposal.decided.v1")
     assert (announced["seal"], announced["consenting"]) == (decided["seal"], 3)
     assert announced["record_url"] == f"{path_of(ballot)}/record"
@@ -74,15 +74,15 @@ async def test_only_units_that_have_been_members_since_the_opening_can_vote(offi
     ballot = await office.open()
     (late,) = await office.members(1)
     assert (ballot["needed"]["needed"], ballot["needed"]["of"]) == (2, 2)
-    assert code_of(await office.vote(ballot, late)) == (403, "not_on_the_roll")
+    assert status_and_code(await office.vote(ballot, late)) == (403, "not_on_the_roll")
     await office.end(early[0])
     office.register.accede(early[0])
     office.register.appoint(early[0], Subject(ISSUER, f"rep of {early[0]}"), Scope.VOTE)
     await office.tell()
-    assert code_of(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
+    assert status_and_code(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
 
 
-async def test_a_ballot_opens_only_when_the_roster_agrees_with_the_roll(office: Office) -> None:
+async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(office: Office) -> None:
     await office.members(2)
     proposal = await office.propose()
     await office.at(proposal["due_at"])
@@ -130,14 +130,14 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     ballot = await office.open()
     proposal = await office.propose(office.as_member(units[0]), a_draft("art_6"))
     async with office.database.begin() as tx:
-        await start_over(tx)
+        await rebuild_roster(tx)
     partial = office.register.changes[:10]
     async with office.database.begin() as tx:
         for handle in office.service.handlers[type(partial[0])]:
             await handle.handle(tx, partial)
     await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
     assert (await office.read(proposal))["status"] == "gathering"
-    assert code_of(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
+    assert status_and_code(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
     await office.tell(again=True)
     assert (await office.vote(ballot, units[0])).status_code == 200
 
@@ -156,9 +156,12 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
     body = {"last_day": "2127-01-01", "reason": "停电"}
     for unit, code in ((0, "proposer_extends"), (1, "proposer_extends"), (2, "voter_extends")):
         officer = office.app.as_(f"rep of {units[unit]}", Role.BALLOT_OFFICER)
-        assert code_of(await officer.ask("POST", path, body, headers=headers)) == (403, code)
+        assert status_and_code(await officer.ask("POST", path, body, headers=headers)) == (
+            403,
+            code,
+        )
     too_long = await office.ballot_officer.ask("POST", path, body, headers=headers)
-    assert code_of(too_long) == (422, "extension_too_long")
+    assert status_and_code(too_long) == (422, "extension_too_long")
     body["last_day"] = too_long.json()["latest_on"]
     assert "extension" in (await office.ballot_officer.get(path_of(ballot)))["allowed_actions"]
     extended = await office.ballot_officer.post(path, body, headers=headers)
@@ -170,10 +173,10 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
     await office.tell()
     same = office.app.as_("ballot officer", member=units[5])
     vote = await same.ask("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
-    assert code_of(vote) == (403, "officer_votes")
+    assert status_and_code(vote) == (403, "officer_votes")
 
 
-async def test_voters_get_a_confirmation_and_the_others_reminders_also_in_the_last_days(
+async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
     office: Office,
 ) -> None:
     """Timers send both. An event for each vote would reveal how many units have voted."""

@@ -12,14 +12,14 @@ from deploy import verify_entry
 from deploy.demo.caller import path_of
 from services.amendments.proposals.schemas.records import EntryRecordOut
 from tests.integration.amendments.office import Json, Office, a_draft
-from tests.support.convention import an_import
+from tests.support.convention import convention_import_body
 
 pytestmark = pytest.mark.slow
 
 CONVENTION = "/v1/convention"
 
 
-async def words(office: Office, id: str = "art_5") -> str:
+async def provision_text(office: Office, id: str = "art_5") -> str:
     provisions = (await office.public.get(CONVENTION))["provisions"]
     return next(str(one["texts"]["zh"]) for one in provisions if one["id"] == id)
 
@@ -29,7 +29,7 @@ async def today(office: Office) -> date:
         return tx.today
 
 
-async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
+async def submit_change(office: Office, draft: Json, **count: Any) -> httpx.Response:
     """Submit a draft for approval as the secretary: as a meeting result if ``count`` is given, else as a misprint
     correction.
     """
@@ -45,43 +45,47 @@ async def ask(office: Office, draft: Json, **count: Any) -> httpx.Response:
     return await office.secretary.ask("POST", f"{path}/minutes", minutes | count)
 
 
-async def enter(office: Office, draft: Json, **count: Any) -> Json:
+async def submit_and_approve(office: Office, draft: Json, **count: Any) -> Json:
     """Submit a draft like ``submit_change``, approve it as a second secretary, and return the resulting proposal."""
-    asked = await ask(office, draft, **count)
+    asked = await submit_change(office, draft, **count)
     assert asked.status_code == 202, asked.text
     agreed = await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
     assert agreed.is_success, agreed.text
     return dict((await office.secretary.get("/v1/proposals"))["items"][0])
 
 
-async def objects(office: Office, unit: str, proposal: Json, method: str = "PUT") -> Json:
+async def send_objection(office: Office, unit: str, proposal: Json, method: str = "PUT") -> Json:
     answer = await office.as_member(unit).ask(method, f"{path_of(proposal)}/objection")
     return dict(answer.json())
 
 
-async def end_term(office: Office, proposal: Json) -> Json:
+async def pass_deadline(office: Office, proposal: Json) -> Json:
     await office.at((await office.read(proposal))["due_at"])
     await office.run_timer("proposals")
     return await office.read(proposal)
 
 
-async def test_a_misprint_that_a_ballot_contained_is_corrected_unless_one_member_objects(
+async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
     office: Office,
 ) -> None:
     unit, *_ = await office.members(3)
     assert (await office.promulgate(await office.adopt(a_draft(zh="新的条纹。")))).is_success
-    refused = await ask(office, a_draft(zh="三种新的条文。", base_version=2))
+    refused = await submit_change(office, a_draft(zh="三种新的条文。", base_version=2))
     assert refused.json()["code"] == "misprint_in_number"
-    entered = await enter(office, a_draft(zh="新的条文。", base_version=2))
+    entered = await submit_and_approve(office, a_draft(zh="新的条文。", base_version=2))
     (told,) = await office.announced("amendments.proposal.entered.v1")
     assert told["quoted"][0]["zh"] == {"before": "新的条纹。", "after": "新的条文。"}
-    assert (await objects(office, unit, entered))["allowed_actions"] == ["objection-retraction"]
-    assert (await objects(office, unit, entered))["without_ballot"]["objections"] == 1
-    assert (await objects(office, unit, entered, "DELETE"))["allowed_actions"] == ["objection"]
+    assert (await send_objection(office, unit, entered))["allowed_actions"] == [
+        "objection-retraction"
+    ]
+    assert (await send_objection(office, unit, entered))["without_ballot"]["objections"] == 1
+    assert (await send_objection(office, unit, entered, "DELETE"))["allowed_actions"] == [
+        "objection"
+    ]
     await office.at(entered["due_at"])
-    assert (await objects(office, unit, entered))["code"] == "objection_not_possible"
-    done = await end_term(office, entered)
-    assert (done["status"], await words(office)) == ("promulgated", "新的条文。")
+    assert (await send_objection(office, unit, entered))["code"] == "objection_not_possible"
+    done = await pass_deadline(office, entered)
+    assert (done["status"], await provision_text(office)) == ("promulgated", "新的条文。")
     record = (await office.public.ask("GET", f"{path_of(done)}/record")).content
     assert verify_entry.is_entry(record)
     assert EntryRecordOut.model_validate_json(record).entry.meeting is None
@@ -89,8 +93,8 @@ async def test_a_misprint_that_a_ballot_contained_is_corrected_unless_one_member
     assert holds
     assert "misprint by two officers" in lines[1]
 
-    again = await enter(office, a_draft(zh="旧的条文。", base_version=3))
-    await objects(office, unit, again)
+    again = await submit_and_approve(office, a_draft(zh="旧的条文。", base_version=3))
+    await send_objection(office, unit, again)
     ballot = await office.open(again)
     assert ballot["without_ballot"]["is_contested"]
     assert (await office.count(ballot))["status"] == "rejected"
@@ -99,13 +103,15 @@ async def test_a_misprint_that_a_ballot_contained_is_corrected_unless_one_member
     )
 
 
-async def test_a_tenth_of_the_members_can_demand_a_ballot_on_what_a_meeting_adopted(
+async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     office: Office,
 ) -> None:
     first, second, *_ = await office.members(12)
-    missed = (await ask(office, a_draft(), consenting=7)).json()
+    missed = (await submit_change(office, a_draft(), consenting=7)).json()
     assert (missed["code"], missed["needed"]) == ("majority_missed", 8)
-    kept, contested = [await enter(office, a_draft(id), consenting=8) for id in ("art_5", "art_6")]
+    kept, contested = [
+        await submit_and_approve(office, a_draft(id), consenting=8) for id in ("art_5", "art_6")
+    ]
     newcomer, *_ = await office.members(12)
     for unit, proposal in (
         (first, kept),
@@ -113,9 +119,11 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_what_a_meeting_adop
         (first, contested),
         (newcomer, contested),
     ):
-        assert (await objects(office, unit, proposal))["without_ballot"]["objections_needed"] == 2
+        assert (await send_objection(office, unit, proposal))["without_ballot"][
+            "objections_needed"
+        ] == 2
     await office.end(second)
-    done = await end_term(office, kept)
+    done = await pass_deadline(office, kept)
     assert (done["status"], done["tally"]["consenting"]) == ("promulgated", 8)
     assert done["without_ballot"]["objections"] == 1
     record = await office.public.get(f"{path_of(done)}/record")
@@ -123,51 +131,55 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_what_a_meeting_adop
     assert (await office.open(contested))["needed"]["of"] == 23
 
 
-async def test_one_member_can_stop_a_meeting_that_changes_a_term_and_always_has_two_weeks(
+async def test_meeting_rule_change_needs_one_objection_and_objections_get_two_weeks(
     office: Office,
 ) -> None:
     await office.members(12)
     rule = {"key": "ballot.notice_term", "value": {"days": 0}}
-    entered = await enter(office, a_draft(changes=[], rule_changes=[rule]), consenting=12)
+    entered = await submit_and_approve(
+        office, a_draft(changes=[], rule_changes=[rule]), consenting=12
+    )
     assert entered["without_ballot"]["objections_needed"] == 1
-    assert (await end_term(office, entered))["status"] == "promulgated"
-    later = await enter(office, a_draft(base_version=2), consenting=12)
+    assert (await pass_deadline(office, entered))["status"] == "promulgated"
+    later = await submit_and_approve(office, a_draft(base_version=2), consenting=12)
     assert later["due_on"] >= str(await today(office) + timedelta(days=14))
 
 
-async def test_an_entry_never_beats_a_ballot_on_the_same_paragraph(office: Office) -> None:
+async def test_ballot_takes_precedence_over_change_without_ballot_to_same_paragraph(
+    office: Office,
+) -> None:
     units = await office.members(3)
-    held_on, misprint = str(await today(office)), a_draft(zh=await words(office) + "。")
+    held_on, misprint = str(await today(office)), a_draft(zh=await provision_text(office) + "。")
     ballot = await office.open(await office.propose(draft=a_draft(zh="表决的条文。")))
-    assert (await ask(office, misprint)).json()["code"] == "misprint_in_ballot"
-    entered = await enter(office, a_draft(zh="会议的条文。"), consenting=3)
-    waiting = await end_term(office, entered)
+    assert (await submit_change(office, misprint)).json()["code"] == "misprint_in_ballot"
+    entered = await submit_and_approve(office, a_draft(zh="会议的条文。"), consenting=3)
+    waiting = await pass_deadline(office, entered)
     assert (waiting["status"], waiting["due_at"]) == ("notice", ballot["due_at"])
     await office.votes(ballot, units[:2])
     assert (await office.promulgate(await office.count(ballot))).is_success
     assert (await office.read(entered))["status"] == "overtaken"
-    late = await ask(office, a_draft(base_version=2), consenting=3, held_on=held_on)
+    late = await submit_change(office, a_draft(base_version=2), consenting=3, held_on=held_on)
     assert late.json()["code"] == "meeting_overtaken"
 
 
-async def test_old_minutes_undo_neither_a_later_meeting_nor_the_ballot_that_refused_them(
+async def test_old_minutes_cannot_override_a_later_meeting_or_ballot(
     office: Office,
 ) -> None:
     unit, *_ = await office.members(3)
     old: Json = {"consenting": 3, "held_on": str(await today(office))}
-    refused = await enter(office, a_draft("art_6"), **old)
-    await objects(office, unit, refused)
+    refused = await submit_and_approve(office, a_draft("art_6"), **old)
+    await send_objection(office, unit, refused)
     assert (await office.count(await office.open(refused)))["status"] == "rejected"
-    await end_term(office, await enter(office, a_draft(), consenting=3))
+    await pass_deadline(office, await submit_and_approve(office, a_draft(), consenting=3))
     for id in ("art_5", "art_6"):
-        again = await ask(office, a_draft(id, "旧会议的条文。", base_version=2), **old)
+        again = await submit_change(office, a_draft(id, "旧会议的条文。", base_version=2), **old)
         assert again.json().get("code") == "meeting_overtaken"
 
 
-async def test_the_second_officer_agrees_only_to_the_words_that_were_shown(office: Office) -> None:
+async def test_approval_is_rejected_if_the_draft_changed_after_submission(office: Office) -> None:
     await office.members(1)
-    before = await words(office)
-    asked = (await ask(office, a_draft(zh=f"{before}甲"))).json()
+    before = await provision_text(office)
+    asked = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
     assert (asked["changes"][0]["old"], asked["changes"][0]["new"]) == (before, f"{before}甲")
     agreement = f"{path_of(asked)}/agreement"
     assert (await office.secretary.ask("POST", agreement)).json()["code"] == "entered_by_you"
@@ -179,17 +191,19 @@ async def test_the_second_officer_agrees_only_to_the_words_that_were_shown(offic
     assert not (await office.secretary.get("/v1/proposals"))["items"]
 
 
-async def test_an_interpretation_ends_imports_unless_it_sets_house_rules(office: Office) -> None:
+async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(office: Office) -> None:
     text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
     asked = await office.secretary.ask(
         "POST", "/v1/interpretations", {**text, "rule_changes": [rule]}
     )
     await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
-    await office.secretary.post(f"{CONVENTION}/imports", an_import(), expect=201)
+    await office.secretary.post(f"{CONVENTION}/imports", convention_import_body(), expect=201)
     entries = (await office.public.get("/v1/rulebook"))["entries"]
     assert next(one["value"]["days"] for one in entries if one["key"] == rule["key"]) == 35
     await office.secretary.post("/v1/interpretations", text, expect=201)
-    refused = (await office.secretary.ask("POST", f"{CONVENTION}/imports", an_import())).json()
+    refused = (
+        await office.secretary.ask("POST", f"{CONVENTION}/imports", convention_import_body())
+    ).json()
     assert refused["code"] == "convention_in_use"
     assert "misprint" in refused["detail"]

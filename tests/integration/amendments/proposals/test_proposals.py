@@ -8,10 +8,13 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
 from shared.kernel.actor import Role, Scope, Subject
-from shared.kernel.terms import OPENING
-from tests.integration.amendments.convention.test_texts import by_two, one_officer
+from shared.kernel.terms import OFFICE_OPENING_TIME
+from tests.integration.amendments.convention.test_texts import (
+    post_with_approval,
+    single_officer_interpretation,
+)
 from tests.integration.amendments.office import Json, Office, a_draft, an_annex
-from tests.support.suite import ISSUER, code_of
+from tests.support.suite import ISSUER, status_and_code
 
 ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
 INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
@@ -64,10 +67,10 @@ async def test_support_can_be_taken_back_until_the_ballot_is_called(office: Offi
     assert [supporter["member_id"] for supporter in supporters] == [units[0]]
     await asyncio.gather(*(support(office, unit, proposal) for unit in units[1:3]))
     refused = await office.as_member(units[1]).ask("DELETE", path)
-    assert code_of(refused) == (409, "not_allowed_now")
+    assert status_and_code(refused) == (409, "not_allowed_now")
 
 
-async def test_a_proposal_ends_when_its_last_supporter_gives_it_up(office: Office) -> None:
+async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(office: Office) -> None:
     author, other, third, *_ = await office.members(30)
     proposal = await office.propose(office.as_member(author))
     await support(office, other, proposal)
@@ -75,7 +78,10 @@ async def test_a_proposal_ends_when_its_last_supporter_gives_it_up(office: Offic
     for unit, status in ((author, "gathering"), (other, "withdrawn")):
         answer = await office.as_member(unit).ask("DELETE", path, expect=200)
         assert answer.json()["status"] == status
-    assert code_of(await office.as_member(third).ask("PUT", path)) == (409, "not_allowed_now")
+    assert status_and_code(await office.as_member(third).ask("PUT", path)) == (
+        409,
+        "not_allowed_now",
+    )
     await office.at(proposal["due_at"])
     await office.run_timer("proposals")
     (ended,) = await office.announced("amendments.proposal.ended.v1")
@@ -88,7 +94,7 @@ async def test_a_proposal_without_enough_supporters_lapses(office: Office) -> No
     await office.at(proposal["due_at"])
     assert (await office.read(proposal))["status"] == "lapsed"
     late = await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports")
-    assert code_of(late) == (409, "not_allowed_now")
+    assert status_and_code(late) == (409, "not_allowed_now")
     assert await office.run_timer("proposals") == 1
     (ended,) = await office.announced("amendments.proposal.ended.v1")
     assert ended["outcome"] == "lapsed"
@@ -98,7 +104,10 @@ async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> 
     units = await office.members(1)
     own, members = await office.propose(), await office.propose(office.as_member(units[0]))
     path = f"{path_of(members)}/withdrawal"
-    assert code_of(await office.secretary.ask("POST", path)) == (403, "not_the_organs_proposal")
+    assert status_and_code(await office.secretary.ask("POST", path)) == (
+        403,
+        "not_the_organs_proposal",
+    )
     withdrawn = await office.secretary.post(f"{path_of(own)}/withdrawal", headers=if_match(own))
     assert withdrawn["status"] == "withdrawn"
 
@@ -133,9 +142,9 @@ async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article
     await office.count(second)
     assert (await office.promulgate(first)).status_code == 200
     assert (await office.read(second))["status"] == "overtaken"
-    assert code_of(await office.promulgate(second)) == (409, "not_allowed_now")
+    assert status_and_code(await office.promulgate(second)) == (409, "not_allowed_now")
     old = await office.secretary.ask("POST", "/v1/proposals", a_draft())
-    assert code_of(old) == (409, "base_outdated")
+    assert status_and_code(old) == (409, "base_outdated")
 
 
 async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
@@ -160,15 +169,18 @@ async def test_two_amendments_that_insert_under_the_same_number_both_become_law(
     assert (law["art_5-1"], law["art_5-2"]) == ("成员应当公开收费标准。", "成员应当保存交易记录。")
 
 
-async def test_another_secretary_than_the_proposer_must_promulgate(office: Office) -> None:
+async def test_proposing_secretary_cannot_promulgate(office: Office) -> None:
     """The secretary can choose a later effective date, but not later than the date of automatic promulgation."""
     await office.members(1)
     adopted = await office.adopt()
     path = f"{path_of(adopted)}/promulgation"
-    assert code_of(await office.secretary.ask("POST", path, {})) == (403, "proposer_promulgates")
+    assert status_and_code(await office.secretary.ask("POST", path, {})) == (
+        403,
+        "proposer_promulgates",
+    )
     last_day = date.fromisoformat(adopted["promulgate_by"])
     day, far = (str(last_day + timedelta(days=days)) for days in (1, 2))
-    assert code_of(await office.promulgate(adopted, far)) == (422, "in_force_too_late")
+    assert status_and_code(await office.promulgate(adopted, far)) == (422, "in_force_too_late")
     promulgated = (await office.promulgate(adopted, day)).json()
     assert promulgated["status"] == "promulgated"
     convention = await office.public.get("/v1/convention")
@@ -176,25 +188,31 @@ async def test_another_secretary_than_the_proposer_must_promulgate(office: Offic
 
 
 @pytest.mark.slow
-async def test_without_the_two_person_rule_a_secretary_chooses_any_day_within_the_term(
+async def test_without_two_person_rule_secretary_picks_effective_date_within_limit(
     office: Office,
 ) -> None:
     def in_days(days: int) -> str:
         return str(office.register.now.date() + timedelta(days=days))
 
     await office.members(1)
-    await by_two(office, "/v1/interpretations", one_officer())
+    await post_with_approval(office, "/v1/interpretations", single_officer_interpretation())
     adopted = await office.adopt()
-    assert code_of(await office.promulgate(adopted, in_days(400))) == (422, "in_force_too_late")
+    assert status_and_code(await office.promulgate(adopted, in_days(400))) == (
+        422,
+        "in_force_too_late",
+    )
     day = in_days(300)
     assert (await office.promulgate(adopted, day)).json()["status"] == "promulgated"
     assert (await office.public.get("/v1/convention"))["to_come"][0]["in_force_on"] == day
 
     named = await office.adopt(a_draft("art_6", base_version=2, in_force_on=in_days(100)))
-    assert code_of(await office.promulgate(named, in_days(200))) == (422, "in_force_too_late")
+    assert status_and_code(await office.promulgate(named, in_days(200))) == (
+        422,
+        "in_force_too_late",
+    )
 
 
-async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by_itself(
+async def test_secretary_is_reminded_before_automatic_promulgation(
     office: Office,
 ) -> None:
     """The deadline for publishing the convention applies by analogy (Art. 26)."""
@@ -202,7 +220,7 @@ async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by
     adopted = await office.adopt()
     for days in (10, 3):
         due_at = datetime.fromisoformat(adopted["due_at"])
-        await office.at(due_at - timedelta(days=days) + OPENING)
+        await office.at(due_at - timedelta(days=days) + OFFICE_OPENING_TIME)
         assert await office.run_timer("reminders") == 1
         assert await office.run_timer("reminders") == 0
     assert len(await office.announced("amendments.proposal.promulgation_due.v1")) == 2
@@ -213,7 +231,7 @@ async def test_the_secretary_is_reminded_of_a_promulgation_which_then_happens_by
     assert (await office.read(adopted))["status"] == "promulgated"
 
 
-async def test_an_adopted_proposal_still_collides_and_keeps_its_annex(
+async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
     office: Office,
 ) -> None:
     await office.members(1)
@@ -222,7 +240,7 @@ async def test_an_adopted_proposal_still_collides_and_keeps_its_annex(
     collisions = await office.secretary.get(f"{path_of(await office.propose())}/collisions")
     assert [item["id"] for item in collisions["items"]] == [late["id"]]
     again = await office.secretary.ask("POST", "/v1/proposals", an_annex())
-    assert code_of(again) == (409, "annex_number_taken")
+    assert status_and_code(again) == (409, "annex_number_taken")
     async with office.database.begin() as tx:
         assert await proposed_annexes(tx) == ["anx_1"]
 
@@ -231,7 +249,7 @@ async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Of
     """After the promulgation, the next ballot needs the new majority (Art. 27)."""
     units = await office.members(10)
     alone = await office.secretary.ask("POST", "/v1/proposals", a_draft("art_27"))
-    assert (code_of(alone), alone.json()["reason"]) == (
+    assert (status_and_code(alone), alone.json()["reason"]) == (
         (422, "changes_not_applicable"),
         "rule not stated",
     )
@@ -249,7 +267,7 @@ async def test_one_member_is_enough_to_propose_an_annex(office: Office) -> None:
     proposal = await office.propose(office.as_member(units[0]), an_annex())
     assert proposal["status"] == "notice"
     taken = await office.as_member(units[1]).ask("POST", "/v1/proposals", an_annex())
-    assert code_of(taken) == (409, "annex_number_taken")
+    assert status_and_code(taken) == (409, "annex_number_taken")
     second = await office.propose(office.as_member(units[1]), an_annex(2))
     ballot = await office.open(second)
     await office.votes(ballot, units[:20])
@@ -277,7 +295,7 @@ async def test_a_proposal_becomes_public_when_its_ballot_is_counted(office: Offi
     of_two = office.app.as_("of two members")
     assert [p["id"] for p in (await of_two.get("/v1/proposals"))["items"]] == [ballot["id"]]
     assert (await of_two.get(path_of(ballot)))["allowed_actions"] == []
-    assert code_of(await of_two.ask("GET", "/v1/proposals?open_to_me=true")) == (
+    assert status_and_code(await of_two.ask("GET", "/v1/proposals?open_to_me=true")) == (
         422,
         "member_not_named",
     )

@@ -9,7 +9,7 @@ from deploy.demo.caller import path_of
 from shared.kernel.actor import Scope, Subject
 from tests.integration.amendments.office import Office
 from tests.support.suite import ISSUER
-from tests.unit.amendments.ballots import recounted
+from tests.unit.amendments.ballots import verify_record
 
 pytestmark = pytest.mark.slow
 
@@ -21,16 +21,16 @@ EXPECTED = {"member": 200, "left": 404, "back": 403}
 async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
     office: Office, steps: int
 ) -> None:
-    draw = Random(steps)
+    rng = Random(steps)
     units = await office.members(UNITS)
     ballot = await office.open()
     states = dict.fromkeys(units, "member")
     last: dict[str, str] = {}
     receipts = []
     for _ in range(steps):
-        unit, action = draw.choice(units), draw.choice(["vote"] * 6 + ["leave", "return"])
+        unit, action = rng.choice(units), rng.choice(["vote"] * 6 + ["leave", "return"])
         if action == "vote":
-            choice = draw.choice(["for", "against", "abstain"])
+            choice = rng.choice(["for", "against", "abstain"])
             answer = await office.vote(ballot, unit, choice)
             assert answer.status_code == EXPECTED[states[unit]], answer.text
             if answer.is_success:
@@ -54,4 +54,4 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
     )
     assert decided["status"] == ("adopted" if votes["for"] >= 6 else "rejected")
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=receipts, seal=decided["seal"]).errors == []
+    assert verify_record(record, receipts=receipts, seal=decided["seal"]).errors == []

@@ -17,8 +17,8 @@ from shared.kernel.actor import Actor, Scope, Subject
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.amendments.office import Json, Office
-from tests.support.suite import ISSUER, RunningApp, code_of, running, token
-from tests.unit.amendments.ballots import recounted
+from tests.support.suite import ISSUER, RunningApp, running, status_and_code, token
+from tests.unit.amendments.ballots import verify_record
 
 pytestmark = pytest.mark.slow
 
@@ -74,11 +74,11 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
     )
     assert {answer.status_code for answer in answers} == {200}
     record = await record_of(office, ballot)
-    assert recounted(record, receipts=[answer.json() for answer in answers]).errors == []
+    assert verify_record(record, receipts=[answer.json() for answer in answers]).errors == []
     assert all(a["choice"] != b["choice"] for a, b in pairwise(record["votes"]))
 
 
-async def test_a_vote_near_the_close_is_either_refused_or_in_the_record(
+async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
     office: Office, replicas: list[RunningApp]
 ) -> None:
     """Twenty units vote repeatedly at three replicas, while the ballot closes and three timers try to count it."""
@@ -98,7 +98,7 @@ async def test_a_vote_near_the_close_is_either_refused_or_in_the_record(
         for replica, choice in zip(cycle(replicas), cycle(CHOICES), strict=False):
             answer = await vote_at(replica, ballot, unit, choice)
             if answer.status_code != 200:
-                return code_of(answer)
+                return status_and_code(answer)
             receipts.append(answer.json())
             if {receipt["unit"] for receipt in receipts} == set(units):
                 all_have_voted.set()
@@ -114,7 +114,7 @@ async def test_a_vote_near_the_close_is_either_refused_or_in_the_record(
     is_over.set()
     assert sum([await task for task in counting]) == 1
     record = await office.public.get(f"{path_of(ballot)}/record")
-    assert recounted(record, receipts=receipts).errors == []
+    assert verify_record(record, receipts=receipts).errors == []
     assert {vote["leaf"] for vote in record["votes"]} == {receipt["leaf"] for receipt in receipts}
 
 
@@ -133,7 +133,7 @@ async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch
         gone.cancel()
     answers = await asyncio.gather(*waiting, return_exceptions=True)
     assert all(isinstance(answer, Receipt) for answer in answers[1::2])
-    assert recounted(await record_of(office, ballot)).errors == []
+    assert verify_record(await record_of(office, ballot)).errors == []
 
 
 async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> None:
@@ -145,8 +145,8 @@ async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> 
     office.register.remove(units[0], office.mandates[units[0]])
     office.register.appoint(units[0], Subject(ISSUER, "successor"), Scope.VOTE)
     await office.tell()
-    assert code_of(await office.vote(ballot, units[0], "against")) == (404, "not_found")
-    assert code_of(await office.vote(ballot, clerk)) == (404, "not_found")
+    assert status_and_code(await office.vote(ballot, units[0], "against")) == (404, "not_found")
+    assert status_and_code(await office.vote(ballot, clerk)) == (404, "not_found")
     successor = office.app.as_("successor", member=units[0])
     await successor.ask("PUT", f"{path_of(ballot)}/vote", {"choice": "against"}, expect=200)
     decided = await office.count(ballot)
@@ -175,7 +175,7 @@ async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
     assert "cast_vote" not in metrics
 
 
-async def test_after_a_clock_is_set_back_a_vote_gets_the_instant_of_the_previous_vote(
+async def test_vote_timestamps_do_not_decrease_when_the_clock_is_set_back(
     office: Office,
 ) -> None:
     units = await office.members(2)
@@ -186,4 +186,4 @@ async def test_after_a_clock_is_set_back_a_vote_gets_the_instant_of_the_previous
     await office.at(opened_at + timedelta(days=1))
     second = (await office.vote(ballot, units[1])).json()
     assert first["acted_at"] == second["acted_at"]
-    assert recounted(await record_of(office, ballot)).errors == []
+    assert verify_record(await record_of(office, ballot)).errors == []

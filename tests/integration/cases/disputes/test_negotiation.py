@@ -47,13 +47,13 @@ async def dispute(office: CaseOffice) -> Dispute:
     return Dispute(office, f"/v1/disputes/{opened['id']}")
 
 
-async def test_a_long_title_ends_with_a_whole_word(dispute: Dispute) -> None:
+async def test_long_title_is_truncated_at_a_word_boundary(dispute: Dispute) -> None:
     body = {"parties": [dispute.office.units[B]], "text": "The " + "infringement " * 9}
     filed = await dispute.a.post("/v1/disputes", body, expect=201)
     assert filed["title"] == f"The{' infringement' * 7}…"
 
 
-async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want(
+async def test_party_can_respond_with_a_document_and_refuse_offer_and_mediation(
     dispute: Dispute,
 ) -> None:
     """B answers the claim, refuses the offer and the mediation, and changes its mind about the mediation."""
@@ -78,7 +78,7 @@ async def test_a_party_answers_with_a_document_and_refuses_what_it_does_not_want
     assert (await dispute.do(a, "mediation-consent"))["status"] == "mediation"
 
 
-async def test_one_party_alone_cannot_move_the_last_day(dispute: Dispute) -> None:
+async def test_one_party_alone_cannot_extend_the_deadline(dispute: Dispute) -> None:
     """An extension needs the consent of all parties, and the deadline restarts only when another party acts."""
     first = await dispute.due_on()
     await dispute.do(dispute.a, "extension", await dispute.extension(40))
@@ -91,7 +91,7 @@ async def test_one_party_alone_cannot_move_the_last_day(dispute: Dispute) -> Non
     assert await dispute.due_on() == first + timedelta(days=23)
 
 
-async def test_a_mediator_extends_the_term_within_the_longest_total(dispute: Dispute) -> None:
+async def test_mediator_can_extend_the_deadline_up_to_the_maximum(dispute: Dispute) -> None:
     for party in (dispute.a, dispute.b):
         await dispute.do(party, "mediation-consent")
     mediator = dispute.office.app.as_("mediator", Role.MEDIATOR)

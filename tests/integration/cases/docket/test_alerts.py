@@ -10,11 +10,11 @@ from services.cases.handlers import when_register_changed
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from tests.integration.cases.docket.test_approval_notices import emails, notices
-from tests.integration.cases.violations.test_suspension import wait
+from tests.integration.cases.violations.test_suspension import suspend
 from tests.support.a_case import C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
-from tests.support.staff import enter_officer
+from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.slow
@@ -37,10 +37,10 @@ async def appoint(office: CaseOffice, place: int, sub: str) -> None:
 async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_reacts(
     office: CaseOffice,
 ) -> None:
-    await enter_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
     case, rule = await Case.opened(office), "violation.new_submission"
     await case.serve()
-    await wait(case, 200)
+    await suspend(case, 200)
     assert await tasks(office.officer(1), rule) == []
     for _ in range(2):
         await case.do(case.unit, "response", {"text": "法院已经判决，请恢复审理。"})
@@ -52,10 +52,10 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
     assert await tasks(office.officer(1), rule) == []
 
 
-async def test_a_mandate_from_the_respondent_is_shown_and_removes_nobody(
+async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    await enter_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
+    await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
     case, rule = await Case.opened(office), "conflict_of_interest"
     await case.serve()
     await appoint(office, 0, "officer 1")
@@ -78,10 +78,10 @@ async def test_a_mandate_from_the_respondent_is_shown_and_removes_nobody(
     assert await tasks(office.officer(3), rule) == []
 
 
-async def test_colleagues_of_a_mediator_learn_of_a_conflict_but_not_of_the_dispute(
+async def test_other_mediators_see_a_conflict_of_interest_but_not_the_dispute(
     office: CaseOffice,
 ) -> None:
-    await enter_officer(office, "mediator", Role.MEDIATOR)
+    await set_officer(office, "mediator", Role.MEDIATOR)
     mediator, colleague = (office.app.as_(sub, Role.MEDIATOR) for sub in ("mediator", "colleague"))
     filed = {"parties": [office.units[1]], "text": TEXT}
     dispute = await office.unit(0).post("/v1/disputes", filed, expect=201)
@@ -100,7 +100,7 @@ async def test_colleagues_of_a_mediator_learn_of_a_conflict_but_not_of_the_dispu
     await colleague.get(path_of(dispute), expect=404)
 
 
-async def test_an_ending_that_a_matter_refuses_becomes_an_event_that_operators_can_retry(
+async def test_termination_rejected_by_a_matter_is_published_as_a_retryable_event(
     office: CaseOffice,
 ) -> None:
     office.register.end(office.units[C], case=new_id("cas"))

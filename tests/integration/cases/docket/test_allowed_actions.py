@@ -8,7 +8,15 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.support.a_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -16,16 +24,16 @@ A, B = 0, 1
 ALWAYS = {"note", "session", "joining", "discontinuance", "extension", "service"}
 
 
-async def steps(caller: Caller, path: str) -> tuple[str | None, set[str]]:
+async def next_and_allowed_actions(caller: Caller, path: str) -> tuple[str | None, set[str]]:
     matter = await caller.get(path)
     return matter["next_action"], set(matter["allowed_actions"])
 
 
-async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOffice) -> None:
+async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice) -> None:
     case = await Case.opened(office)
 
     async def of_officer(number: int) -> tuple[str | None, set[str]]:
-        next_action, allowed = await steps(office.officer(number), case.path)
+        next_action, allowed = await next_and_allowed_actions(office.officer(number), case.path)
         return next_action, allowed - ALWAYS
 
     assert await of_officer(1) == ("assignment", {"assignment"})
@@ -35,7 +43,7 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     await case.as_officer(1, "service")
     assert await of_officer(1) == (None, set())  # The response deadline is still running.
     asks = ("response", {"response", "challenge", "extension-request"})
-    assert await steps(case.unit, case.path) == asks
+    assert await next_and_allowed_actions(case.unit, case.path) == asks
 
     until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
     term = {**STATEMENT, "deadline": "violation.response_term"}
@@ -51,8 +59,8 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     assert await of_officer(3) == ("confirmation", {"confirmation", "rejection"})
     await case.as_officer(3, "confirmation")
     await case.as_officer(3, "rejection", about)
-    await case.do(case.unit, "response", HEARD)
-    assert await steps(case.unit, case.path) == (None, {"response"})
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    assert await next_and_allowed_actions(case.unit, case.path) == (None, {"response"})
     assert await of_officer(3) == ("findings", {"findings"})
 
     await case.as_officer(3, "findings", FINDINGS)
@@ -60,13 +68,13 @@ async def test_a_case_offers_each_act_only_while_it_has_an_object(office: CaseOf
     assert (await of_officer(2))[0] == "assignment"
     await case.take(2, "decider")
     assert await of_officer(2) == (None, {"returning"})
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await of_officer(2) == ("decision", {"returning", "decision"})
     await case.as_officer(2, "decision", DECISION)
     assert await of_officer(2) == ("publication", {"publication", "reopening"})
 
 
-async def test_a_dispute_offers_to_answer_only_what_was_proposed(
+async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
     office: CaseOffice, pages: CasePages
 ) -> None:
     filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
@@ -74,7 +82,7 @@ async def test_a_dispute_offers_to_answer_only_what_was_proposed(
     path, usual = f"/v1/disputes/{id}", {"response", "offer", "extension", "withdrawal"}
 
     async def of_unit(place: int) -> tuple[str | None, set[str]]:
-        next_action, allowed = await steps(office.unit(place), path)
+        next_action, allowed = await next_and_allowed_actions(office.unit(place), path)
         return next_action, allowed - usual - {"mediation-consent"}
 
     assert [await of_unit(A), await of_unit(B)] == [(None, set()), ("response", set())]
@@ -98,7 +106,7 @@ async def test_a_dispute_offers_to_answer_only_what_was_proposed(
     await mediator.post(f"{path}/assignment", NO_CONFLICT)
     assert "challenge" in (await of_unit(B))[1]
     await office.unit(B).post(f"{path}/challenge")
-    assert await steps(mediator, path) == (None, set())
+    assert await next_and_allowed_actions(mediator, path) == (None, set())
 
     page = await pages.open(B, path)
     assert "<h1>抓取数据</h1>" in page
@@ -106,7 +114,7 @@ async def test_a_dispute_offers_to_answer_only_what_was_proposed(
     assert f">抓取数据 {short_id(id)}</a>" in await pages.open(B, "/v1/disputes")
 
 
-async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_for(
+async def test_party_keeps_its_next_action_until_it_has_performed_it(
     office: CaseOffice,
 ) -> None:
     filed = {"parties": [office.units[B], office.units[C]], "text": "抓取数据"}
@@ -114,7 +122,7 @@ async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_f
 
     async def turn(place: int) -> tuple[str | None, str | None]:
         (due,) = (await office.unit(place).get("/v1/cases-agenda"))["items"]
-        return (await steps(office.unit(place), path))[0], due["waits_for"]
+        return (await next_and_allowed_actions(office.unit(place), path))[0], due["waits_for"]
 
     (term,) = (await office.unit(B).get(path))["deadlines"]
     until = date.fromisoformat(term["due_on"]) + timedelta(days=5)
@@ -125,39 +133,44 @@ async def test_a_party_keeps_its_turn_until_it_has_done_what_the_dispute_waits_f
     offer = {"offer": (await office.unit(A).post(f"{path}/offer", STATEMENT))["version"]}
     await office.unit(B).post(f"{path}/acceptance", offer)
     assert await turn(B) == (None, "other_party")
-    await office.unit(C).post(f"{path}/withdrawal", STATEMENT, headers=LATEST)
+    await office.unit(C).post(f"{path}/withdrawal", STATEMENT, headers=ANY_VERSION)
     assert await turn(B) == ("acceptance", None)
     assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "settled"
 
 
-async def test_who_served_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
+async def test_investigator_of_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
     joined, case = await Case.opened(office), await Case.opened(office)
     await joined.take(3, "investigator")
     await joined.as_officer(3, "service")
     await case.take(1, "investigator")
     await case.as_officer(1, "service")
     await joined.as_officer(3, "joining", {**STATEMENT, "case_id": case.id})
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
-    assert [(await steps(office.officer(n), case.path))[0] for n in (2, 3)] == ["assignment", None]
+    assert [(await next_and_allowed_actions(office.officer(n), case.path))[0] for n in (2, 3)] == [
+        "assignment",
+        None,
+    ]
 
 
-async def test_a_second_refusal_leaves_no_objection_and_no_term_for_one(office: CaseOffice) -> None:
+async def test_report_refused_twice_allows_no_objection_and_has_no_deadline(
+    office: CaseOffice,
+) -> None:
     conduct = {**CONDUCT, "citation": "第十三条"}
     told = {**STATEMENT, "respondent": office.units[C], "allegations": [conduct]}
     path = f"/v1/reports/{(await office.unit(A).post('/v1/reports', told, expect=201))['id']}"
     await office.officer(1).post(f"{path}/question", STATEMENT)
-    assert (await steps(office.unit(A), path))[0] == "response"
-    await office.officer(1).post(f"{path}/refusal", STATEMENT, headers=LATEST)
-    assert await steps(office.unit(A), path) == (None, {"objection"})
+    assert (await next_and_allowed_actions(office.unit(A), path))[0] == "response"
+    await office.officer(1).post(f"{path}/refusal", STATEMENT, headers=ANY_VERSION)
+    assert await next_and_allowed_actions(office.unit(A), path) == (None, {"objection"})
     await office.unit(A).post(f"{path}/objection", STATEMENT)
-    await office.officer(2).post(f"{path}/refusal", STATEMENT, headers=LATEST)
+    await office.officer(2).post(f"{path}/refusal", STATEMENT, headers=ANY_VERSION)
     report = await office.unit(A).get(path)
     assert report["allowed_actions"] == []
     assert "running" not in [term["status"] for term in report["deadlines"]]
 
 
-async def test_the_page_of_a_case_has_one_main_button_and_folds_rare_acts(
+async def test_case_page_has_one_primary_button_and_collapses_rare_actions(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)

@@ -7,12 +7,12 @@ import pytest
 from shared.contracts.cases import OfficerAddressed, OfficersAlerted
 from shared.db.rulebooks import save_rulebook_copy
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_approvals import HARSH, MILD, shown
-from tests.integration.membership.test_event_handlers import one_is_enough
-from tests.support.a_case import HEARD, C, Case
+from tests.integration.cases.docket.test_approvals import HARSH, MILD, published_text_and_edition
+from tests.integration.membership.test_event_handlers import single_registrar_rulebook
+from tests.support.a_case import COMPLETE_RESPONSE, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
-from tests.support.staff import enter_officer
+from tests.support.staff import set_officer
 
 pytestmark = pytest.mark.slow
 
@@ -21,7 +21,7 @@ REASON = {"reason": "含第三人信息。"}
 
 async def without_two_person_rule(office: CaseOffice) -> None:
     async with office.database.begin() as tx:
-        await save_rulebook_copy(tx, one_is_enough(tx.now))
+        await save_rulebook_copy(tx, single_registrar_rulebook(tx.now))
 
 
 async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
@@ -30,7 +30,7 @@ async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     documents = [{"id": evidence["id"], "title": "证据"}]
-    await case.do(case.unit, "response", {**HEARD, "documents": documents})
+    await case.do(case.unit, "response", {**COMPLETE_RESPONSE, "documents": documents})
     return case, f"/v1/documents/{evidence['id']}"
 
 
@@ -48,7 +48,9 @@ async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:
     return [(e["email"], e["stage"], f"/v1/{e['kind']}/{e['matter_id']}") for e in events]
 
 
-async def test_without_the_rule_one_officer_erases_a_filed_document(office: CaseOffice) -> None:
+async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
+    office: CaseOffice,
+) -> None:
     await without_two_person_rule(office)
     case, path = await with_evidence(office)
     assert (await office.officer(4).post(f"{path}/erasure", REASON))["erased_at"]
@@ -57,14 +59,16 @@ async def test_without_the_rule_one_officer_erases_a_filed_document(office: Case
     assert await notices(office) == []
 
 
-async def test_without_the_rule_members_read_the_text_of_any_officer(office: CaseOffice) -> None:
+async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
+    office: CaseOffice,
+) -> None:
     await without_two_person_rule(office)
     case = await Case.opened(office)
     await case.decide(None)
     assert not (await case.as_officer(1, "publication", HARSH))["words_wait"]
-    assert await shown(office) == (HARSH["text"]["zh"], 1)
+    assert await published_text_and_edition(office) == (HARSH["text"]["zh"], 1)
     await case.as_officer(4, "addendum", MILD)
-    assert await shown(office) == (MILD["text"]["zh"], 2)
+    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 2)
     assert await notices(office) == []
 
 
@@ -90,8 +94,8 @@ async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pa
     assert await tasks(office, 5) == []
 
 
-async def test_the_author_is_told_once_when_an_erasure_request_lapses(office: CaseOffice) -> None:
-    await enter_officer(office, "officer 4", Role.CASE_OFFICER, account="li@association.example")
+async def test_author_is_notified_once_when_an_erasure_request_expires(office: CaseOffice) -> None:
+    await set_officer(office, "officer 4", Role.CASE_OFFICER, account="li@association.example")
     case, path = await with_evidence(office)
     await office.officer(4).post(f"{path}/erasure", REASON)
     await office.run_timer("lapse_erasures")
@@ -104,7 +108,7 @@ async def test_the_author_is_told_once_when_an_erasure_request_lapses(office: Ca
     assert await tasks(office, 3) == []
 
 
-async def test_an_officer_with_a_conflict_of_interest_learns_nothing(office: CaseOffice) -> None:
+async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffice) -> None:
     _, path = await with_evidence(office)
     conflict = {"unit": office.units[C], "reason": "亲属任职。"}
     await office.officer(5).post("/v1/recusals", conflict, expect=201)
@@ -114,7 +118,7 @@ async def test_an_officer_with_a_conflict_of_interest_learns_nothing(office: Cas
 
 
 async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: CaseOffice) -> None:
-    await enter_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
+    await set_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
     case = await Case.opened(office)
     await case.decide(None)
     request = ("wu@association.example", "result_text_waits", case.path)
@@ -127,6 +131,6 @@ async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: C
     assert await emails(office) == [request, request]
 
     # The officer has left.
-    await enter_officer(office, "officer 2", account="wu@association.example")
+    await set_officer(office, "officer 2", account="wu@association.example")
     await case.as_officer(1, "addendum", MILD)
     assert await emails(office) == [request, request]

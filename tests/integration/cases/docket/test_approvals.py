@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from services.cases.results.domain import NOT_AGREED
+from services.cases.results.domain import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
-from tests.support.a_case import HEARD, STATEMENT, C, Case
+from tests.support.a_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -24,46 +24,48 @@ async def result_of(office: CaseOffice) -> Any:
     return result
 
 
-async def shown(office: CaseOffice) -> tuple[str, int]:
+async def published_text_and_edition(office: CaseOffice) -> tuple[str, int]:
     result = await result_of(office)
     return result["text_zh"], result["edition"]
 
 
-async def test_members_read_the_words_of_the_decider_or_of_two_officers(office: CaseOffice) -> None:
+async def test_result_text_is_published_only_from_the_decider_or_two_officers(
+    office: CaseOffice,
+) -> None:
     case = await Case.opened(office)
     await case.decide(None)
     published = await case.as_officer(1, "publication", {**HARSH, "redactions": LEFT_OUT})
     assert (published["status"], published["words_wait"]) == ("published", True)
-    assert await shown(office) == (NOT_AGREED.text.zh, 1)
+    assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 1)
     assert (await result_of(office))["redactions"] == []
     assert not (await case.as_officer(4, "addendum", HARSH))["words_wait"]
     await case.as_officer(5, "addendum", HARSH)  # A third officer's approval changes nothing.
-    assert await shown(office) == (HARSH["text"]["zh"], 2)
+    assert await published_text_and_edition(office) == (HARSH["text"]["zh"], 2)
     assert (await result_of(office))["redactions"] == LEFT_OUT
 
     await case.as_officer(2, "addendum", MILD)
     for _ in range(2):  # Neither an earlier approval nor the author's own counts.
         assert (await case.as_officer(1, "addendum", HARSH))["words_wait"]
     assert not (await case.as_officer(1, "addendum", MILD))["words_wait"]
-    assert await shown(office) == (MILD["text"]["zh"], 3)
+    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 3)
     await case.as_officer(1, "addendum", {**REASONS, "summary": HARSH["text"]})
-    assert await shown(office) == (MILD["text"]["zh"], 3)
+    assert await published_text_and_edition(office) == (MILD["text"]["zh"], 3)
     await case.as_officer(1, "addendum", REASONS)
-    assert await shown(office) == (STATEMENT["text"], 4)
+    assert await published_text_and_edition(office) == (STATEMENT["text"], 4)
 
 
-async def test_words_for_an_earlier_ruling_do_not_count(office: CaseOffice) -> None:
+async def test_text_approved_for_an_earlier_ruling_needs_approval_again(office: CaseOffice) -> None:
     case = await Case.opened(office)
     await case.decide("circular")
     await case.as_officer(2, "publication", HARSH)
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.take(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     await case.as_officer(1, "publication", HARSH)
-    assert await shown(office) == (NOT_AGREED.text.zh, 2)
+    assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 2)
 
 
-async def test_the_forms_begin_with_the_words_to_stand_by(
+async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case, officer = await Case.opened(office), ("officer 4", Role.CASE_OFFICER)
@@ -78,14 +80,16 @@ async def test_the_forms_begin_with_the_words_to_stand_by(
     assert LEFT_OUT[0]["what"] in form
 
 
-async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
+async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     await case.do(
-        case.unit, "response", {**HEARD, "documents": [{"id": evidence["id"], "title": "证据"}]}
+        case.unit,
+        "response",
+        {**COMPLETE_RESPONSE, "documents": [{"id": evidence["id"], "title": "证据"}]},
     )
     path = f"/v1/documents/{evidence['id']}"
 
@@ -109,7 +113,7 @@ async def test_two_officers_erase_evidence_and_the_respondent_hears_why(
     assert ": 含第三人信息。)" in await pages.open(C, case.path)
 
 
-async def test_an_erasure_does_not_give_a_hidden_entry_away(office: CaseOffice) -> None:
+async def test_erasure_does_not_reveal_a_hidden_docket_entry(office: CaseOffice) -> None:
     case = await Case.opened(office)
     await case.serve()
     own = await office.officer(1).post("/v1/documents", content=b"1", expect=201)

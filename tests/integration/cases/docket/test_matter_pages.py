@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
-from services.cases.docket.domain.document import MOST_BYTES
+from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.support.a_case import ANY_VERSION, COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -25,14 +25,14 @@ def a_report(office: CaseOffice) -> dict[str, Any]:
     return {"respondent": office.units[C], "text": TEXT, "allegations": [conduct]}
 
 
-async def test_the_authority_passes_on_a_complaint_and_reads_the_answer(
+async def test_authority_can_file_a_report_and_read_the_answer(
     office: CaseOffice, pages: CasePages
 ) -> None:
     await office.unit(A).post("/v1/reports", a_report(office), expect=201)
     authority = office.app.as_(*AUTHORITY)
     filed = await authority.post("/v1/reports", a_report(office), expect=201)
     path = f"/v1/reports/{filed['id']}"
-    await office.officer().post(f"{path}/refusal", {"text": "已另行处理。"}, headers=LATEST)
+    await office.officer().post(f"{path}/refusal", {"text": "已另行处理。"}, headers=ANY_VERSION)
     page = await pages.open(AUTHORITY, path)
     assert "已另行处理。" in page
     assert '"/en/inbox"' not in page  # The authority has no inbox.
@@ -47,7 +47,7 @@ async def test_a_report_shows_the_cases_that_it_can_join(
 ) -> None:
     heard, ended, foreign = [await Case.opened(office, unit) for unit in (C, C, B)]
     await heard.serve()
-    await heard.do(heard.unit, "response", HEARD)
+    await heard.do(heard.unit, "response", COMPLETE_RESPONSE)
     await heard.as_officer(1, "findings", FINDINGS)
     await ended.as_officer(2, "discontinuance")
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
@@ -63,25 +63,30 @@ async def test_a_report_shows_the_cases_that_it_can_join(
     second = await Case.opened(office)
     assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
     dead_end = {**STATEMENT, "case_id": ended.id}
-    await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=LATEST)
+    await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=ANY_VERSION)
 
 
-async def test_a_scan_that_is_too_large_is_named_and_the_rest_is_kept(
+async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)
     await case.serve()
     path = f"{case.path}?do=response"
-    assert f"At most {MOST_BYTES // 2**20} MB for each file" in await pages.open(C, path)
+    assert f"At most {MAX_DOCUMENT_BYTES // 2**20} MB for each file" in await pages.open(C, path)
     form = {"act": f"POST violation-cases/{case.id}/response", "text": "我方否认。"}
-    files = [("documents", ("scan.pdf", bytes(MOST_BYTES + 1))), ("documents", ("log.txt", b"1"))]
+    files = [
+        ("documents", ("scan.pdf", bytes(MAX_DOCUMENT_BYTES + 1))),
+        ("documents", ("log.txt", b"1")),
+    ]
     page = (await pages.ask(C, "POST", path, data=form, files=files)).text
     assert "scan.pdf is too large" in page
     assert "checked> log.txt" in page
     assert ">我方否认。</textarea>" in page
 
 
-async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages: CasePages) -> None:
+async def test_extension_request_is_offered_once_per_deadline(
+    office: CaseOffice, pages: CasePages
+) -> None:
     case = await Case.opened(office)
 
     async def is_offered() -> bool:
@@ -95,12 +100,12 @@ async def test_more_time_is_offered_once_in_each_term(office: CaseOffice, pages:
     assert not await is_offered()
     refused = await case.do(case.unit, "extension-request", asked, expect=409)
     assert "once in each of its terms" in refused["detail"]
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     assert await is_offered()
 
 
-async def test_a_mediator_reads_the_claim_and_tells_disputes_apart(
+async def test_mediator_sees_dispute_ids_and_the_claims_of_assigned_disputes(
     office: CaseOffice, pages: CasePages
 ) -> None:
     """The second claim is stored in the format of the first releases. No mediator is assigned to the third."""
@@ -133,7 +138,7 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
     assert page.text.count('class="mistake"') == 1
 
 
-async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
+async def test_reconsideration_and_objection_are_offered_until_their_deadline(
     office: CaseOffice, pages: CasePages
 ) -> None:
     """The offer ends even if the timer has not run since the deadline."""
@@ -142,7 +147,7 @@ async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
     await case.publish()
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
     report = f"/v1/reports/{filed['id']}"
-    await office.officer().post(f"{report}/refusal", STATEMENT, headers=LATEST)
+    await office.officer().post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
     remedies = []
     for unit, path, action in ((C, case.path, "reconsideration-request"), (A, report, "objection")):
         terms = (await office.unit(unit).get(path))["deadlines"]
@@ -156,7 +161,7 @@ async def test_a_remedy_is_offered_until_the_end_of_its_last_day(
         await office.execute(LATER % 1)
         assert f'"?do={action}"' not in await pages.open(unit, path)
         late = await office.unit(unit).post(
-            f"{path}/{action}", STATEMENT, expect=409, headers=LATEST
+            f"{path}/{action}", STATEMENT, expect=409, headers=ANY_VERSION
         )
         assert late["code"] == "term_over"
 

@@ -5,7 +5,7 @@ from services.cases.docket.store.roster import memberships_of
 from services.cases.handlers import when_register_changed
 from services.cases.overview.usecases import replace_by_successor
 from shared.contracts.membership import Ending
-from shared.db.roster_changes import start_over
+from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Scope, Subject
 from tests.support.case_office import CaseOffice
 from tests.support.suite import ISSUER
@@ -30,7 +30,9 @@ async def test_successor_replaces_the_unit_as_respondent_and_party(office: CaseO
     assert (await office.unit(D).get(f"/v1/disputes/{ended['id']}"))["status"] == "ended"
 
 
-async def test_a_membership_whose_ending_was_reversed_counts_once(office: CaseOffice) -> None:
+async def test_membership_with_a_reversed_termination_counts_as_one_period(
+    office: CaseOffice,
+) -> None:
     """Otherwise a single violation would be split into two allegations."""
     office.register.end(office.units[A])
     office.register.reinstate(office.units[A])
@@ -50,7 +52,7 @@ async def test_a_rebuilt_roster_does_not_repeat_old_mergers(office: CaseOffice) 
     parties = {"parties": [b], "text": TEXT}
     dispute = await office.unit(A).post("/v1/disputes", parties, expect=201)
     async with office.database.begin() as tx:
-        await start_over(tx)
+        await rebuild_roster(tx)
         await when_register_changed(tx, register.changes)
     found = await office.unit(A).get(f"/v1/disputes/{dispute['id']}")
     assert {p["member_id"] for p in found["participants"]} == {a, b}

@@ -4,7 +4,7 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, payload, settled
-from tests.support.a_case import FINDINGS, HEARD, STATEMENT, Case
+from tests.support.a_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -15,7 +15,7 @@ def officer(number: int) -> tuple[str, Role]:
     return f"officer {number}", Role.CASE_OFFICER
 
 
-async def test_who_accepts_an_offer_is_told_of_the_days_that_nobody_watches(
+async def test_acceptance_form_warns_about_dates_that_are_not_tracked(
     office: CaseOffice, pages: CasePages
 ) -> None:
     path = await dispute(office, B)
@@ -27,7 +27,7 @@ async def test_who_accepts_an_offer_is_told_of_the_days_that_nobody_watches(
     assert form.count("must be made anew") == len(promises)
 
 
-async def test_the_top_of_a_dispute_shows_that_a_term_was_not_kept(
+async def test_dispute_summary_shows_an_unfulfilled_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
     path = await settled(office)
@@ -39,16 +39,16 @@ async def test_the_top_of_a_dispute_shows_that_a_term_was_not_kept(
     assert "Entered: “Said to be not done”" in await pages.after(A, path, sent)
 
 
-async def test_a_case_says_from_when_its_next_step_is_possible(
+async def test_case_page_shows_when_the_next_action_becomes_possible(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)
     await case.serve()
     assert "“Make the findings” is possible from" in await pages.open(officer(1), case.path)
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert "is possible from" not in await pages.open(officer(1), case.path)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.take(2, "decider")
     assert "only after the end of" in await pages.open(officer(2), f"{case.path}?do=decision")
     early = await case.as_officer(
@@ -62,13 +62,13 @@ async def test_a_case_says_from_when_its_next_step_is_possible(
     page = await pages.open(officer(3), case.path)
     assert "“Decide the reconsideration” is possible from" in page
     assert "Investigation" not in page
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", {"text": "维持。", "outcome": "confirmed"})
     form = await pages.open(officer(3), f"{case.path}?do=publication")
     assert ">决定。\n\n复议决定：维持。</textarea>" in form
 
 
-async def test_only_a_second_officer_has_the_button_to_agree(
+async def test_only_a_second_officer_sees_the_approval_button(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case, button = await Case.opened(office), "Agree to the words of the result"
@@ -81,7 +81,7 @@ async def test_only_a_second_officer_has_the_button_to_agree(
     assert f"<b>{button}</b>" in await pages.open(officer(4), case.path)
 
 
-async def test_a_wait_and_its_end_have_their_own_names(
+async def test_suspension_and_resumption_have_their_own_confirmation_messages(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)

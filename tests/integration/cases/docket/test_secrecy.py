@@ -6,7 +6,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import Caller
 from services.cases.handlers import when_identified
 from shared.contracts.membership import MemberAcceded
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from tests.support.case_office import CaseOffice
 
 A, B, C = range(3)
@@ -14,18 +14,18 @@ STATEMENT = {"text": "说明。"}
 ANY = {"If-Match": "*"}
 
 
-async def refuses(caller: Caller, path: str, body: Any, *places: str) -> None:
+async def assert_rejected(caller: Caller, path: str, body: Any, *pointers: str) -> None:
     """Assert that the request is rejected for naming a confidential unit in the fields ``pointers``."""
     refused = await caller.post(path, body, expect=422, headers=ANY)
     assert refused["code"] == "names_secret_unit"
-    assert [error["pointer"] for error in refused["errors"]] == list(places)
+    assert [error["pointer"] for error in refused["errors"]] == list(pointers)
 
 
 async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) -> None:
     first, joined, respondent = (f"示例{office.units[n][-4:]}公司" for n in (A, B, C))
     async with office.database.begin() as tx:
         office.register.change_particulars(office.units[A])
-        await enter_changes(tx, office.register.changes[-1:])
+        await apply_register_changes(tx, office.register.changes[-1:])
         (told,) = {r for r in office.service.handlers[MemberAcceded] if r.handle is when_identified}
         await told.handle(tx, office.register.changes[:1])
     report = {"respondent": office.units[C], "text": TEXT}
@@ -37,7 +37,9 @@ async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) ->
     opened = await investigator.post(f"/v1/reports/{by_a['id']}/opening", opening, headers=ANY)
     join, case = f"/v1/reports/{by_b['id']}/joining", f"/v1/violation-cases/{opened['case_id']}"
     to_case = {"case_id": opened["case_id"]}
-    await refuses(investigator, join, {"text": f"与{first}的举报相同。", **to_case}, "/text")
+    await assert_rejected(
+        investigator, join, {"text": f"与{first}的举报相同。", **to_case}, "/text"
+    )
     await investigator.post(join, {"text": f"{joined}的举报并案。", **to_case}, headers=ANY)
 
     await investigator.post(f"{case}/note", {"text": f"{first}和{joined}举报。"})
@@ -46,7 +48,7 @@ async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) ->
     evidence = await investigator.post("/v1/documents", content=b"1", expect=201)
     shown = {"documents": [{"id": evidence["id"], "title": f"{joined[:2]} {joined[2:]}截图"}]}
     facts = [{**CONDUCT, "facts": f"据{office.units[A]}反映"}]
-    await refuses(
+    await assert_rejected(
         investigator,
         f"{case}/service",
         {"text": f"{respondent}：{first}举报你单位。", "allegations": facts, **shown},
@@ -56,14 +58,16 @@ async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) ->
     await investigator.post(f"{case}/service", {"text": f"{respondent}：请答复。", **shown})
     erasure = f"/v1/documents/{evidence['id']}/erasure"
     for name in (first, "91110108 qty458n227"):
-        await refuses(investigator, erasure, {"reason": f"应{name}请求。"}, "/reason")
+        await assert_rejected(investigator, erasure, {"reason": f"应{name}请求。"}, "/reason")
     await office.unit(C).post(
         f"{case}/response", {"text": f"是{first}举报的吧？", "complete": True}
     )
 
     made: dict[str, Any] = {"findings": [finding(1, breach=False)], "intended": None}
     made["findings"][0]["reasons"] = f"{joined}的证据不足。"
-    await refuses(investigator, f"{case}/findings", {**STATEMENT, **made}, "/findings/0/reasons")
+    await assert_rejected(
+        investigator, f"{case}/findings", {**STATEMENT, **made}, "/findings/0/reasons"
+    )
     made["findings"][0]["reasons"] = "证据不足。"
     await investigator.post(f"{case}/findings", {**STATEMENT, **made}, headers=ANY)
     await office.unit(C).post(f"{case}/response", {**STATEMENT, "complete": True})
@@ -72,5 +76,5 @@ async def test_no_text_names_a_reporter_or_a_cleared_unit(office: CaseOffice) ->
     await decider.post(f"{case}/decision", decision, headers=ANY)
     for action in ("publication", "addendum"):
         named = {"text": {"zh": f"{respondent}未违反公约。"}}
-        await refuses(decider, f"{case}/{action}", named, "/text/zh")
+        await assert_rejected(decider, f"{case}/{action}", named, "/text/zh")
         await decider.post(f"{case}/{action}", {"text": {"zh": "未认定违约。"}}, headers=ANY)

@@ -15,22 +15,22 @@ from shared.db.database import Database
 from shared.service import Service
 from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, served_keys
+from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = pytest.mark.slow
 
 SIZE, UPLOADS, AT_ONCE = 20 * 1024**2, 8, 4
-MOST_GROWTH = 20 * 1024**2
+MAX_MEMORY_GROWTH = 20 * 1024**2
 
 
 @pytest.mark.timeout(300)
-async def test_large_uploads_need_little_memory_and_broken_ones_store_nothing(
+async def test_large_uploads_use_little_memory_and_interrupted_ones_store_nothing(
     service: Service,
 ) -> None:
     issuer = DevelopmentIssuer(None, issuer=ISSUER, environment="development")
     content = os.urandom(SIZE)
     async with (
-        served_keys(issuer) as jwks_url,
+        serving_jwks(issuer) as jwks_url,
         ServiceProcess(service, jwks_url, "amqp://unused.invalid", "--parts=api") as process,
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{process.port}", timeout=120) as http,
     ):
@@ -44,15 +44,15 @@ async def test_large_uploads_need_little_memory_and_broken_ones_store_nothing(
                 assert document["sha256"] == hashlib.sha256(content).hexdigest()
 
         await asyncio.gather(*(upload() for _ in range(AT_ONCE)))
-        assert process.peak_memory - before < MOST_GROWTH
+        assert process.peak_memory - before < MAX_MEMORY_GROWTH
 
         stored = await _documents(service)
         with pytest.raises(httpx.RemoteProtocolError):
-            await person.post("/v1/documents", content=_broken_off(content))
+            await person.post("/v1/documents", content=_interrupted_upload(content))
         assert await _documents(service) == stored
 
 
-async def _broken_off(content: bytes) -> AsyncIterator[bytes]:
+async def _interrupted_upload(content: bytes) -> AsyncIterator[bytes]:
     yield content[:100_000]
     raise httpx.RemoteProtocolError("the client disconnected")
 

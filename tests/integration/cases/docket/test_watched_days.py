@@ -16,11 +16,14 @@ from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.terms import Term
 from tests.integration.cases.overview.test_agenda import calendar_of
-from tests.integration.cases.overview.test_morning_reminders import a_report, told
+from tests.integration.cases.overview.test_morning_reminders import (
+    a_report,
+    advance_and_list_reminders,
+)
 from tests.support.a_case import STATEMENT, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
-from tests.support.staff import enter_officer
+from tests.support.staff import set_officer
 
 pytestmark = pytest.mark.slow
 
@@ -76,7 +79,9 @@ async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
     return [{one["member_id"] for one in event["recipients"]} for event in of_day]
 
 
-async def test_each_term_is_closed_by_itself_and_the_last_word_counts(office: CaseOffice) -> None:
+async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins(
+    office: CaseOffice,
+) -> None:
     path, a, b = await settled(office), office.unit(A), office.unit(B)
     assert await lines(a) == await lines(b) == ["pays", "stops"]
     assert await lines(office.unit(C)) == await lines(office.officer(), "") == []
@@ -92,7 +97,9 @@ async def test_each_term_is_closed_by_itself_and_the_last_word_counts(office: Ca
     assert (await a.post(f"{path}/review", payload("4.3"), expect=422))["code"] == "day_unknown"
 
 
-async def test_pages_and_calendar_show_each_term(office: CaseOffice, pages: CasePages) -> None:
+async def test_pages_and_calendar_show_each_settlement_term(
+    office: CaseOffice, pages: CasePages
+) -> None:
     path = await settled(office)
     for page in (path, f"{path}?do=review"):
         shown = await pages.open(B, page)
@@ -105,21 +112,25 @@ async def test_pages_and_calendar_show_each_term(office: CaseOffice, pages: Case
     ] * 2
 
 
-async def test_units_are_reminded_of_open_lines_also_if_a_day_moves(office: CaseOffice) -> None:
+async def test_units_are_reminded_of_open_watched_days_even_if_the_date_moves(
+    office: CaseOffice,
+) -> None:
     path, both = await settled(office), set(office.units[:2])
     first, second, off = [await day_in(office, days) for days in (10, 20, 22)]
-    await told(office, 11)
+    await advance_and_list_reminders(office, 11)
     assert await reminders(office, first) == [both] * 3
     async with office.database.begin() as tx:
         await move_days(tx, {second: off})
     assert (await office.unit(A).get(path))["watched_days"][1]["due_on"] == str(off)
-    await told(office, 5)
+    await advance_and_list_reminders(office, 5)
     await office.unit(A).post(f"{path}/review", payload("4.2"))
-    await told(office, 10)
+    await advance_and_list_reminders(office, 10)
     assert (await reminders(office, second), await reminders(office, off)) == ([], [both] * 2)
 
 
-async def test_a_company_says_what_it_did_and_an_officer_closes(office: CaseOffice) -> None:
+async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
+    office: CaseOffice,
+) -> None:
     case, soon = await Case.opened(office), await day_in(office, 40)
     await case.serve()
     shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
@@ -128,14 +139,16 @@ async def test_a_company_says_what_it_did_and_an_officer_closes(office: CaseOffi
     await case.do(case.unit, "review", payload("5.1"))
     assert await lines(case.unit) == await lines(office.officer(1)) == ["mends"]
     assert (await lines(office.officer(2)), await lines(office.officer(2), "")) == ([], ["mends"])
-    assert {33, 37, 40} <= set(await told(office, 40))
+    assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
     await office.days(1)
     assert await lines(office.officer(2)) == ["mends"]
     await case.as_officer(2, "review", payload("5.1"))
     assert await lines(case.unit) == []
 
 
-async def test_only_the_readers_of_an_entry_learn_of_its_lines(office: CaseOffice) -> None:
+async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
+    office: CaseOffice,
+) -> None:
     case, soon = await Case.opened(office), await day_in(office, 2)
     await case.serve()
     await case.as_officer(1, "note", {"text": f"{soon} police"})
@@ -144,13 +157,13 @@ async def test_only_the_readers_of_an_entry_learn_of_its_lines(office: CaseOffic
     shown = await case.unit.get(case.path)
     assert "review" not in shown["allowed_actions"]
     assert "police" not in f"{shown}{await case.unit.get(f'{case.path}/docket')}"
-    await told(office, 3)
+    await advance_and_list_reminders(office, 3)
     assert await reminders(office, soon) == []
     assert await lines(office.officer(2), "overdue=true") == ["police"] * 2
     conflict = {"unit": office.units[C], "reason": "亲属"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
     lawyer = office.app.as_("a lawyer")
-    await enter_officer(office, "a lawyer", case=(await Case.opened(office)).id)
+    await set_officer(office, "a lawyer", case=(await Case.opened(office)).id)
     for caller in (
         case.unit,
         lawyer,
@@ -174,7 +187,7 @@ async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseO
     assert (await claim(office.unit(C), with_stranger)).keys() == {"parties", "follows"}
 
 
-async def test_a_report_discloses_the_broken_terms_and_nothing_else(office: CaseOffice) -> None:
+async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOffice) -> None:
     naming = {**a_report(office), "text": f"见https://gongyue.example{await settled(office)}。"}
     await office.days(11)
     broken = [f"{await day_in(office, -1)} pays"]
@@ -185,22 +198,24 @@ async def test_a_report_discloses_the_broken_terms_and_nothing_else(office: Case
         assert (details.get("broken_terms"), "保密" in str(details)) == (expected, False)
 
 
-async def test_the_terms_go_to_the_buyer(office: CaseOffice) -> None:
+async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: CaseOffice) -> None:
     path, due_on = await settled(office), await day_in(office, 10)
     office.register.end(office.units[B])
     await office.tell()
     async with office.database.begin() as tx:
         await replace_by_successor(tx, office.units[B], office.units[D])
-    await told(office, 4)
+    await advance_and_list_reminders(office, 4)
     assert await reminders(office, due_on) == [{office.units[A], office.units[D]}]
     await office.unit(D).post(f"{path}/review", payload("4.2"))
     assert await lines(office.unit(D)) == ["pays"]
 
 
-async def test_a_party_that_has_settled_and_left_still_owes_its_terms(office: CaseOffice) -> None:
+async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_dispute(
+    office: CaseOffice,
+) -> None:
     path, due_on = await settled(office, C), await day_in(office, 10)
     await office.unit(B).post(f"{path}/withdrawal", STATEMENT)
-    await told(office, 4)
+    await advance_and_list_reminders(office, 4)
     assert await reminders(office, due_on) == [set(office.units[:3])]
     assert await lines(office.unit(B)) == ["pays", "stops"]
     mediator = await mediator_of(office, path, A, C)
@@ -209,9 +224,7 @@ async def test_a_party_that_has_settled_and_left_still_owes_its_terms(office: Ca
     assert await lines(mediator, "") == []
 
 
-async def test_the_writer_is_told_of_a_day_that_never_comes(
-    office: CaseOffice, pages: CasePages
-) -> None:
+async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages: CasePages) -> None:
     path, warning = await dispute(office, B, text="2099-02-30 is a claim"), "goes into no agenda"
     assert warning not in await pages.open(B, path)
     await office.unit(B).post(f"{path}/offer", {"text": "2099-02-30 pays\n2099-03-01 stops"})
@@ -219,7 +232,7 @@ async def test_the_writer_is_told_of_a_day_that_never_comes(
     assert (await pages.open(B, path)).count(warning) == 2
 
 
-async def test_a_line_on_a_day_off_is_due_on_the_next_working_day(office: CaseOffice) -> None:
+async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:
     case, off = await Case.opened(office), date(2026, 10, 1)
     observed = Entry("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), observed))

@@ -13,7 +13,7 @@ ASKED = {**STATEMENT, "provisions": ["art_13"]}
 
 
 @pytest.mark.parametrize("kind", ["members", "sector"])
-async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has(
+async def test_inspection_tracks_which_units_still_have_to_answer(
     office: CaseOffice, kind: str
 ) -> None:
     """A answers in time, B does not, and D is not asked. After reminders, the inspection is listed as overdue and B
@@ -62,7 +62,7 @@ async def test_who_was_asked_sees_that_it_must_answer_and_the_organ_sees_who_has
     assert (answer.status_code, answer.json().get("items", [])) == (status, [])
 
 
-async def test_named_units_do_not_learn_of_each_other(office: CaseOffice) -> None:
+async def test_inspected_units_cannot_see_which_other_units_were_asked(office: CaseOffice) -> None:
     """The other units are not revealed by the docket, by guessing names with the salt, or by the list's filter."""
     own, other = named = [office.units[A], office.units[B]]
     asked = {**ASKED, "audience": {"kind": "members", "members": named}}

@@ -6,25 +6,25 @@ from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
 from tests.integration.cases.overview.test_agenda import AGENDA, CASES, calendar_of, due
-from tests.support.a_case import DECISION, FINDINGS, HEARD, STATEMENT, C, Case
+from tests.support.a_case import COMPLETE_RESPONSE, DECISION, FINDINGS, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
-from tests.support.staff import enter_officer
+from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
 
 LAWYER = "zhou@law.example"
 INVESTIGATION = [("violation-cases", "investigation_term", True)]
 
 
-def as_a(capacity: str) -> dict[str, Any]:
+def assignment_as(capacity: str) -> dict[str, Any]:
     return {"capacity": capacity, **NO_CONFLICT}
 
 
-async def sees(caller: Caller, path: str) -> bool:
+async def can_read(caller: Caller, path: str) -> bool:
     return {200: True, 404: False}[(await caller.ask("GET", path)).status_code]
 
 
-async def calls(office: CaseOffice) -> list[str]:
+async def notified_addresses(office: CaseOffice) -> list[str]:
     """Run the timer and return the addresses of the external decision-makers notified so far."""
     await office.run_timer("call_outsiders")
     return [one["email"] for one in await office.announced("cases.work.outsider_awaited.v1")]
@@ -32,10 +32,10 @@ async def calls(office: CaseOffice) -> list[str]:
 
 async def with_officers(office: CaseOffice, *numbers: int) -> None:
     for number in numbers:
-        await enter_officer(office, f"officer {number}", Role.CASE_OFFICER)
+        await set_officer(office, f"officer {number}", Role.CASE_OFFICER)
 
 
-async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterwards(
+async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     office: CaseOffice, pages: CasePages
 ) -> None:
     await with_officers(office, 1, 5)
@@ -48,54 +48,52 @@ async def test_a_lawyer_decides_one_case_hears_of_each_turn_and_is_out_afterward
         )
         files.append(f"/v1/documents/{file['id']}")
     await case.serve()
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert (await office.officer(1).get(case.path))["lacks_officer"] is None
     assert (await case.as_officer(1, "findings", FINDINGS))["lacks_officer"] == "decider"
     assert (await case.unit.get(case.path))["lacks_officer"] is None
-    assert not await sees(lawyer, case.path)
+    assert not await can_read(lawyer, case.path)
 
-    await enter_officer(office, LAWYER, case=case.id)
+    await set_officer(office, LAWYER, case=case.id)
     assert (await office.officer(1).get(case.path))["lacks_officer"] is None
     (shown,) = await lawyer.pages(CASES)
     assert (shown["allowed_actions"], shown["next_action"]) == (["assignment"], "assignment")
     docket = f"{case.path}/docket"
     assert await lawyer.pages(docket) == await office.officer(1).pages(docket)
-    assert [await sees(lawyer, file) for file in files] == [True, False]
+    assert [await can_read(lawyer, file) for file in files] == [True, False]
     for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
-        assert not await sees(lawyer, path), path
+        assert not await can_read(lawyer, path), path
     calendar = await calendar_of(lawyer)
     assert await due(office.public, calendar) == INVESTIGATION
-    assert await calls(office) == await calls(office) == [LAWYER]
+    assert await notified_addresses(office) == await notified_addresses(office) == [LAWYER]
     for action in ("note", "discontinuance"):
         await case.do(lawyer, action, expect=403)
-    refused = await case.do(lawyer, "assignment", as_a("investigator"), 403)
+    refused = await case.do(lawyer, "assignment", assignment_as("investigator"), 403)
     assert refused["code"] == "outsiders_only_judge"
 
-    await decides_and_is_called_when_it_is_time(office, case, calendar)
+    await decide_after_notification(office, case, calendar)
     await case.publish(STATEMENT["text"], by=1)
-    assert not await sees(lawyer, case.path)
-    await case.do(case.unit, "reconsideration-request", HEARD)
-    assert [await sees(lawyer, path) for path in (case.path, files[0])] == [False, False]
+    assert not await can_read(lawyer, case.path)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+    assert [await can_read(lawyer, path) for path in (case.path, files[0])] == [False, False]
     page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
     assert "needs somebody in the capacity “Reviewer”" in page
     assert f"only_case={case.id}" in page
 
 
-async def decides_and_is_called_when_it_is_time(
-    office: CaseOffice, case: Case, calendar: str
-) -> None:
+async def decide_after_notification(office: CaseOffice, case: Case, calendar: str) -> None:
     lawyer, docket = office.app.as_(LAWYER), f"{case.path}/docket"
-    await case.do(lawyer, "assignment", as_a("decider"))
+    await case.do(lawyer, "assignment", assignment_as("decider"))
     assert (await lawyer.pages(docket))[-1]["capacity"] == "organ"
     await office.days(1)
-    assert await calls(office) == [LAWYER], "the respondent still has time"
-    await case.do(case.unit, "response", HEARD)
-    assert await calls(office) == [LAWYER] * 2
+    assert await notified_addresses(office) == [LAWYER], "the respondent still has time"
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    assert await notified_addresses(office) == [LAWYER] * 2
     await case.do(lawyer, "decision", DECISION)
     assert await due(office.public, calendar) == [], "the officers publish"
 
 
-async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(
+async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
     office: CaseOffice,
 ) -> None:
     case, unit = await Case.opened(office), office.units[C]
@@ -108,10 +106,10 @@ async def test_who_has_represented_a_unit_of_the_case_sees_nothing_of_it(
     await office.tell()
     seen = {}
     for sub in ("voter", "moved", "until today", "of another unit"):
-        await enter_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
-        seen[sub] = await sees(office.app.as_(sub, member="none"), case.path)
+        await set_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
+        seen[sub] = await can_read(office.app.as_(sub, member="none"), case.path)
     assert [sub for sub in seen if seen[sub]] == ["of another unit"]
-    assert not await sees(office.app.as_("of another unit", member=office.units[0]), case.path)
+    assert not await can_read(office.app.as_("of another unit", member=office.units[0]), case.path)
 
 
 async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_represent(
@@ -128,14 +126,14 @@ async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_repr
         office.register.appoint(office.units[unit], Subject(ISSUER, sub), Scope.VOTE)
     await office.tell()
     refusals = (
-        await case.do(office.officer(7), "assignment", as_a("investigator"), 403),
+        await case.do(office.officer(7), "assignment", assignment_as("investigator"), 403),
         await office.app.as_("voter", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT, 403),
     )
     assert [one["code"] for one in refusals] == ["represents_unit"] * 2
     await office.app.as_("neutral", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT)
 
 
-async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves(
+async def test_case_is_unassigned_and_keeps_its_deadline_when_its_officer_leaves(
     office: CaseOffice,
 ) -> None:
     await with_officers(office, 1, 2, 3)
@@ -150,9 +148,9 @@ async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves
     await case.serve()
     before = await case.term("investigation")
     assert await calendars() == [INVESTIGATION, [], []]
-    await enter_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
+    await set_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
     assert await office.announced("cases.work.returned.v1") == []
-    await enter_officer(office, "officer 1", Role.REGISTRAR)
+    await set_officer(office, "officer 1", Role.REGISTRAR)
     assert await calendars() == [[], INVESTIGATION, []]
     assert await case.term("investigation") == before
     assert [n["role"] for n in await office.announced("cases.work.returned.v1")] == ["case_officer"]
@@ -160,15 +158,15 @@ async def test_a_case_goes_back_to_all_with_its_last_day_when_its_officer_leaves
     await case.take(2, "investigator")
     challenge = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", challenge)
-    await enter_officer(office, "officer 2")
+    await set_officer(office, "officer 2")
     rejected = await case.as_officer(5, "rejection", challenge)
     assert [p["capacity"] for p in rejected["participants"] if not p["until"]] == ["respondent"]
 
 
-async def test_a_mediator_who_has_left_reads_nothing_more_and_another_takes_over(
+async def test_mediator_who_leaves_loses_access_and_another_takes_over(
     office: CaseOffice,
 ) -> None:
-    await enter_officer(office, "first", Role.MEDIATOR)
+    await set_officer(office, "first", Role.MEDIATOR)
     file = await office.unit(0).post("/v1/documents", content=b"secret", expect=201)
     claim = {
         **STATEMENT,
@@ -181,9 +179,9 @@ async def test_a_mediator_who_has_left_reads_nothing_more_and_another_takes_over
         await office.unit(place).post(f"{path}/mediation-consent")
     first, second = (office.app.as_(sub, Role.MEDIATOR) for sub in ("first", "second"))
     await first.post(f"{path}/assignment", NO_CONFLICT)
-    assert await sees(first, document)
+    assert await can_read(first, document)
     assert await due(second, AGENDA) == []
-    await enter_officer(office, "first")
-    assert not await sees(office.app.as_("first"), document)
+    await set_officer(office, "first")
+    assert not await can_read(office.app.as_("first"), document)
     assert await due(second, AGENDA) == [("disputes", "mediation_term", True)]
     await second.post(f"{path}/assignment", NO_CONFLICT)

@@ -7,7 +7,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from pydantic import SecretStr
 
-from deploy.oversight import public_half
+from deploy.oversight import public_key_hex
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.db.migrations import upgrade
@@ -28,6 +28,8 @@ async def app(postgres: TestPostgres, authority_key: X25519PrivateKey) -> AsyncI
     """The API without the background workers."""
     migrations = cases(suite=SUITE).migrations
     url = await asyncio.to_thread(postgres.clone, "cases", lambda url: upgrade(url, migrations))
-    settings = CasesSettings(database_url=SecretStr(url), authority_key=public_half(authority_key))
+    settings = CasesSettings(
+        database_url=SecretStr(url), authority_key=public_key_hex(authority_key)
+    )
     async with running(cases(settings, SUITE), MemoryBus(), parts={Part.API}) as app:
         yield app

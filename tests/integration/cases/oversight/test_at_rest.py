@@ -12,7 +12,7 @@ from pydantic import SecretStr
 from sqlalchemy import text
 from sqlalchemy.ext.asyncio import create_async_engine
 
-from deploy.oversight import open_report, public_half, seal_answer
+from deploy.oversight import decrypt_report, encrypt_answer, public_key_hex
 from deploy.postgres.binaries import installations
 from deploy.postgres.server import EmbeddedPostgres
 from services.cases.service import cases
@@ -31,7 +31,7 @@ PLANTED, CONTROL = "kanarienvogel", "nachtigall"
 REPORTS = 20
 
 
-def forms_of(word: str) -> Iterator[bytes]:
+def encodings_of(word: str) -> Iterator[bytes]:
     """Yield the encodings in which a word can occur in a file: text and base64 at each offset, each also in hex."""
     for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
         plain = word.encode(encoding)
@@ -40,9 +40,11 @@ def forms_of(word: str) -> Iterator[bytes]:
             yield from (form, form.hex().encode())
 
 
-def places_of(word: str, places: dict[str, bytes]) -> set[str]:
+def files_containing(word: str, places: dict[str, bytes]) -> set[str]:
     """Return the names of the files that contain the word."""
-    return {name for name, content in places.items() if any(f in content for f in forms_of(word))}
+    return {
+        name for name, content in places.items() if any(f in content for f in encodings_of(word))
+    }
 
 
 async def stored_files(server: EmbeddedPostgres) -> dict[str, bytes]:
@@ -83,8 +85,8 @@ async def answer_reports(app: RunningApp, key: X25519PrivateKey) -> set[str]:
     first = await inspector.get(PATH)
     second = await inspector.get(f"{PATH}?cursor={first['next_cursor']}")
     for report in first["items"] + second["items"]:
-        content, _ = open_report(report, key)
-        answer = {"sealed": seal_answer(content, report, key)}
+        content, _ = decrypt_report(report, key)
+        answer = {"sealed": encrypt_answer(content, report, key)}
         await inspector.ask("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
         opened.add(content)
     return opened
@@ -97,7 +99,7 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
         server.create_database("cases", owner="cases")
         url = server.url("cases", "cases")
         settings = CasesSettings(
-            database_url=SecretStr(url), authority_key=public_half(authority_key)
+            database_url=SecretStr(url), authority_key=public_key_hex(authority_key)
         )
         service = cases(settings, SUITE)
         await asyncio.to_thread(upgrade, url, service.migrations)
@@ -108,9 +110,9 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
         stored = await stored_files(server)
     planted = (f"{PLANTED}-{number}" for number in range(REPORTS))
     assert opened == {f"{word}: {word} 未回避" for word in planted}
-    assert places_of(PLANTED, stored) == set()
-    assert places_of(codes[0], stored) == set()
-    found = places_of(CONTROL, stored)
+    assert files_containing(PLANTED, stored) == set()
+    assert files_containing(codes[0], stored) == set()
+    found = files_containing(CONTROL, stored)
     assert "dump" in found
     assert any(name.startswith("pgdata/pg_wal") for name in found)
     assert any(name.startswith("pgdata/base") for name in found)

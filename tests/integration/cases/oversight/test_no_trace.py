@@ -10,7 +10,7 @@ from sqlalchemy import text
 from tests.support.documented import document_of
 from tests.support.oversight_requests import OVERSIGHT_REQUESTS, PATH
 from tests.support.postgres import TestPostgres
-from tests.support.world import Who, World, peopled_world
+from tests.support.world import Who, World, populated_world
 
 pytestmark = pytest.mark.slow
 
@@ -67,7 +67,7 @@ async def use_every_route(world: World) -> None:
 async def test_reports_change_no_response_row_log_or_metric(
     postgres: TestPostgres, caplog: pytest.LogCaptureFixture
 ) -> None:
-    async with peopled_world(postgres) as world:
+    async with populated_world(postgres) as world:
         dispute = {"parties": [world.other], "text": "未经许可使用数据。"}
         await world.as_(Who.FULL).post("/v1/disputes", dispute, expect=201)
         shown, stored = await all_responses(world), await all_rows(world)

@@ -7,7 +7,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from starlette.applications import Starlette
 
-from deploy.oversight import seal_answer
+from deploy.oversight import encrypt_answer
 from services.portal.app import Portal
 from shared.kernel.actor import Role
 from tests.support.documented import document_of
@@ -29,18 +29,18 @@ async def test_a_reporter_reads_the_answers_of_the_authority(
         )
         async with httpx.AsyncClient(
             transport=httpx.ASGITransport(pages), base_url="http://x"
-        ) as she:
+        ) as browser:
             form = {"act": "POST oversight-reports", "text": "办案人员收受礼品。"}
             (code,) = re.findall(
-                "<code>(.*?)</code>", (await she.post("/en/oversight", data=form)).text
+                "<code>(.*?)</code>", (await browser.post("/en/oversight", data=form)).text
             )
             form = {"act": "POST oversight-reports/follow-up", "code": code}
-            assert "has no answer yet" in (await she.post("/en/oversight", data=form)).text
+            assert "has no answer yet" in (await browser.post("/en/oversight", data=form)).text
 
             authority = app.as_("authority", Role.AUTHORITY)
             (report,) = (await authority.get(PATH))["items"]
-            sealed = {"sealed": seal_answer("已受理<b>。", report, authority_key)}
+            sealed = {"sealed": encrypt_answer("已受理<b>。", report, authority_key)}
             await authority.ask("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
-            page = await she.post("/zh/oversight", data=form)
+            page = await browser.post("/zh/oversight", data=form)
     assert "已受理&lt;b&gt;。" in page.text
     assert page.headers["cache-control"] == "no-store"

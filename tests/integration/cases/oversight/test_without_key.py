@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from pydantic import SecretStr
 
 from deploy.gateway.hub import create_hub
-from deploy.oversight import public_half, seal_answer
-from deploy.whole.assembly import Whole
+from deploy.oversight import encrypt_answer, public_key_hex
+from deploy.whole.assembly import SingleProcessSuite
 from services.cases.sealing import new_code
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
@@ -24,7 +24,7 @@ from shared.service import Part, Service
 from tests.integration.cases.oversight.test_reports import TEXT, authority_of, sealed_by_client
 from tests.support.oversight_requests import PATH
 from tests.support.reader import main_of
-from tests.support.suite import SUITE, RunningApp, code_of, running
+from tests.support.suite import SUITE, RunningApp, running, status_and_code
 
 pytestmark = pytest.mark.slow
 
@@ -70,7 +70,7 @@ async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[R
             yield Restarted(api, pages, calls)
 
 
-async def test_reports_are_refused_and_no_key_is_given_for_sealing_them(
+async def test_reports_and_requests_for_the_encryption_key_are_rejected(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:
     async with restarted(app) as without:
@@ -78,13 +78,15 @@ async def test_reports_are_refused_and_no_key_is_given_for_sealing_them(
         for refused in (
             await http.get(f"{PATH}/key"),
             await http.post(PATH, json={"text": TEXT}),
-            await http.post(PATH, json=sealed_by_client(public_half(authority_key), new_code())),
+            await http.post(PATH, json=sealed_by_client(public_key_hex(authority_key), new_code())),
         ):
-            assert code_of(refused) == (409, "no_authority_key")
+            assert status_and_code(refused) == (409, "no_authority_key")
     assert (await authority_of(app).get(PATH))["items"] == []
 
 
-async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: RunningApp) -> None:
+async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
+    app: RunningApp,
+) -> None:
     async with restarted(app) as without:
         for address, payload in (
             ("/en/oversight", "write to the supervising authority directly"),
@@ -99,10 +101,10 @@ async def test_the_page_says_so_before_somebody_types_and_asks_nobody(app: Runni
         assert (refused.status_code, TEXT in refused.text) == (409, True)
 
 
-async def test_one_process_says_so_too() -> None:
+async def test_single_process_mode_also_shows_a_hint_instead_of_the_form() -> None:
     signer = Signer(None, issuer=SUITE.issuer, audience=SUITE.audience)
     service = in_production("", "postgresql+asyncpg://127.0.0.1/never_opened")
-    async with aclosing(Whole([service], signer)) as whole:
+    async with aclosing(SingleProcessSuite([service], signer)) as whole:
         whole.assembled()
         page = main_of(await whole.api.get("/en/oversight"))
     assert ("authority directly" in page, "<form" in page) == (True, False)
@@ -116,22 +118,22 @@ async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
         authority = without.api.as_("inspector", Role.AUTHORITY)
         (report,) = (await authority.get(PATH))["items"]
         for text, key in (("已受理。", authority_key), ("伪造。", X25519PrivateKey.generate())):
-            answer = {"sealed": seal_answer(text, report, key)}
+            answer = {"sealed": encrypt_answer(text, report, key)}
             await authority.ask("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
         page = await without.pages.post("/en/oversight", data={"act": FOLLOW_UP, "code": code})
     assert "已受理。" in page.text
     assert ("伪造。" in page.text, "cannot be opened here" in page.text) == (False, True)
 
 
-async def test_the_form_is_there_once_the_key_is_set(
+async def test_form_is_shown_once_the_key_is_set(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:
-    async with restarted(app, public_half(authority_key)) as later:
+    async with restarted(app, public_key_hex(authority_key)) as later:
         assert "<form" in main_of(await later.pages.get("/en/oversight"))
         await later.api.public.post(PATH, {"text": TEXT}, expect=201)
 
 
 @pytest.mark.parametrize(("key", "named"), [("", [True]), ("5f" * 32, [])])
-async def test_the_check_names_a_missing_key_and_passes(key: str, named: list[bool]) -> None:
+async def test_check_reports_a_missing_key_without_failing(key: str, named: list[bool]) -> None:
     found = [await check() for check in in_production(key).checks.values()]
     assert ["CASES_AUTHORITY_KEY" in line for line in found] == named

@@ -19,13 +19,13 @@ pytestmark = pytest.mark.slow
 
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)
-_TOLD = select(announcement_counts.c.aggregate_id).where(
+_SENT_REMINDERS = select(announcement_counts.c.aggregate_id).where(
     announcement_counts.c.aggregate_id.like(bindparam("day"))
 )
-_ASKED_AGAIN = text(
+_INSPECTION_REMINDERS = text(
     "SELECT CAST(body AS json) -> 'data' FROM outgoing_events WHERE type = 'cases.inspection.answer_due.v1'"
 )
-FORGET = text(
+DELETE_REMINDERS = text(
     """
     WITH sent AS (DELETE FROM outgoing_events WHERE type = 'cases.work.waits.v1')
     DELETE FROM announcement_counts WHERE aggregate_id LIKE '%officer%' OR aggregate_id LIKE 'mediator%'
@@ -61,7 +61,7 @@ async def calendar_of(caller: Caller) -> str:
     return f"{AGENDA}/calendar/{secret}"
 
 
-async def test_an_officer_finds_today_s_work(office: CaseOffice) -> None:
+async def test_officer_can_filter_and_sort_cases(office: CaseOffice) -> None:
     first = await a_case(office, A, "一")
     await office.days(10)
     second, third = await a_case(office, B, "二"), await a_case(office, C, "三")
@@ -117,7 +117,7 @@ async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseO
     assert await due(office.app.public, own) == []
 
 
-async def everything(
+async def deadline_snapshot(
     office: CaseOffice, caller: Caller, calendar: str
 ) -> tuple[list[Any], list[str]]:
     """Return the caller's date-related responses (sorted lists, agenda, calendar) and the officers' morning
@@ -131,13 +131,13 @@ async def everything(
     async with office.database.begin() as tx:
         tx.now = morning_of(tx.today + timedelta(days=1), tx.zone) + HALF_AN_HOUR
         await tell_officers(tx)
-        told = [row.aggregate_id for row in await tx.rows(_TOLD, day=f"%{tx.today}")]
-        await tx.run(FORGET)
+        told = [row.aggregate_id for row in await tx.rows(_SENT_REMINDERS, day=f"%{tx.today}")]
+        await tx.run(DELETE_REMINDERS)
     return [a.json() if a.is_success else a.status_code for a in answers], told
 
 
 @pytest.mark.parametrize("who", ["respondent", "third member", "recused officer"])
-async def test_nothing_that_has_a_date_gives_a_hidden_matter_away(
+async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     office: CaseOffice, who: str
 ) -> None:
     """The responses do not change when a report is filed, or when a case with deadlines is opened from it."""
@@ -152,20 +152,20 @@ async def test_nothing_that_has_a_date_gives_a_hidden_matter_away(
         await caller.post("/v1/recusals", conflict, expect=201)
     calendar = await calendar_of(caller)
     await office.days(1)
-    before, told = await everything(office, caller, calendar)
+    before, told = await deadline_snapshot(office, caller, calendar)
     report = {
         "respondent": office.units[B],
         "text": TEXT,
         "allegations": [{**CONDUCT, "citation": "第十三条"}],
     }
     filed = await office.unit(A).post("/v1/reports", report, expect=201)
-    assert (await everything(office, caller, calendar))[0] == before
+    assert (await deadline_snapshot(office, caller, calendar))[0] == before
     opening = {"text": "立案。", "allegations": [CONDUCT]}
     opened = await office.officer(2).post(
         f"/v1/reports/{filed['id']}/opening", opening, headers={"If-Match": "*"}
     )
     await take(office, 2, f"{CASES}/{opened['case_id']}")
-    now, told_now = await everything(office, caller, calendar)
+    now, told_now = await deadline_snapshot(office, caller, calendar)
     assert now == before
     if who == "recused officer":  # Officers share an inbox, so none of them is notified.
         assert told_now == told
@@ -187,7 +187,7 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     assert await due(office.unit(A), f"{AGENDA}?mine=true") == []
     await office.days(31)
     async with office.database.begin() as tx:
-        found = await tx.rows(_ASKED_AGAIN)
+        found = await tx.rows(_INSPECTION_REMINDERS)
     assert [data["members"] for (data,) in found] == [[{"member_id": office.units[B]}]] * 3
     late = (await office.officer(1).get("/v1/inspections?overdue=true"))["items"]
     assert [matter["id"] for matter in late] == [inspection["id"]]
@@ -195,7 +195,7 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     assert (await office.officer(1).get("/v1/inspections?overdue=true"))["items"] == []
 
 
-async def test_an_agenda_is_read_page_by_page(office: CaseOffice) -> None:
+async def test_agenda_is_paginated(office: CaseOffice) -> None:
     """Items with the same deadline stay on the same page."""
     for day, place in enumerate((A, B, C, D)):
         await a_case(office, place, "一")
@@ -211,7 +211,7 @@ async def test_an_agenda_is_read_page_by_page(office: CaseOffice) -> None:
     assert found == [3, 1]
 
 
-async def test_a_calendar_needs_a_secret_and_tells_no_facts(office: CaseOffice) -> None:
+async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -> None:
     dispute = {"parties": [office.units[D]], "text": TEXT}
     await office.unit(C).post("/v1/disputes", dispute, expect=201)
     own = await calendar_of(office.unit(D))
@@ -227,14 +227,14 @@ async def test_a_calendar_needs_a_secret_and_tells_no_facts(office: CaseOffice) 
     await office.app.as_("a registrar", Role.REGISTRAR).get(AGENDA, expect=404)
 
 
-async def test_officers_are_told_in_the_morning_but_not_of_hidden_files(office: CaseOffice) -> None:
+async def test_officers_get_morning_reminders_except_for_hidden_matters(office: CaseOffice) -> None:
     async def told(days: int) -> list[str]:
         """Run the timer twice at 9:30, ``days`` days from now, and return the notified roles."""
         async with office.database.begin() as tx:
             tx.now = morning_of(tx.today + timedelta(days=days), tx.zone) + HALF_AN_HOUR
             await tell_officers(tx)
             await tell_officers(tx)
-            found = await tx.rows(_TOLD, day=f"%{tx.today}")
+            found = await tx.rows(_SENT_REMINDERS, day=f"%{tx.today}")
         return [row.aggregate_id.rpartition("_")[0] for row in found]
 
     assert await told(1) == []

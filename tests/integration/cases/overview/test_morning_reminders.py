@@ -3,12 +3,12 @@
 from datetime import date, timedelta
 from typing import Any
 
-from deploy.clock import TestClock, Timed
+from deploy.clock import ClockedService, TestClock
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.overview.usecases import next_morning_at
 from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
-from tests.support.a_case import LATEST, STATEMENT, Case
+from tests.support.a_case import ANY_VERSION, STATEMENT, Case
 from tests.support.case_office import CaseOffice
 
 A, B, C = range(3)
@@ -22,11 +22,13 @@ class OfficeClock(TestClock):
         """Do nothing, because no events are delivered."""
 
 
-async def told(office: CaseOffice, days: int, role: str = "case_officer") -> list[int]:
+async def advance_and_list_reminders(
+    office: CaseOffice, days: int, role: str = "case_officer"
+) -> list[int]:
     """Advance the clock by ``days`` in one step. Return the days on which ``role`` was reminded, as offsets after
     today.
     """
-    clock = OfficeClock([Timed(office.service, office.database)])
+    clock = OfficeClock([ClockedService(office.service, office.database)])
     async with office.database.begin() as tx:
         now, today = tx.now, tx.today
     await clock.advance_to(now + timedelta(days=days))
@@ -36,7 +38,7 @@ async def told(office: CaseOffice, days: int, role: str = "case_officer") -> lis
     return sorted(day for day in after if day > 0)
 
 
-async def waiting(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
+async def pending_tasks(office: CaseOffice, officer: int) -> list[tuple[str, str]]:
     """Return the rule and ``then`` value of each task on an officer's home page."""
     items = (await office.officer(officer).get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
     return [(item["rule"].removeprefix("violation."), item["then"]) for item in items]
@@ -55,67 +57,80 @@ async def a_mediation(office: CaseOffice) -> str:
     return path
 
 
-async def test_the_morning_notice_counts_what_somebody_works_on(office: CaseOffice) -> None:
+async def test_morning_reminder_includes_assigned_matters(office: CaseOffice) -> None:
     """The clock stops on each of these mornings."""
     await (await Case.opened(office)).serve()
     mediator = office.app.as_("a mediator", Role.MEDIATOR)
     await mediator.post(f"{await a_mediation(office)}/assignment", NO_CONFLICT)
-    assert await told(office, 14) == [1, 8, 9, 12]  # Day 9 follows the reminder to the respondent.
-    assert {39, 43, 46} <= set(await told(office, 47, "mediator"))
+    assert await advance_and_list_reminders(office, 14) == [
+        1,
+        8,
+        9,
+        12,
+    ]  # Day 9 follows the reminder to the respondent.
+    assert {39, 43, 46} <= set(await advance_and_list_reminders(office, 47, "mediator"))
     assert await office.announced(MISSING) == []
 
 
-async def test_the_timer_rests_after_a_morning(office: CaseOffice) -> None:
+async def test_timer_sleeps_until_the_next_morning(office: CaseOffice) -> None:
     """Otherwise the timer would poll every minute, and ``gongyue check`` would report it as late."""
     await Case.opened(office)
-    assert await told(office, 2) == [1]
+    assert await advance_and_list_reminders(office, 2) == [1]
     assert await seconds_until_due(next_morning_at, office.app.database) > 0
 
 
-async def test_a_tip_has_a_last_day_and_stays_until_somebody_decides(office: CaseOffice) -> None:
+async def test_non_member_report_has_a_deadline_and_stays_on_the_agenda_until_decided(
+    office: CaseOffice,
+) -> None:
     await office.officer(1).post("/v1/reports", a_report(office), expect=201)
     tip = await office.app.as_("somebody").post("/v1/reports", a_report(office), expect=201)
     assert tip["deadlines"] == []
-    assert await waiting(office, 2) == [("screening_term", "missed")] * 2
-    assert await told(office, 16) == [1, 8, 12, 15, 16]
-    assert len(await told(office, 21)) == 3
-    assert await waiting(office, 2) == [("screening_term", "waiting")] * 2
+    assert await pending_tasks(office, 2) == [("screening_term", "missed")] * 2
+    assert await advance_and_list_reminders(office, 16) == [1, 8, 12, 15, 16]
+    assert len(await advance_and_list_reminders(office, 21)) == 3
+    assert await pending_tasks(office, 2) == [("screening_term", "waiting")] * 2
     # Overdue items are listed only on request.
     assert (await office.officer(2).get("/v1/cases-agenda"))["items"] == []
-    await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", STATEMENT, headers=LATEST)
-    assert await waiting(office, 2) == [("screening_term", "waiting")]
+    await office.officer(2).post(f"/v1/reports/{tip['id']}/refusal", STATEMENT, headers=ANY_VERSION)
+    assert await pending_tasks(office, 2) == [("screening_term", "waiting")]
 
 
-async def test_what_an_earlier_release_left_is_caught_up(office: CaseOffice) -> None:
+async def test_catch_up_timer_repairs_matters_left_by_an_earlier_release(
+    office: CaseOffice,
+) -> None:
     await office.officer(1).post("/v1/reports", a_report(office), expect=201)
     await a_mediation(office)
     await office.execute("DELETE FROM deadlines")
     await office.execute("UPDATE matters SET status = 'ended' WHERE status = 'mediation'")
     assert await office.run_timer("catch_up") == 1
-    assert await waiting(office, 2) == [("screening_term", "missed")]
+    assert await pending_tasks(office, 2) == [("screening_term", "missed")]
     assert await office.app.as_("a mediator", Role.MEDIATOR).pages("/v1/disputes") == []
 
 
-async def test_what_needs_another_officer_waits_for_all(office: CaseOffice) -> None:
+async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(
+    office: CaseOffice,
+) -> None:
     case = await Case.opened(office)
     await case.decide(None)
     words = {"text": {"zh": "情节严重。"}}
     await case.as_officer(1, "publication", words)
     await office.days(30)
-    assert await waiting(office, 4) == [("publication_term", "second_officer")]
-    assert len(await told(office, 7)) == 1
+    assert await pending_tasks(office, 4) == [("publication_term", "second_officer")]
+    assert len(await advance_and_list_reminders(office, 7)) == 1
     await case.as_officer(4, "addendum", words)
 
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
-    await office.officer(2).post(f"/v1/reports/{filed['id']}/refusal", STATEMENT, headers=LATEST)
-    assert await waiting(office, 4) == []
+    await office.officer(2).post(
+        f"/v1/reports/{filed['id']}/refusal", STATEMENT, headers=ANY_VERSION
+    )
+    assert await pending_tasks(office, 4) == []
     await office.unit(A).post(f"/v1/reports/{filed['id']}/objection", STATEMENT)
-    assert await waiting(office, 4) == [("screening_term", "missed")]
+    assert await pending_tasks(office, 4) == [("screening_term", "missed")]
 
 
-async def test_the_secretary_hears_that_a_mediator_is_missing(office: CaseOffice) -> None:
+async def test_secretary_is_reminded_while_a_dispute_has_no_mediator(office: CaseOffice) -> None:
     path, mediator = await a_mediation(office), office.app.as_("a mediator", Role.MEDIATOR)
-    assert await told(office, 62, "secretary") == list(range(3, 60, 7))
+    assert await advance_and_list_reminders(office, 62, "secretary") == list(range(3, 60, 7))
     ended = await office.unit(A).get(path)
     (term,) = (d for d in ended["deadlines"] if d["rule"] == "dispute.mediation_term")
     assert (ended["status"], term["status"]) == ("ended", "missed")

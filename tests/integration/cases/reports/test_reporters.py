@@ -4,8 +4,8 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role
-from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import LATEST, STATEMENT, C, Case
+from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
+from tests.support.a_case import ANY_VERSION, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 
 A, B = range(2)
@@ -32,7 +32,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     answer = {"text": "五月。", "documents": [{"id": evidence["id"], "title": "日志"}]}
     await reporter.post(f"{path}/response", answer)
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await officer.post(f"{path}/opening", opening, headers=LATEST)
+    opened = await officer.post(f"{path}/opening", opening, headers=ANY_VERSION)
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
     for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
@@ -52,7 +52,7 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     )
 
 
-async def test_a_question_that_nobody_can_read_is_refused(office: CaseOffice) -> None:
+async def test_question_is_rejected_if_the_report_has_no_reporter(office: CaseOffice) -> None:
     """An officer has recorded the report from the press, so there is no reporter to ask."""
     path = await a_report(office, office.officer())
     assert (await office.officer().post(f"{path}/response", STATEMENT, expect=403))[
@@ -65,15 +65,15 @@ async def test_a_question_that_nobody_can_read_is_refused(office: CaseOffice) ->
 async def test_a_question_must_not_name_another_reporter(office: CaseOffice) -> None:
     path, other = await a_report(office, office.unit(A)), await a_report(office, office.unit(B))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer().post(f"{path}/opening", opening, headers=LATEST)
+    opened = await office.officer().post(f"{path}/opening", opening, headers=ANY_VERSION)
     joining = {**STATEMENT, "case_id": opened["case_id"]}
-    await office.officer().post(f"{other}/joining", joining, headers=LATEST)
+    await office.officer().post(f"{other}/joining", joining, headers=ANY_VERSION)
     named = {"text": f"{office.units[B]}也反映了此事。"}
     refused = await office.officer().post(f"{path}/question", named, expect=422)
     assert refused["code"] == "names_secret_unit"
 
 
-async def test_a_result_about_abuse_does_not_say_whom_the_reporter_had_reported(
+async def test_result_about_an_abusive_report_cannot_name_the_reported_unit(
     office: CaseOffice,
 ) -> None:
     report = await a_report(office, office.unit(A))
@@ -86,14 +86,14 @@ async def test_a_result_about_abuse_does_not_say_whom_the_reporter_had_reported(
     assert (await case.publish("滥用举报。"))["member_id"] == office.units[A]
 
 
-async def test_a_refused_letter_has_no_term_and_officers_hear_until_the_answer_is_posted(
+async def test_refused_postal_report_has_no_objection_period_and_reminds_until_posted(
     office: CaseOffice,
 ) -> None:
     officer = office.officer()
     path = await a_report(office, officer, sender=SENDER)
-    refused = await officer.post(f"{path}/refusal", STATEMENT, headers=LATEST)
+    refused = await officer.post(f"{path}/refusal", STATEMENT, headers=ANY_VERSION)
     assert [term["rule"] for term in refused["deadlines"]] == ["violation.screening_term"]
-    assert max(await told(office, 15)) > 7
+    assert max(await advance_and_list_reminders(office, 15)) > 7
     for number in (1, 2):
         await officer.post(f"{path}/letters/{number}/posting")
-    assert await told(office, 15) == []
+    assert await advance_and_list_reminders(office, 15) == []

@@ -56,7 +56,7 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
             await office.app.as_("colleague").ask("GET", path, expect=404)
 
 
-async def test_who_represents_several_members_is_asked_for_which_one(office: CaseOffice) -> None:
+async def test_representative_of_several_members_must_name_the_member(office: CaseOffice) -> None:
     """A person keeps access to reports filed before receiving a mandate."""
     person = office.app.as_("person")
     _, tip = await report(person, office.units[C])

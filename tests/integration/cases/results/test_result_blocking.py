@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role, Scope, Subject
-from tests.support.a_case import HEARD, STATEMENT, C, Case
+from tests.support.a_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.suite import ISSUER
@@ -51,7 +51,9 @@ async def test_two_officers_block_a_text_and_an_addendum_replaces_it(office: Cas
     assert (new["text_zh"], new["blocked_at"]) == ("违反第十三条。", None)
 
 
-async def test_an_officer_with_a_conflict_of_interest_takes_no_part(office: CaseOffice) -> None:
+async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_block(
+    office: CaseOffice,
+) -> None:
     _, result = await published(office)
     conflict = {"unit": office.units[C], "reason": "亲属任职。"}
     await office.officer(4).post("/v1/recusals", conflict, expect=201)
@@ -62,7 +64,7 @@ async def test_an_officer_with_a_conflict_of_interest_takes_no_part(office: Case
         await office.officer(number).agree(waits, 403)
 
 
-async def test_a_block_is_entered_and_decided_on_the_pages(
+async def test_block_can_be_requested_and_decided_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
     _, result = await published(office)
@@ -87,13 +89,13 @@ async def test_a_block_is_entered_and_decided_on_the_pages(
     assert TEXT not in page
 
 
-async def test_other_members_do_not_learn_the_unit_of_an_annulled_result(
+async def test_unit_of_an_annulled_result_is_hidden_from_other_members(
     office: CaseOffice,
 ) -> None:
     case, result = await published(office)
     editions = f"{path_of(result)}/editions"
     assert office.units[C] in str(await office.unit(0).get(editions))
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.take(3, "reviewer")
     await case.as_officer(3, "reconsideration", {"outcome": "annulled", **STATEMENT})
     await case.publish("不予处理。", by=3)

@@ -12,7 +12,7 @@ LONG = "经查，该单位未经许可使用其他单位的数据，违反第十
 
 
 @pytest.fixture
-async def found(office: CaseOffice) -> CaseOffice:
+async def office_with_results(office: CaseOffice) -> CaseOffice:
     """An office with two published results: 1 (a circular, with a summary) and 2 (no breach)."""
     circular, clear = await Case.opened(office), await Case.opened(office)
     await circular.decide("circular")
@@ -37,15 +37,17 @@ async def found(office: CaseOffice) -> CaseOffice:
         ("year=2001", []),
     ],
 )
-async def test_results_are_found_by_provision_measure_year_and_words(
-    found: CaseOffice, query: str, numbers: list[int]
+async def test_results_can_be_filtered_by_provision_measure_year_and_keywords(
+    office_with_results: CaseOffice, query: str, numbers: list[int]
 ) -> None:
-    results = (await found.officer().get(f"/v1/case-results?{query}"))["items"]
+    results = (await office_with_results.officer().get(f"/v1/case-results?{query}"))["items"]
     assert [result["number"] for result in results] == numbers
 
 
-async def test_a_result_is_found_by_its_year_and_by_the_name_of_the_unit(found: CaseOffice) -> None:
-    officer = found.officer()
+async def test_a_result_is_found_by_its_year_and_by_the_name_of_the_unit(
+    office_with_results: CaseOffice,
+) -> None:
+    officer = office_with_results.officer()
     (clear, circular) = (await officer.get("/v1/case-results"))["items"]
     year = circular["published_at"][:4]
     assert len((await officer.get(f"/v1/case-results?year={year}"))["items"]) == 2
@@ -56,8 +58,10 @@ async def test_a_result_is_found_by_its_year_and_by_the_name_of_the_unit(found: 
     assert clear["member_id"] is None
 
 
-async def test_a_summary_reads_well_without_the_file(found: CaseOffice) -> None:
-    clear, circular = (await found.officer().get("/v1/case-results"))["items"]
+async def test_summary_defaults_to_the_first_sentences_of_the_text(
+    office_with_results: CaseOffice,
+) -> None:
+    clear, circular = (await office_with_results.officer().get("/v1/case-results"))["items"]
     assert (circular["summary_zh"], circular["summary_en"]) == (
         "抓取数据须经许可。",
         "Scraping needs a permission.",

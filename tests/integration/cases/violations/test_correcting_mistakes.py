@@ -8,16 +8,24 @@ import pytest
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import Caller
 from services.cases.docket.domain.acts import Effect
-from services.cases.overview.usecases import enter_effect
+from services.cases.overview.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
 from tests.integration.cases.reports.test_reporters import a_report
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.support.a_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 from tests.support.case_office import CaseOffice
 
 A, B, D = 0, 1, 3
 
 
-async def present(case: Case, capacity: str) -> list[str]:
+async def current_holders(case: Case, capacity: str) -> list[str]:
     """Return the officers who currently hold this capacity in the case."""
     shown = await case.office.officer(5).get(case.path)
     return [
@@ -32,11 +40,11 @@ async def test_an_investigator_who_was_ill_takes_the_case_back(office: CaseOffic
     await case.take(1, "investigator")
     await case.take(4, "investigator")
     await case.take(1, "investigator")
-    assert await present(case, "investigator") == ["officer 1"]
+    assert await current_holders(case, "investigator") == ["officer 1"]
     assert (await case.take(4, "decider", expect=409))["code"] == "capacity_not_needed"
 
 
-async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_again(
+async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened_again(
     office: CaseOffice,
 ) -> None:
     """A second officer discontinues the case. As it was not served, the respondent never sees it and nothing is
@@ -44,7 +52,7 @@ async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_a
     """
     report = await a_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=ANY_VERSION)
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
     alone = await case.as_officer(5, "discontinuance", expect=403)
     assert alone["code"] == "took_part"
@@ -55,11 +63,11 @@ async def test_a_case_opened_by_mistake_ends_unseen_and_its_report_is_screened_a
 
     back = await office.officer(5).get(report)
     assert (back["status"], back["case_id"]) == ("received", None)
-    refusal = await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=LATEST)
+    refusal = await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
     assert refusal["status"] == "refused"
 
 
-async def test_the_end_of_a_case_that_was_served_is_published_without_a_name(
+async def test_discontinuance_of_a_served_case_is_published_anonymously(
     office: CaseOffice,
 ) -> None:
     case = await Case.opened(office)
@@ -81,7 +89,7 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     """The remaining case answers the reports of both. An officer who was challenged in one case sees neither."""
     report = await a_report(office, office.unit(A))
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(6).post(f"{report}/opening", opening, headers=LATEST)
+    opened = await office.officer(6).post(f"{report}/opening", opening, headers=ANY_VERSION)
     first, second = (
         await Case.opened(office),
         Case(office, f"/v1/violation-cases/{opened['case_id']}"),
@@ -105,7 +113,7 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     assert (await office.officer(4).ask("GET", first.path)).status_code == 404
     assert (await second.unit.get(second.path))["status"] == "joined"
 
-    await first.do(first.unit, "response", HEARD)
+    await first.do(first.unit, "response", COMPLETE_RESPONSE)
     await first.as_officer(1, "findings", FINDINGS)
     await office.days(15)
     assert (await first.take(6, "decider", expect=403))["code"] == "took_part"
@@ -115,7 +123,9 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     assert (await office.unit(A).get(report))["status"] == "answered"
 
 
-async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: CaseOffice) -> None:
+async def test_mistaken_recusal_can_be_withdrawn_and_the_reason_is_recorded(
+    office: CaseOffice,
+) -> None:
     """The officer stays on the case, and colleagues see the reason in the next case that the officer takes on."""
     case = await Case.opened(office)
     await case.take(1, "investigator")
@@ -128,7 +138,7 @@ async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: 
     await office.officer(2).ask("POST", path, why, expect=404)
     await officer.ask("POST", path, why, expect=204)
     await officer.ask("POST", path, why, expect=404)
-    assert await present(case, "investigator") == ["officer 1"]
+    assert await current_holders(case, "investigator") == ["officer 1"]
     by_reason = {one["reason"]: one for one in (await officer.get("/v1/recusals"))["items"]}
     assert by_reason["亲属关系。"]["lifted_because"] == "选错了单位。"
     assert by_reason["assigned to a violation_case"]["allowed_actions"] == []
@@ -139,7 +149,7 @@ async def test_a_recusal_from_the_wrong_unit_is_taken_back_with_a_trace(office: 
     assert taken["conflict_taken_back"] == "选错了单位。"
 
 
-async def test_another_mediator_can_follow_one_with_a_conflict(office: CaseOffice) -> None:
+async def test_another_mediator_can_replace_a_recused_mediator(office: CaseOffice) -> None:
     """Withdrawing the recusal does not return the dispute to the first mediator once it is reassigned (Art. 21)."""
     filed = {"parties": [office.units[B]], "text": "争议。"}
     dispute = await office.unit(A).post("/v1/disputes", filed, expect=201)
@@ -157,13 +167,13 @@ async def test_another_mediator_can_follow_one_with_a_conflict(office: CaseOffic
     await second.post(f"{path}/session", STATEMENT)
 
 
-async def test_who_took_part_in_a_case_does_not_judge_it(office: CaseOffice) -> None:
+async def test_officer_involved_in_a_case_cannot_decide_or_review_it(office: CaseOffice) -> None:
     """Officer 5 opened it, officer 4 wrote its allegations and left, and officer 6 published the result."""
     case = await Case.opened(office)
     await case.take(4, "investigator")
     await case.as_officer(4, "service")
     await case.take(1, "investigator")
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await office.days(15)
     assert (await case.take(5, "decider", expect=403))["code"] == "took_part"
@@ -171,7 +181,7 @@ async def test_who_took_part_in_a_case_does_not_judge_it(office: CaseOffice) -> 
     await case.take(2, "decider")
     await case.as_officer(2, "decision", DECISION)
     await case.as_officer(6, "publication", {"text": {"zh": "结果。"}})
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     assert (await case.take(6, "reviewer", expect=403))["code"] == "took_part"
     await case.take(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
@@ -182,7 +192,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
     case = await Case.opened(office)
     await case.decide(None, finding(1, adverse=False))
     assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.take(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     result = await case.publish("经复议，未违反公约。", by=3)
@@ -222,10 +232,10 @@ async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelle
 async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> None:
     """Apply the membership service's event that the unit withdrew before its cancellation."""
     async with office.database.begin() as tx:
-        await enter_effect(tx, case_id, Effect("moot", ended_by="withdrawn"))
+        await record_cancellation_effect(tx, case_id, Effect("moot", ended_by="withdrawn"))
 
 
-async def test_extensions_of_the_organ_have_a_longest_total_and_the_authority_reads_them(
+async def test_extensions_of_the_organ_are_limited_and_visible_to_the_authority(
     office: CaseOffice,
 ) -> None:
     case = await Case.opened(office)

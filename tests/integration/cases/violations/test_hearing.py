@@ -21,7 +21,7 @@ async def case(office: CaseOffice) -> Case:
     return case
 
 
-async def test_a_statement_does_not_end_the_terms_of_the_respondent(case: Case) -> None:
+async def test_partial_statement_does_not_end_the_response_period(case: Case) -> None:
     """Findings, decision and reconsideration must each wait until the deadline has passed."""
     stages: list[tuple[int, str, str, str, Any]] = [
         (1, "investigator", "response", "findings", FINDINGS),
@@ -42,13 +42,13 @@ async def test_a_statement_does_not_end_the_terms_of_the_respondent(case: Case) 
         await case.as_officer(officer, action, body)
 
 
-async def test_a_complete_statement_ends_the_term(case: Case) -> None:
+async def test_complete_statement_ends_the_response_period(case: Case) -> None:
     await case.do(case.unit, "response", {**STATEMENT, "complete": True})
     assert (await case.term("response"))[1] == "met"
     await case.as_officer(1, "findings", FINDINGS)
 
 
-async def test_a_statement_before_a_new_service_does_not_hide_later_silence(case: Case) -> None:
+async def test_earlier_statement_does_not_count_for_newly_served_allegations(case: Case) -> None:
     """The respondent answered the first allegations, but not the ones that were served after that."""
     await case.do(case.unit, "response")
     await case.office.days(1)
@@ -62,7 +62,7 @@ def later(day: str, days: int) -> str:
     return (date.fromisoformat(day) + timedelta(days=days)).isoformat()
 
 
-async def asked_for(case: Case, days: int, expect: int = 200) -> str:
+async def request_extension(case: Case, days: int, expect: int = 200) -> str:
     """Request an extension of ``days`` days as the respondent, and return the original deadline."""
     due_on, _ = await case.term("response")
     until = {"deadline": RESPONSE, "until": later(due_on, days)}
@@ -70,9 +70,9 @@ async def asked_for(case: Case, days: int, expect: int = 200) -> str:
     return due_on
 
 
-async def test_silence_of_the_organ_gives_the_respondent_the_time_it_asked_for(case: Case) -> None:
+async def test_unanswered_extension_request_counts_as_granted(case: Case) -> None:
     """While the request is unanswered, the organ cannot make findings at the original deadline."""
-    due_on = await asked_for(case, 14)
+    due_on = await request_extension(case, 14)
     await case.office.days(16)
     assert await case.term("response") == (later(due_on, 14), "running")
     assert (await case.as_officer(1, "findings", FINDINGS, expect=409))["code"] == "not_heard_yet"
@@ -80,9 +80,9 @@ async def test_silence_of_the_organ_gives_the_respondent_the_time_it_asked_for(c
     await case.as_officer(1, "findings", FINDINGS)
 
 
-async def test_a_refused_respondent_has_as_much_time_as_when_it_asked(case: Case) -> None:
+async def test_refused_extension_leaves_the_time_that_remained_at_the_request(case: Case) -> None:
     """The organ refuses at the original deadline. The respondent had 15 days left when it asked."""
-    due_on = await asked_for(case, 30)
+    due_on = await request_extension(case, 30)
     await case.office.days(14)
     refusal = {"text": "材料已齐。", "deadline": RESPONSE}
     await case.as_officer(1, "extension-refusal", refusal)
@@ -95,9 +95,9 @@ async def test_a_refused_respondent_has_as_much_time_as_when_it_asked(case: Case
     assert again["code"] == "done_before"
 
 
-async def test_the_organ_can_grant_a_part_of_the_time_within_the_longest_total(case: Case) -> None:
-    await asked_for(case, 31, expect=422)
-    due_on = await asked_for(case, 30)
+async def test_organ_can_grant_a_partial_extension_up_to_the_maximum(case: Case) -> None:
+    await request_extension(case, 31, expect=422)
+    due_on = await request_extension(case, 30)
 
     def grant(days: int) -> dict[str, str]:
         return {**STATEMENT, "deadline": RESPONSE, "until": later(due_on, days)}

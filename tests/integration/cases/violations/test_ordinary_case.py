@@ -11,7 +11,15 @@ from urllib.parse import unquote_plus
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.support.a_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.reader import main_of
@@ -30,7 +38,7 @@ OTHER_BUTTON = re.compile(r'<(?:a class="button(?![^>]*\?do=)|button(?! hidden))
 FIELD = re.compile(r'<(?:input(?! type="hidden")|select|textarea|button)[^>]* name="([^"]+)"')
 
 
-class Seen:
+class ControlRecorder:
     """Collects the buttons of each page at each step, and the fields of the forms that they open."""
 
     def __init__(self, pages: CasePages) -> None:
@@ -71,7 +79,7 @@ async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     office: CaseOffice, pages: CasePages
 ) -> None:
     """A member reports one breach. The case ends in a circular, which is not contested."""
-    seen = Seen(pages)
+    seen = ControlRecorder(pages)
     await seen.at("no report", "/v1/reports", "reporter", "opener")
     await seen.at("no case", "/v1/violation-cases", "respondent", "opener")
     allegations = [{**CONDUCT, "citation": "第十三条"}]
@@ -79,7 +87,7 @@ async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     report = f"/v1/reports/{(await office.unit(0).post('/v1/reports', body, expect=201))['id']}"
     await seen.at("report received", report, "reporter", "respondent", "opener")
     opening = {**STATEMENT, "allegations": [CONDUCT]}
-    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=ANY_VERSION)
     await seen.at("report opened", report, "reporter", "opener")
 
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
@@ -87,9 +95,9 @@ async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     for step, take in (
         ("taken on", lambda: case.take(1, "investigator")),
         ("served", lambda: case.as_officer(1, "service")),
-        ("answered", lambda: case.do(case.unit, "response", HEARD)),
+        ("answered", lambda: case.do(case.unit, "response", COMPLETE_RESPONSE)),
         ("findings made", lambda: case.as_officer(1, "findings", FINDINGS)),
-        ("heard", lambda: case.do(case.unit, "response", HEARD)),
+        ("heard", lambda: case.do(case.unit, "response", COMPLETE_RESPONSE)),
         ("before the decider", lambda: case.take(2, "decider")),
         ("decided", lambda: case.as_officer(2, "decision", DECISION)),
         ("published", case.publish),

@@ -11,8 +11,16 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
-from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import DECISION, FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
+from tests.support.a_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 from tests.support.case_office import CaseOffice
 
 pytestmark = pytest.mark.slow
@@ -30,18 +38,20 @@ async def complaint(office: CaseOffice, by: Caller, about: int = C, **more: Any)
 
 async def case_from(office: CaseOffice, report: str, *alleged: Any, about: int = C) -> Case:
     opening = {**STATEMENT, "allegations": alleged or [CONDUCT]}
-    opened = await office.officer(5).post(f"{report}/opening", opening, headers=LATEST)
+    opened = await office.officer(5).post(f"{report}/opening", opening, headers=ANY_VERSION)
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
     case.unit = office.unit(about)
     return case
 
 
-async def ruled(case: Case, *found: Any, answer: str = "说明。", **decision: Any) -> Any:
+async def decide_and_publish(
+    case: Case, *found: Any, answer: str = "说明。", **decision: Any
+) -> Any:
     """Run the case through to publication, with immediate responses from the company, and return the result."""
     await case.serve()
-    await case.do(case.unit, "response", {**HEARD, "text": answer})
+    await case.do(case.unit, "response", {**COMPLETE_RESPONSE, "text": answer})
     await case.as_officer(1, "findings", {**FINDINGS, "findings": found or [finding(1)]})
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.take(2, "decider")
     await case.as_officer(2, "decision", {**DECISION, **decision})
     return await case.publish()
@@ -67,7 +77,9 @@ async def to_do(caller: Caller) -> list[str]:
     return [due["title_zh"].split()[-1] for due in items if due["rule"] == "watched_day"]
 
 
-async def check(case: Case, by: Caller, line: int = 0, *, is_done: bool = True) -> None:
+async def review_watched_day(
+    case: Case, by: Caller, line: int = 0, *, is_done: bool = True
+) -> None:
     id = (await by.get(case.path))["watched_days"][line]["id"]
     await case.do(by, "review", {**STATEMENT, "watched_day": id, "is_done": is_done})
 
@@ -78,9 +90,9 @@ async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOff
     claims = [{**CONDUCT, "facts": f"第{number}项宣传。"} for number in range(1, 9)]
     case = await case_from(office, reports[0], *claims)
     joining = {**STATEMENT, "case_id": case.id}
-    await office.officer(5).post(f"{reports[1]}/joining", joining, headers=LATEST)
+    await office.officer(5).post(f"{reports[1]}/joining", joining, headers=ANY_VERSION)
     found = [finding(number, breach=number <= 4) for number in range(1, 9)]
-    result = await ruled(case, *found, findings=[finding(2, verified=False)])
+    result = await decide_and_publish(case, *found, findings=[finding(2, verified=False)])
     assert breaches(result) == [True, False, True, True, False, False, False, False]
     for place, report in enumerate(reports):
         assert await answers(office.unit(place), report) == ["breach"]
@@ -89,34 +101,36 @@ async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOff
 async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffice) -> None:
     """The Harbour Post must correct an article. It misses the deadline, and only its second attempt is accepted."""
     case, day = await Case.opened(office), await in_days(office, 8)
-    await ruled(case, text=f"报道失实。\n{day} correction")
+    await decide_and_publish(case, text=f"报道失实。\n{day} correction")
     assert await to_do(case.unit) == ["correction"]
-    await told(office, 9)
+    await advance_and_list_reminders(office, 9)
     news = await office.announced("cases.matter.updated.v1")
     assert [event["due_on"] for event in news].count(str(day)) == 3
     assert (await case.unit.get(case.path))["watched_days"][0]["status"] == "overdue"
     for is_good in (False, True):
-        await check(case, case.unit)
+        await review_watched_day(case, case.unit)
         assert await to_do(case.unit) == ["correction"]
-        await check(case, office.officer(2), is_done=is_good)
+        await review_watched_day(case, office.officer(2), is_done=is_good)
     assert await to_do(case.unit) == []
 
 
-async def test_one_of_two_clauses_is_a_breach_after_all(office: CaseOffice) -> None:
+async def test_reopened_case_finds_a_breach_of_one_of_two_clauses(office: CaseOffice) -> None:
     """Pine Pharma was cleared. The complainant cannot ask for a review, but an officer who agrees with it can
     reopen.
     """
     rival = office.unit(RIVAL)
     report = await complaint(office, rival)
     case = await case_from(office, report, *TWO_CLAUSES)
-    cleared = await ruled(case, finding(1, breach=False), finding(2, breach=False), measure=None)
+    cleared = await decide_and_publish(
+        case, finding(1, breach=False), finding(2, breach=False), measure=None
+    )
     assert (cleared["member_id"], breaches(cleared)) == (None, [False, False])
-    await case.do(rival, "reconsideration-request", HEARD, expect=404)
+    await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
     await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
     await case.take(3, "reviewer")
     upheld = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
     assert (await case.as_officer(3, "reconsideration", upheld, 409))["code"] == "not_heard_yet"
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", upheld)
     result = await case.publish(by=3)
     assert (result["member_id"], breaches(result)) == (office.units[C], [False, True])
@@ -130,7 +144,7 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
         report = await complaint(office, reader, site)
         case = await case_from(office, report, about=site)
         measure = "circular" if is_breach else None
-        result = await ruled(case, finding(1, breach=is_breach), measure=measure)
+        result = await decide_and_publish(case, finding(1, breach=is_breach), measure=measure)
         assert result["member_id"] == (office.units[site] if is_breach else None)
         assert await answers(reader, report) == ["breach" if is_breach else "cleared"]
     for site in sites:
@@ -149,8 +163,8 @@ async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOf
         await author.post(f"{report}/response", shown)
     case = await case_from(office, reports[employee])
     joining = {**STATEMENT, "case_id": case.id}
-    await office.officer(5).post(f"{reports[company]}/joining", joining, headers=LATEST)
-    await ruled(case)
+    await office.officer(5).post(f"{reports[company]}/joining", joining, headers=ANY_VERSION)
+    await decide_and_publish(case)
     for author, report in reports.items():
         assert await answers(author, report) == ["breach"]
     mails = await office.announced("cases.matter.reporter_addressed.v1")
@@ -164,9 +178,9 @@ async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
 ) -> None:
     """Maple Labs complains only to harm a rival, and becomes the respondent itself."""
     report = await complaint(office, office.unit(C), RIVAL)
-    await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=LATEST)
+    await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
     case = await Case.opened(office, source_id=report.rpartition("/")[2])
-    assert (await ruled(case))["member_id"] == office.units[C]
+    assert (await decide_and_publish(case))["member_id"] == office.units[C]
     named = {"text": {"zh": f"恶意举报{office.units[RIVAL]}。"}}
     assert (await case.as_officer(2, "addendum", named, 422))["code"] == "names_secret_unit"
 
@@ -178,31 +192,31 @@ async def test_one_report_leads_to_cases_against_a_firm_and_its_sister(office: C
     first = await case_from(office, report)
     second = await Case.opened(office, OTHER, source_id=report.rpartition("/")[2])
     second.unit = office.unit(OTHER)
-    results = [await ruled(case, answer=f"{day} controls") for case in (first, second)]
+    results = [await decide_and_publish(case, answer=f"{day} controls") for case in (first, second)]
     assert [one["member_id"] for one in results] == [office.units[C], office.units[OTHER]]
-    await check(first, office.officer(1))
+    await review_watched_day(first, office.officer(1))
     assert (await to_do(first.unit), await to_do(second.unit)) == ([], ["controls"])
     await second.unit.get(first.path, expect=404)
     assert await answers(rival, report) == ["breach"]
 
 
-async def test_a_withdrawn_complaint_clears_nobody(office: CaseOffice) -> None:
+async def test_withdrawn_complaint_does_not_clear_the_respondent(office: CaseOffice) -> None:
     """Two companies settle. The published result has no findings and names no unit."""
     report = await complaint(office, office.unit(RIVAL))
     case = await case_from(office, report)
     await case.serve()
-    await office.unit(RIVAL).post(f"{report}/withdrawal", STATEMENT, headers=LATEST)
+    await office.unit(RIVAL).post(f"{report}/withdrawal", STATEMENT, headers=ANY_VERSION)
     await case.as_officer(2, "discontinuance", {"text": "双方和解。"})
     result = await case.publish()
     assert (result["verdict"], result["findings"]) == ("discontinued", [])
     assert result["member_id"] is None
 
 
-async def test_two_audits_are_watched_long_after_the_case(office: CaseOffice) -> None:
+async def test_two_audits_stay_on_the_agenda_long_after_the_case(office: CaseOffice) -> None:
     """Northlight Medical is audited twice. It fails the first audit, which is rescheduled."""
     case, officer = await Case.opened(office), office.officer(2)
     first, second, again = [await in_days(office, days) for days in (90, 270, 150)]
-    await ruled(case, text=f"接受审计：\n1. {first} spring\n2. {second} autumn")
+    await decide_and_publish(case, text=f"接受审计：\n1. {first} spring\n2. {second} autumn")
     await office.execute("UPDATE test_clock SET advance = advance + interval '91 days'")
     id = (await officer.get(case.path))["watched_days"][0]["id"]
     failed = {"watched_day": id, "is_done": True, "text": f"审计未通过。\n{again} summer"}
@@ -214,8 +228,8 @@ async def test_two_audits_are_watched_long_after_the_case(office: CaseOffice) ->
 async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOffice) -> None:
     """Kestrel Domains appeals. The minutes name the panel, and one of them signs."""
     case = await Case.opened(office, allegations=TWO_CLAUSES)
-    await ruled(case, finding(1), finding(2))
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await decide_and_publish(case, finding(1), finding(2))
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     await case.take(3, "reviewer")
     await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
     partly = {**STATEMENT, "outcome": "replaced", "findings": [finding(1, breach=False)]}
@@ -237,8 +251,10 @@ async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> Non
     reports = [await complaint(office, customer) for customer in customers]
     case, officer = await case_from(office, reports[0]), office.officer(5)
     for report in reports[1:]:
-        await officer.post(f"{report}/joining", {**STATEMENT, "case_id": case.id}, headers=LATEST)
-    await ruled(case, answer=f"{await in_days(office, 30)} refund")
+        await officer.post(
+            f"{report}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
+        )
+    await decide_and_publish(case, answer=f"{await in_days(office, 30)} refund")
     assert await to_do(office.officer(1)) == ["refund"]
     for customer, report in zip(customers, reports, strict=True):
         assert await answers(customer, report) == ["breach"]

@@ -5,8 +5,8 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
-from tests.integration.cases.overview.test_morning_reminders import told
-from tests.support.a_case import FINDINGS, HEARD, LATEST, STATEMENT, C, Case
+from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
+from tests.support.a_case import ANY_VERSION, COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 
@@ -19,13 +19,13 @@ async def in_days(office: CaseOffice, days: int) -> str:
         return str(tx.today + timedelta(days=days))
 
 
-async def wait(case: Case, days: int, by: int = 1, expect: int = 200) -> Any:
+async def suspend(case: Case, days: int, by: int = 1, expect: int = 200) -> Any:
     until = await in_days(case.office, days)
     body = {"deadline": "violation.waiting", "until": until, "text": WHY}
     return await case.as_officer(by, "extension", body, expect)
 
 
-async def later(office: CaseOffice, days: int) -> None:
+async def advance_days(office: CaseOffice, days: int) -> None:
     await office.execute("UPDATE test_clock SET advance = advance + :span", span=timedelta(days))
     await office.run_timer("run_deadlines")
 
@@ -36,57 +36,66 @@ async def days_left(case: Case, word: str) -> int:
     return (date.fromisoformat(due_on) - date.fromisoformat(await in_days(case.office, 0))).days
 
 
-async def looks(caller: Any) -> list[tuple[str, bool]]:
+async def suspension_agenda_items(caller: Any) -> list[tuple[str, bool]]:
     items = (await caller.get("/v1/cases-agenda?days=366"))["items"]
     return [(one["due_on"], one["is_mine"]) for one in items if one["rule"] == "violation.waiting"]
 
 
-async def test_terms_stand_still_and_the_authority_reads_why(
+async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case, authority = await Case.opened(office), office.app.as_(*AUTHORITY)
     await case.serve()
-    await later(office, 5)
-    day = (await wait(case, 200))["waits_until"]
+    await advance_days(office, 5)
+    day = (await suspend(case, 200))["waits_until"]
     assert day == await in_days(office, 200)
     callers = office.officer(1), office.officer(2), authority, case.unit
-    assert [await looks(c) for c in callers] == [[(day, True)], [(day, False)], [(day, False)], []]
+    assert [await suspension_agenda_items(c) for c in callers] == [
+        [(day, True)],
+        [(day, False)],
+        [(day, False)],
+        [],
+    ]
     for who in (AUTHORITY, C):
         page = await pages.open(who, case.path)
         assert WHY in page
         assert "This case waits until" in page
     assert (await office.announced("cases.matter.updated.v1"))[-1]["due_on"] > day
 
-    await later(office, 200)
+    await advance_days(office, 200)
     assert (await days_left(case, "response"), await days_left(case, "investigation")) == (10, 85)
     assert (await case.unit.get(case.path))["waits_until"] is None
     actions = {entry["action"] for entry in await case.unit.pages(f"{case.path}/docket")}
     assert actions == {"service", "extension"}
-    assert await looks(office.officer(1)) == [(day, True)]
-    await later(office, 1)
-    assert await looks(office.officer(1)) == []
+    assert await suspension_agenda_items(office.officer(1)) == [(day, True)]
+    await advance_days(office, 1)
+    assert await suspension_agenda_items(office.officer(1)) == []
 
 
-async def test_a_wait_is_renewed_by_a_colleague_and_can_end_early(office: CaseOffice) -> None:
+async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
+    office: CaseOffice,
+) -> None:
     case = await Case.opened(office)
     for days in (-40_000, -1, 0):
-        assert (await wait(case, days, expect=409))["code"] == "deadline_not_running"
-    assert (await wait(case, 3650, expect=422))["latest_on"] == await in_days(office, 366)
-    await wait(case, 300)
+        assert (await suspend(case, days, expect=409))["code"] == "deadline_not_running"
+    assert (await suspend(case, 3650, expect=422))["latest_on"] == await in_days(office, 366)
+    await suspend(case, 300)
     await case.unit.get(case.path, expect=404)
     await case.serve()
     assert await days_left(case, "response") == 315
-    await later(office, 299)
-    assert (await wait(case, 100, expect=422))["code"] == "waits_too_long"
-    await wait(case, 100, by=2)
-    assert await looks(office.officer(1)) == [(await in_days(office, 100), True)]
-    await later(office, 30)
-    assert (await wait(case, 0, by=3))["waits_until"] is None
+    await advance_days(office, 299)
+    assert (await suspend(case, 100, expect=422))["code"] == "waits_too_long"
+    await suspend(case, 100, by=2)
+    assert await suspension_agenda_items(office.officer(1)) == [(await in_days(office, 100), True)]
+    await advance_days(office, 30)
+    assert (await suspend(case, 0, by=3))["waits_until"] is None
     assert (await days_left(case, "response"), await days_left(case, "investigation")) == (15, 90)
-    assert await looks(office.officer(1)) == []
+    assert await suspension_agenda_items(office.officer(1)) == []
 
 
-async def test_nothing_is_decided_or_erased_not_even_in_a_report(office: CaseOffice) -> None:
+async def test_suspension_blocks_decisions_and_erasures_including_in_joined_reports(
+    office: CaseOffice,
+) -> None:
     proof = await office.unit(0).post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     report = {
         "respondent": office.units[C],
@@ -97,16 +106,16 @@ async def test_nothing_is_decided_or_erased_not_even_in_a_report(office: CaseOff
     path = f"/v1/reports/{(await office.unit(0).post('/v1/reports', report, expect=201))['id']}"
     case = await Case.opened(office)
     await office.officer(5).post(
-        f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=LATEST
+        f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
     )
     await case.serve()
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.take(2, "decider")
     erasure, reason = f"/v1/documents/{proof['id']}/erasure", {"reason": "误传。"}
     await office.officer(3).post(erasure, reason)
-    waiting = await wait(case, 30, by=2)
+    waiting = await suspend(case, 30, by=2)
     assert {"decision", "discontinuance", "joining"}.isdisjoint(waiting["allowed_actions"])
     refused = [
         await case.as_officer(2, "decision", {**STATEMENT, "measure": None}, expect=409),
@@ -114,28 +123,30 @@ async def test_nothing_is_decided_or_erased_not_even_in_a_report(office: CaseOff
     ]
     assert [one["code"] for one in refused] == ["case_waits"] * 2
     assert WHY not in str(await office.unit(0).pages(f"{path}/docket"))
-    assert (await wait(case, 0, by=2))["next_action"] == "decision"
+    assert (await suspend(case, 0, by=2))["next_action"] == "decision"
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 
 
-async def test_a_decided_case_and_its_reconsideration_wait_too(office: CaseOffice) -> None:
+async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_case(
+    office: CaseOffice,
+) -> None:
     case = await Case.opened(office)
     await case.decide("circular")
-    await wait(case, 60)
+    await suspend(case, 60)
     refused = await case.as_officer(2, "publication", {"text": {"zh": "结果。"}}, expect=409)
     assert refused["code"] == "case_waits"
-    await later(office, 40)
-    await case.do(case.unit, "reconsideration-request", HEARD)
+    await advance_days(office, 40)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     assert await days_left(case, "investigation") == 20 + 90
     assert (await case.take(3, "reviewer"))["next_action"] is None
     confirmed = {**STATEMENT, "outcome": "confirmed"}
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
     # Day 1 reports the new activity, and the others remind of the end of the suspension.
-    assert await told(office, 21) == [1, 13, 17, 20]
+    assert await advance_and_list_reminders(office, 21) == [1, 13, 17, 20]
     await case.as_officer(3, "reconsideration", confirmed)
 
 
-async def test_a_unit_that_has_left_is_heard_however_long_its_case_waits(
+async def test_former_member_can_respond_however_long_its_case_is_suspended(
     office: CaseOffice,
 ) -> None:
     case, other = await Case.opened(office), await Case.opened(office, 1)
@@ -144,15 +155,15 @@ async def test_a_unit_that_has_left_is_heard_however_long_its_case_waits(
     for place in (C, 1):
         await office.end(office.units[place])
     for officer in (1, 2, 1):
-        await wait(case, 360, by=officer)
-        await later(office, 360)
+        await suspend(case, 360, by=officer)
+        await advance_days(office, 360)
     await office.unit(1).get(other.path, expect=404)
-    await case.do(case.unit, "response", HEARD)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(2, "discontinuance")
     await case.publish()
-    await later(office, 89)
+    await advance_days(office, 89)
     assert (await case.unit.get(case.path))["status"] == "published"
-    await later(office, 2)
+    await advance_days(office, 2)
     await case.unit.get(case.path, expect=404)
 
 
@@ -169,7 +180,7 @@ async def test_a_unit_that_has_left_reads_a_result_that_does_not_name_it(
     assert (result["verdict"], result["member_id"]) == ("discontinued", None)
 
 
-async def test_members_and_the_authority_read_how_a_case_was_handled_and_the_figures(
+async def test_members_and_the_authority_can_read_case_handling_and_statistics(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.opened(office)

@@ -16,7 +16,7 @@ from shared.db.roster_check import _ROSTER
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
-from tests.integration.deploy.backups.test_released_backups import FILES, reopened
+from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.suite import running
@@ -94,11 +94,11 @@ async def accede(world: World, count: int) -> None:
         await world.member(Who.LEGAL)
 
 
-async def test_a_backup_is_a_recorded_act_and_its_age_a_metric(
+async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
     """Until the first backup, the age is that of the oldest audit log entry."""
-    membership, *_ = await asyncio.to_thread(reopened, postgres, FILES[0])
+    membership, *_ = await asyncio.to_thread(restored_services, postgres, FILES[0])
     async with running(membership, MemoryBus(), parts={Part.API}) as app:
 
         async def days() -> int:

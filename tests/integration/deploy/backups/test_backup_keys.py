@@ -11,13 +11,19 @@ import pytest
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
-from deploy.oversight import make_key, public_half
+from deploy.oversight import generate_key, public_key_hex
 from deploy.postgres.server import EmbeddedPostgres
-from deploy.trial.suite import stored
+from deploy.trial.suite import open_data_folder
 from services.notifications.sealing import Keyring
-from tests.integration.deploy.backups.test_released_backups import FILES, reopened
-from tests.integration.deploy.backups.test_restore import COUNT, NAMES, restore, use, value
-from tests.support.packing import packed_again
+from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
+from tests.integration.deploy.backups.test_restore import (
+    COUNT,
+    NAMES,
+    query_int,
+    restore,
+    set_database_urls,
+)
+from tests.support.packing import repack_zip
 from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow
@@ -29,7 +35,7 @@ EXAMPLE = FILES[0]
 @pytest.fixture
 def keys(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, str]:
     """The keys of a deployment, set as environment variables for the command."""
-    public = public_half(make_key(tmp_path / "authority.pem"))
+    public = public_key_hex(generate_key(tmp_path / "authority.pem"))
     values = dict(
         zip(SETTINGS, (public, secrets.token_hex(32), secrets.token_hex(32)), strict=True)
     )
@@ -44,11 +50,13 @@ def backup(file: Path, *options: str) -> Result:
     return made
 
 
-def test_other_keys_are_noticed_before_anything_is_restored(
+def test_key_mismatch_is_detected_before_anything_is_restored(
     postgres: TestPostgres, keys: dict[str, str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    full = reopened(postgres, EXAMPLE)
-    use(monkeypatch, {s.name: s.settings.database_url.get_secret_value() for s in full})
+    full = restored_services(postgres, EXAMPLE)
+    set_database_urls(
+        monkeypatch, {s.name: s.settings.database_url.get_secret_value() for s in full}
+    )
     file = tmp_path / "gongyue.zip"
     shown = backup(file).output
     assert all(name in shown for name in SETTINGS)
@@ -58,14 +66,14 @@ def test_other_keys_are_noticed_before_anything_is_restored(
         )
     assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
     empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
-    use(monkeypatch, empty)
+    set_database_urls(monkeypatch, empty)
     for name in SETTINGS[1:]:
         with monkeypatch.context() as changed:
             changed.setenv(name, secrets.token_hex(32))
             refused = restore(file)
         assert refused.exit_code == 1
         assert f"The backup was made with another value of {name}, so nothing" in refused.output
-    assert {value(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT) for url in empty.values()} == {0}
     for name in SETTINGS:  # Rotate the keys: the old key is still listed after the new one.
         monkeypatch.setenv(name, f"{secrets.token_hex(32)},{keys[name]}")
     with monkeypatch.context() as changed:
@@ -80,30 +88,30 @@ def test_other_keys_are_noticed_before_anything_is_restored(
 
 @pytest.mark.parametrize("later", ["", "5f" * 32])
 @pytest.mark.usefixtures("keys")
-def test_a_backup_without_the_key_of_the_authority_asks_for_none(
+def test_backup_made_without_an_authority_key_is_restored_without_one(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, later: str
 ) -> None:
     monkeypatch.setenv("CASES_AUTHORITY_KEY", "")
     empty = [{name: postgres.clone("empty", lambda _url: None) for name in NAMES} for _ in "ab"]
-    use(monkeypatch, empty[0])
+    set_database_urls(monkeypatch, empty[0])
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
     assert "CASES_AUTHORITY_KEY" not in backup(tmp_path / "gongyue.zip").output
-    use(monkeypatch, empty[1])
+    set_database_urls(monkeypatch, empty[1])
     monkeypatch.setenv("CASES_AUTHORITY_KEY", later)
     restored = restore(tmp_path / "gongyue.zip")
     assert (restored.exit_code, "CASES_AUTHORITY_KEY" in restored.output) == (0, False)
 
 
 @pytest.mark.usefixtures("keys")
-def test_webhook_secrets_of_a_released_backup_show_other_keys(
+def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
-    use(monkeypatch, empty)
+    set_database_urls(monkeypatch, empty)
     refused = restore(EXAMPLE)
     assert refused.exit_code == 1
     assert "opens none of the stored webhook secrets" in refused.output
-    assert {value(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT) for url in empty.values()} == {0}
     assert restore(EXAMPLE, "--other-keys").exit_code == 0
 
 
@@ -112,13 +120,13 @@ def test_production_refuses_a_backup_whose_clock_was_advanced(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
-    use(monkeypatch, empty)
+    set_database_urls(monkeypatch, empty)
     monkeypatch.setenv("GONGYUE_ENVIRONMENT", "production")
     for name in ("PUBLIC_URL", "ISSUER", "JWKS_URL"):
         monkeypatch.setenv(f"GONGYUE_{name}", "https://gongyue.association.cn")
     monkeypatch.setenv("GONGYUE_BROKER_URL", "amqp://services:secret@rabbitmq/gongyue")
     assert "was used with GONGYUE_TEST_CLOCK" in restore(EXAMPLE, "--other-keys").output
-    assert {value(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT) for url in empty.values()} == {0}
     monkeypatch.delenv("CASES_RECEIPT_KEY")
     assert "Nothing was done: CASES_RECEIPT_KEY is needed" in restore(EXAMPLE).output
 
@@ -133,7 +141,7 @@ def folders(tmp_path: Path) -> Iterator[list[Path]]:
             subprocess.run(["rm", "-rf", (folder / "postgres").resolve()], check=True)
 
 
-def test_the_data_of_gongyue_up_are_saved_while_it_runs_and_when_it_does_not(
+def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
     folders: list[Path], tmp_path: Path
 ) -> None:
     first, second = folders
@@ -160,8 +168,8 @@ def test_the_data_of_gongyue_up_are_saved_while_it_runs_and_when_it_does_not(
     (second / "keys").mkdir(parents=True)
     for file in (first / "keys").iterdir():
         (second / "keys" / file.name).write_bytes(file.read_bytes())
-    again = packed_again(running, tmp_path / "again.zip", "备份/", "\\")
+    again = repack_zip(running, tmp_path / "again.zip", "备份/", "\\")
     assert restore(again, "--data", str(second)).exit_code == 0
-    with stored(second) as services:
+    with open_data_folder(second) as services:
         url = next(s for s in services if s.name == "membership").settings.database_url
-        assert value(url.get_secret_value(), "SELECT count(*) FROM members") == 61
+        assert query_int(url.get_secret_value(), "SELECT count(*) FROM members") == 61

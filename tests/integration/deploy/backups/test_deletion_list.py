@@ -15,27 +15,27 @@ import asyncssh
 import pytest
 from typer.testing import CliRunner
 
-from deploy.backups.backup_file import REVISIONS, day_of, older_than
+from deploy.backups.backup_file import REVISIONS, backup_date, older_than
 from deploy.backups.deletion_list import LIST, add, lines_in, read
 from deploy.cli import app
 from deploy.small import deletions
-from deploy.small.place import Place
+from deploy.small.place import SftpFolder
 from deploy.small.system import Stop
 from shared.kernel.ids import new_id
 from tests.integration.deploy.backups.test_restore import (
     COUNT,
     FILE,
     Urls,
-    empty,
-    full,
+    empty_databases,
+    populated_databases,
+    query_int,
     restore,
-    value,
 )
 from tests.integration.deploy.docker.test_databases import execute
 
 pytestmark = pytest.mark.slow
 
-__all__ = ["empty", "full"]
+__all__ = ["empty_databases", "populated_databases"]
 
 EMPTIED = "SELECT count(*) FROM particulars WHERE contact_email = ''"
 
@@ -50,10 +50,10 @@ def gongyue(*arguments: object) -> str:
     return done.output
 
 
-def test_a_backup_adds_to_the_list_and_no_deletion_is_repeated_twice(
-    full: Urls, tmp_path: Path
+def test_backup_appends_to_the_deletion_list_and_deletions_are_replayed_once(
+    populated_databases: Urls, tmp_path: Path
 ) -> None:
-    url, file, earlier = full["membership"], tmp_path / LIST, a_line()
+    url, file, earlier = populated_databases["membership"], tmp_path / LIST, a_line()
     file.write_bytes(f"{earlier}\r\n\r\n".encode("utf-8-sig"))
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute(url, f"INSERT INTO deletions {first}")
@@ -65,17 +65,17 @@ def test_a_backup_adds_to_the_list_and_no_deletion_is_repeated_twice(
     kinds = [json.loads(one)["kind"] for one in lines_in(file) if one]
     assert kinds == ["application", "contact", "mandate"]
     assert "repeated: 1" in gongyue("repeat-deletions", file)
-    assert value(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
+    assert query_int(url, EMPTIED) == 0, "after a restoration, this version can be another contact"
     execute(url, "DELETE FROM deletions WHERE kind <> 'application'")
     assert "repeated: 1" in gongyue("repeat-deletions", file)
-    assert value(url, EMPTIED) == 1
-    assert value(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
+    assert query_int(url, EMPTIED) == 1
+    assert query_int(url, "SELECT count(*) FROM deletions WHERE deleted_at IS NULL") == 1
 
 
-def test_a_register_version_that_is_reused_after_a_restore_names_no_other_contact(
-    full: Urls, tmp_path: Path
+def test_register_version_reused_after_a_restore_does_not_delete_another_contact(
+    populated_databases: Urls, tmp_path: Path
 ) -> None:
-    url, file = full["membership"], tmp_path / LIST
+    url, file = populated_databases["membership"], tmp_path / LIST
     first = "SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
     execute(url, f"INSERT INTO deletions {first}")
     listed = "(member_id, entered_version) IN (SELECT id, version FROM deletions)"
@@ -86,30 +86,30 @@ def test_a_register_version_that_is_reused_after_a_restore_names_no_other_contac
 
     execute(url, come_back)
     assert "repeated: 1" in gongyue("repeat-deletions", file)
-    assert value(url, EMPTIED) == 1, "although the database lists this version as deleted"
+    assert query_int(url, EMPTIED) == 1, "although the database lists this version as deleted"
 
     execute(url, come_back)
     execute(url, "DELETE FROM deletions")
     file.write_text(json.dumps(line | {"entered_at": "2020-01-01T00:00:00Z"}))
     assert "repeated: 0" in gongyue("repeat-deletions", file)
-    assert value(url, EMPTIED) == 0, "this version was entered at another time"
+    assert query_int(url, EMPTIED) == 0, "this version was entered at another time"
 
 
-def test_a_damaged_list_stops_a_restoration_and_a_missing_one_is_named(
-    empty: Urls, tmp_path: Path
+def test_damaged_list_aborts_a_restore_and_a_missing_list_is_reported(
+    empty_databases: Urls, tmp_path: Path
 ) -> None:
     file = copyfile(FILE, tmp_path / "old.zip")
     (tmp_path / LIST).write_text(f"{a_line()}\n{a_line()[:30]}")
     refused = restore(file)
     assert refused.exit_code == 1
     assert f"Nothing was done: line 2 of {LIST} is damaged" in refused.output
-    assert value(empty["membership"], COUNT) == 0
+    assert query_int(empty_databases["membership"], COUNT) == 0
     (tmp_path / LIST).unlink()
     assert f"No {LIST} lies beside the backup" in gongyue("restore", file)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_list_from_windows_is_read_and_a_backup_completes_one_that_was_cut_off(
+def test_truncated_list_in_a_windows_encoding_is_read_and_completed(
     encoding: str, tmp_path: Path
 ) -> None:
     file, first, second = tmp_path / LIST, a_line(), a_line()
@@ -124,15 +124,15 @@ def a_zip(file: Path, day: date, entry: str = REVISIONS) -> Path:
     return file
 
 
-def test_a_clock_that_jumps_ahead_leaves_the_last_three_backups(tmp_path: Path) -> None:
+def test_last_three_backups_are_retained_if_the_clock_jumps_ahead(tmp_path: Path) -> None:
     made = [a_zip(tmp_path / f"{9 - day}.zip", date(2026, 5, day)) for day in (1, 2, 3)]
     assert older_than(30, a_zip(tmp_path / "new.zip", date(2099, 1, 1))) == made[:1]
 
 
-@pytest.mark.usefixtures("full")
-def test_only_old_backups_go_and_only_after_a_new_one_was_made(tmp_path: Path) -> None:
+@pytest.mark.usefixtures("populated_databases")
+def test_only_old_backups_are_deleted_and_only_after_a_successful_backup(tmp_path: Path) -> None:
     gongyue("backup", tmp_path / "first.zip")
-    today = day_of(tmp_path / "first.zip")
+    today = backup_date(tmp_path / "first.zip")
     assert today is not None
     for name, entry, days in (
         ("old", REVISIONS, 30),
@@ -147,62 +147,64 @@ def test_only_old_backups_go_and_only_after_a_new_one_was_made(tmp_path: Path) -
     assert {file.stem for file in tmp_path.iterdir()} == {"first", "new", "young", "photos"}
 
 
-class _Keeper(asyncssh.SSHServer):
+class _NoAuthServer(asyncssh.SSHServer):
     def begin_auth(self, username: str) -> bool:
         return False
 
 
 @pytest.fixture
-async def place(tmp_path: Path) -> AsyncIterator[Place]:
+async def offsite_storage(tmp_path: Path) -> AsyncIterator[SftpFolder]:
     """Off-site storage on an SFTP server whose root is the folder ``away``."""
     key = asyncssh.generate_private_key("ssh-ed25519")
     (tmp_path / "away").mkdir()
     files = partial(asyncssh.SFTPServer, chroot=bytes(tmp_path / "away"))
     async with asyncssh.listen(
-        "127.0.0.1", 0, server_factory=_Keeper, server_host_keys=[key], sftp_factory=files
+        "127.0.0.1", 0, server_factory=_NoAuthServer, server_host_keys=[key], sftp_factory=files
     ) as server:
         port, public = str(server.get_port()), key.export_public_key().decode()
-        yield Place("127.0.0.1", port, public, "keeper", "secret", "/")
+        yield SftpFolder("127.0.0.1", port, public, "keeper", "secret", "/")
 
 
-async def test_a_new_server_finds_the_lists_of_those_before_it(
-    place: Place, tmp_path: Path
+async def test_new_server_collects_the_deletion_lists_of_previous_servers(
+    offsite_storage: SftpFolder, tmp_path: Path
 ) -> None:
     lines = [a_line() for _ in range(3)]
     for mark, line in zip(("aaaaaa", "bbbbbb", "aaaaaa"), lines, strict=True):
         add(tmp_path / mark, [line])
         for _night in range(2):
-            await asyncio.to_thread(deletions.send, tmp_path / mark, place, mark)
-    there = await asyncio.to_thread(place.sizes)
+            await asyncio.to_thread(deletions.send, tmp_path / mark, offsite_storage, mark)
+    there = await asyncio.to_thread(offsite_storage.sizes)
     assert there.keys() - {".", ".."} == {"deletions-aaaaaa-2.jsonl", "deletions-bbbbbb-1.jsonl"}
-    await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+    await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
     assert sorted(lines_in(tmp_path / "new")) == lines
 
 
-async def test_a_list_that_was_cut_off_gives_what_it_has_and_is_sent_again(
-    place: Place, tmp_path: Path
+async def test_truncated_remote_list_is_read_partially_and_uploaded_again(
+    offsite_storage: SftpFolder, tmp_path: Path
 ) -> None:
     lines = {mark: [a_line(), a_line()] for mark in ("aaaaaa", "bbbbbb")}
     for mark, (whole, cut) in lines.items():
         add(tmp_path / mark, [whole, cut])
         (tmp_path / "away" / f"deletions-{mark}-2.jsonl").write_text(f"{whole}\n{cut[:30]}")
     with pytest.raises(Stop, match="line 2 of deletions-"):
-        await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+        await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
     assert sorted(lines_in(tmp_path / "new")) == [whole for whole, _ in lines.values()]
     for mark in lines:
-        await asyncio.to_thread(deletions.send, tmp_path / mark, place, mark)
-    await asyncio.to_thread(deletions.gather, tmp_path / "new", place)
+        await asyncio.to_thread(deletions.send, tmp_path / mark, offsite_storage, mark)
+    await asyncio.to_thread(deletions.merge_remote_lists, tmp_path / "new", offsite_storage)
     assert len(read(tmp_path / "new")) == 4
 
 
-async def test_a_place_in_the_home_folder_works_beside_a_name_in_gbk(
-    place: Place, tmp_path: Path
+async def test_offsite_storage_supports_the_home_folder_and_gbk_file_names(
+    offsite_storage: SftpFolder, tmp_path: Path
 ) -> None:
-    home, place = tmp_path / "away", replace(place, folder="~/backups")
-    await asyncio.to_thread(place.try_out)
+    home, offsite_storage = tmp_path / "away", replace(offsite_storage, folder="~/backups")
+    await asyncio.to_thread(offsite_storage.try_out)
     assert [one.name for one in home.iterdir()] == ["backups"]
     (home / "backups" / os.fsdecode("说明.txt".encode("gbk"))).touch()
-    await asyncio.to_thread(place.try_out)
+    await asyncio.to_thread(offsite_storage.try_out)
     (home / "~/backups").mkdir(parents=True)
     (home / "~/backups/earlier").touch()
-    assert "earlier" in await asyncio.to_thread(place.sizes), "the folder of an earlier release"
+    assert "earlier" in await asyncio.to_thread(offsite_storage.sizes), (
+        "the folder of an earlier release"
+    )

@@ -29,8 +29,8 @@ from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres, connected
-from tests.support.proposal_requests import a_draft
+from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.proposal_requests import proposal_body
 from tests.support.releases import RELEASED
 from tests.support.suite import SUITE
 from tests.support.world import Who, World, running_world
@@ -47,7 +47,7 @@ OFFICERS = (
     *(Who.SECRETARY, Who.REGISTRAR, Who.CASE_OFFICER),
     *(Who.MEDIATOR, Who.AUTHORITY, Who.OPERATOR),
 )
-MOST = 3
+MAX_ITEMS = 3
 """Number of items per list that are also fetched individually."""
 
 BREAKS = {  # SQL that damages the membership database
@@ -62,7 +62,7 @@ Rows = Counter[tuple[bytes | None, ...]]
 each_file = pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 
 
-def reopened(postgres: TestPostgres, file: Path) -> list[Service]:
+def restored_services(postgres: TestPostgres, file: Path) -> list[Service]:
     """Return all services, each with a new database that is restored from ``file`` and migrated."""
     suite = SUITE.model_copy(update={"issuer": OWN_ISSUER})
 
@@ -106,13 +106,13 @@ def width_of(copied: bytes) -> int:
     return int.from_bytes(copied[COPY_HEADER_BYTES:][:2], signed=True)
 
 
-async def lost_from(file: Path, service: Service) -> list[str]:
+async def tables_with_lost_data(file: Path, service: Service) -> list[str]:
     """Return the tables of ``service`` that are missing a row or value of the backup ``file``."""
     lost = []
     with ZipFile(file) as archive:
         names = [name for name in archive.namelist() if name.startswith(f"{service.name}/")]
         assert names
-        async with connected(service.settings.database_url.get_secret_value()) as db:
+        async with raw_connection(service.settings.database_url.get_secret_value()) as db:
             for table in (name.partition("/")[2] for name in names):
                 saved, found = archive.read(f"{service.name}/{table}"), BytesIO()
                 if await db.fetchval("SELECT to_regclass($1) IS NOT NULL", table):
@@ -127,16 +127,16 @@ async def lost_from(file: Path, service: Service) -> list[str]:
 @each_file
 async def test_no_value_of_a_released_backup_is_lost(file: Path, postgres: TestPostgres) -> None:
     """If a migration moves or converts a table's rows, add a separate comparison for that table here."""
-    for service in await asyncio.to_thread(reopened, postgres, file):
-        assert await lost_from(file, service) == [], service.name
+    for service in await asyncio.to_thread(restored_services, postgres, file):
+        assert await tables_with_lost_data(file, service) == [], service.name
 
 
 @pytest.mark.parametrize("planted", BREAKS)
-async def test_a_lost_value_is_noticed(planted: str, postgres: TestPostgres) -> None:
-    membership, *_ = await asyncio.to_thread(reopened, postgres, FILES[0])
-    async with connected(membership.settings.database_url.get_secret_value()) as db:
+async def test_comparison_detects_lost_data(planted: str, postgres: TestPostgres) -> None:
+    membership, *_ = await asyncio.to_thread(restored_services, postgres, FILES[0])
+    async with raw_connection(membership.settings.database_url.get_secret_value()) as db:
         await db.execute(BREAKS[planted])
-    assert len(await lost_from(FILES[0], membership)) == 1
+    assert len(await tables_with_lost_data(FILES[0], membership)) == 1
 
 
 async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
@@ -160,7 +160,7 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
             if answer.status_code == 404:
                 continue
             shown = answer.json() if answer.headers["content-type"] == "application/json" else {}
-            for item in shown.get("items", ())[:MOST]:
+            for item in shown.get("items", ())[:MAX_ITEMS]:
                 if "url" in item:
                     await reader.get(path_of(item))
             if shown.get("items") != []:
@@ -170,7 +170,7 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
     return refused
 
 
-class Saved:
+class BackupContents:
     """The contents of a backup file."""
 
     def __init__(self, file: Path) -> None:
@@ -194,7 +194,9 @@ class Saved:
         return found[1].decode()
 
 
-async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) -> None:
+async def assert_api_matches_backup(
+    world: World, saved: BackupContents, unit: Caller, member: str
+) -> None:
     """Assert that the data returned by the API matches the backup."""
     officer, authority = world.as_(Who.SECRETARY), world.as_(Who.AUTHORITY)
     register = await officer.get("/v1/register")
@@ -221,24 +223,24 @@ async def check_the_past(world: World, saved: Saved, unit: Caller, member: str) 
         assert holds, lines
 
 
-async def places_of_events(world: World, service: str) -> list[int]:
+async def event_positions(world: World, service: str) -> list[int]:
     """Return the positions of all events in the outbox. A replay uses the same positions."""
     async with world.database(service).read() as db:
         rows = await db.rows(text("SELECT position FROM outgoing_events ORDER BY position"))
     return [row.position for row in rows]
 
 
-async def go_on(world: World, unit: Caller) -> None:
+async def write_to_each_service(world: World, unit: Caller) -> None:
     """Write to each service, using a member from the backup and a newly joined member.
 
     Assert that the new events are positioned after those of the backup.
     """
-    before = {name: await places_of_events(world, name) for name in world.apps}
+    before = {name: await event_positions(world, name) for name in world.apps}
     newcomer = await world.member(Who.LEGAL)
     await world.roster()
     dispute = {"parties": [newcomer], "text": "对方未经许可使用我单位的数据。"}
     await unit.post("/v1/disputes", dispute, expect=201)
-    await unit.post("/v1/proposals", await a_draft(world), expect=201)
+    await unit.post("/v1/proposals", await proposal_body(world), expect=201)
     circular = await world.circular("issue")
     for member in (unit, world.caller(Who.LEGAL, member=newcomer)):
 
@@ -248,36 +250,36 @@ async def go_on(world: World, unit: Caller) -> None:
 
         await eventually(has_it)
     for name, places in before.items():
-        after = await places_of_events(world, name)
+        after = await event_positions(world, name)
         assert [place for place in after if place <= places[-1]] == places, name
 
 
 @asynccontextmanager
-async def running_again(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
+async def running_from_backup(postgres: TestPostgres, file: Path) -> AsyncIterator[World]:
     """Restore the backup ``file`` and run all services on it, with the token issuer that it was created with."""
-    restored = await asyncio.to_thread(reopened, postgres, file)
+    restored = await asyncio.to_thread(restored_services, postgres, file)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
     async with running_world(restored, parts=NO_WEBHOOKS, issuer=issuer) as world:
         yield world
 
 
 @each_file
-async def test_a_released_association_is_read_and_goes_on(
+async def test_restored_released_backup_can_be_read_and_written(
     file: Path, postgres: TestPostgres
 ) -> None:
-    saved = Saved(file)
+    saved = BackupContents(file)
     member = saved.unit_with_webhooks()
-    async with running_again(postgres, file) as world:
+    async with running_from_backup(postgres, file) as world:
         unit = world.caller(f"dev:{member}", member=member)
-        await check_the_past(world, saved, unit, member)
+        await assert_api_matches_backup(world, saved, unit, member)
         refused = await read_everything(world, [*map(world.as_, OFFICERS), unit])
         # The convention was imported, so there is no founding, and the association has no public log.
         assert refused <= {"/v1/founding", "/v1/log", "/v1/officers/self"}
-        await go_on(world, unit)
+        await write_to_each_service(world, unit)
 
 
-async def test_rows_that_the_code_cannot_read_are_noticed(postgres: TestPostgres) -> None:
-    async with running_again(postgres, FILES[0]) as world:
+async def test_read_check_detects_unreadable_rows(postgres: TestPostgres) -> None:
+    async with running_from_backup(postgres, FILES[0]) as world:
         async with world.database("membership").begin() as tx:
             await tx.run(text("UPDATE applications SET particulars = '5'"))
         with pytest.raises(AssertionError, match="/v1/applications"):

@@ -16,10 +16,10 @@ from typer.testing import CliRunner, Result
 
 from deploy.cli import app
 from deploy.declared import services
-from tests.integration.deploy.backups.test_released_backups import FILES, reopened
+from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.integration.deploy.docker.test_databases import check_protection, execute
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres, connected
+from tests.support.postgres import TestPostgres, raw_connection
 
 pytestmark = pytest.mark.slow
 
@@ -32,25 +32,25 @@ COUNT = (
 Urls = dict[str, str]
 
 
-def use(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
+def set_database_urls(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
     for name, url in urls.items():
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
 
 
 @pytest.fixture
-def empty(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
+def empty_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
     """Configure empty databases for the command and return their URLs."""
     urls = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
-    use(monkeypatch, urls)
+    set_database_urls(monkeypatch, urls)
     return urls
 
 
 @pytest.fixture
-def full(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
+def populated_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
     """Configure databases restored from a backup for the command and return their URLs."""
-    restored = reopened(postgres, FILE)
+    restored = restored_services(postgres, FILE)
     urls = {s.name: s.settings.database_url.get_secret_value() for s in restored}
-    use(monkeypatch, urls)
+    set_database_urls(monkeypatch, urls)
     return urls
 
 
@@ -58,27 +58,29 @@ def restore(file: Path, *options: str) -> Result:
     return CliRunner().invoke(app, ["restore", str(file), *options])
 
 
-def value(url: str, query: str) -> int:
+def query_int(url: str, query: str) -> int:
     """Run ``query`` and return its single integer result."""
 
     async def read() -> int:
-        async with connected(url) as db:
+        async with raw_connection(url) as db:
             return int(await db.fetchval(query))
 
     return asyncio.run(read())
 
 
 @pytest.fixture
-def missing(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+def missing_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     """Configure URLs whose roles and databases do not exist."""
     names = {name: f"{name}_{secrets.token_hex(4)}" for name in NAMES}
-    use(monkeypatch, {name: postgres.server.url(own, own) for name, own in names.items()})
+    set_database_urls(
+        monkeypatch, {name: postgres.server.url(own, own) for name, own in names.items()}
+    )
     yield
     postgres.server.drop_databases(list(names.values()))
 
 
-@pytest.mark.usefixtures("missing")
-def test_an_administrator_needs_no_databases_and_gets_a_protected_history(
+@pytest.mark.usefixtures("missing_databases")
+def test_restore_as_administrator_creates_databases_with_protected_history(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     without = restore(FILE)
@@ -95,38 +97,47 @@ def test_an_administrator_needs_no_databases_and_gets_a_protected_history(
     assert "is not empty. Restore into new databases" in again.output
 
 
-def test_a_restoration_names_who_is_an_officer_again(
-    postgres: TestPostgres, full: Urls, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+def test_restore_lists_the_officers_who_have_roles(
+    postgres: TestPostgres,
+    populated_databases: Urls,
+    monkeypatch: pytest.MonkeyPatch,
+    tmp_path: Path,
 ) -> None:
     execute(
-        full["membership"],
+        populated_databases["membership"],
         """
         INSERT INTO officers (id, subject, name, account, roles, version)
         VALUES ('1', 'i li', '李敏', 'li@a.cn', '{secretary}', 1), ('2', 'i he', '何平', 'he@a.cn', '{}', 2)
         """,
     )
     assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
-    use(monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES})
+    set_database_urls(
+        monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    )
     text = restore(tmp_path / "new.zip").output
     assert "李敏 <li@a.cn>: secretary" in text
     assert "何平" not in text
 
 
-def test_a_repetition_restores_only_what_is_missing(postgres: TestPostgres, empty: Urls) -> None:
-    as_administrator = postgres.server.url(empty["amendments"].split("?")[0].rpartition("/")[2])
+def test_repeated_restore_only_restores_the_remaining_databases(
+    postgres: TestPostgres, empty_databases: Urls
+) -> None:
+    as_administrator = postgres.server.url(
+        empty_databases["amendments"].split("?")[0].rpartition("/")[2]
+    )
     execute(as_administrator, "ALTER SCHEMA public OWNER TO postgres")
     failed = restore(FILE)
     assert failed.exit_code == 1
     assert "The restoration of amendments failed, and its database is still empty" in failed.output
     assert "Restored: " in failed.output
-    assert value(empty["amendments"], COUNT) == 0
+    assert query_int(empty_databases["amendments"], COUNT) == 0
     execute(as_administrator, "ALTER SCHEMA public OWNER TO tester")
     assert restore(FILE).exit_code == 0
-    assert value(empty["amendments"], "SELECT count(*) FROM proposals") == 3
-    assert value(empty["membership"], "SELECT count(*) FROM members") == 61
+    assert query_int(empty_databases["amendments"], "SELECT count(*) FROM proposals") == 3
+    assert query_int(empty_databases["membership"], "SELECT count(*) FROM members") == 61
 
 
-def damaged(kind: str, folder: Path) -> Path:
+def invalid_backup(kind: str, folder: Path) -> Path:
     """Return a backup file that cannot be restored, for the reason given by ``kind``."""
     file, content = folder / "damaged.zip", bytearray(FILE.read_bytes())
     if kind == "incomplete":
@@ -156,16 +167,16 @@ def damaged(kind: str, folder: Path) -> Path:
     ],
 )
 def test_a_file_that_cannot_be_restored_changes_nothing(
-    kind: str, sentence: str, empty: Urls, tmp_path: Path
+    kind: str, sentence: str, empty_databases: Urls, tmp_path: Path
 ) -> None:
-    refused = restore(damaged(kind, tmp_path))
+    refused = restore(invalid_backup(kind, tmp_path))
     assert refused.exit_code == 1
     assert sentence in refused.output
-    assert {value(url, COUNT) for url in empty.values()} == {0}
+    assert {query_int(url, COUNT) for url in empty_databases.values()} == {0}
 
 
-@pytest.mark.usefixtures("full")
-def test_a_backup_overwrites_no_file_and_a_full_disk_leaves_none(tmp_path: Path) -> None:
+@pytest.mark.usefixtures("populated_databases")
+def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Path) -> None:
     file = tmp_path / "gongyue.zip"
 
     def fill_disk() -> None:
@@ -193,19 +204,23 @@ def test_a_backup_overwrites_no_file_and_a_full_disk_leaves_none(tmp_path: Path)
     assert file.read_bytes() == saved
 
 
-def test_a_backup_says_if_only_a_later_release_can_restore_it(full: Urls, tmp_path: Path) -> None:
+def test_backup_warns_if_only_a_later_release_can_restore_it(
+    populated_databases: Urls, tmp_path: Path
+) -> None:
     text = "A later release has migrated these databases"
     ours, later = tmp_path / "ours.zip", tmp_path / "later.zip"
     assert text not in CliRunner().invoke(app, ["backup", str(ours)]).output
-    execute(full["cases"], "UPDATE alembic_version SET version_num = '9999'")
+    execute(populated_databases["cases"], "UPDATE alembic_version SET version_num = '9999'")
     saved = CliRunner().invoke(app, ["backup", str(later)])
     assert saved.exit_code == 0
     assert text in saved.output
 
 
-async def test_an_interrupted_backup_leaves_no_file(full: Urls, tmp_path: Path) -> None:
+async def test_an_interrupted_backup_leaves_no_file(
+    populated_databases: Urls, tmp_path: Path
+) -> None:
     file = tmp_path / "gongyue.zip"
-    async with connected(full["cases"]) as db, db.transaction():
+    async with raw_connection(populated_databases["cases"]) as db, db.transaction():
         await db.execute("LOCK TABLE outgoing_events")  # blocks the backup
         command = [sys.executable, "-m", "deploy.cli", "backup", str(file)]
         process = await asyncio.create_subprocess_exec(*command, stderr=subprocess.DEVNULL)

@@ -19,7 +19,7 @@ from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
-from tests.support.office import migrated
+from tests.support.office import migrated_service
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.suite import RunningApp, running
@@ -29,7 +29,7 @@ from tests.support.topology import fresh_topology
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 
 RIGHTS = "/api/topic-permissions/%2F/notifications"
-NOWHERE = f"http://127.0.0.1:{free_port()}/keys"
+UNREACHABLE_JWKS_URL = f"http://127.0.0.1:{free_port()}/keys"
 
 
 @pytest.fixture(scope="module")
@@ -48,8 +48,8 @@ async def worker(
     monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.5)
     monkeypatch.setenv("GONGYUE_BROKER_URL", node.url)
     monkeypatch.setenv("GONGYUE_BROKER_MANAGEMENT_URL", node.management_url)
-    monkeypatch.setenv("GONGYUE_JWKS_URL", NOWHERE)
-    service = await migrated(postgres, notifications, NotificationsSettings)
+    monkeypatch.setenv("GONGYUE_JWKS_URL", UNREACHABLE_JWKS_URL)
+    service = await migrated_service(postgres, notifications, NotificationsSettings)
     for name in SERVICES:
         url = service.settings.database_url if name == service.name else None
         nothing = postgres.server.url("nothing")
@@ -80,7 +80,7 @@ async def run(*arguments: str) -> dict[str, str]:
     return dict(re.findall(r"^✗ ([\w ]+): (.*)", result.output, re.M))
 
 
-async def test_a_service_that_gets_no_events_is_seen_everywhere_until_its_user_has_the_rights(
+async def test_missing_broker_permissions_are_reported_until_topology_fixes_them(
     worker: RunningApp,
 ) -> None:
     async def says(status: int) -> bool:
@@ -99,7 +99,7 @@ async def test_a_service_that_gets_no_events_is_seen_everywhere_until_its_user_h
 
 
 @pytest.mark.soak  # a second node is slow to start
-async def test_a_node_that_joined_later_has_no_copies_until_the_queues_grow(
+async def test_check_reports_a_new_node_without_queue_replicas(
     node: RabbitNode, worker: RunningApp
 ) -> None:
     with RabbitNode(joins=node) as second:

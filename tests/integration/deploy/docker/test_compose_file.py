@@ -12,8 +12,8 @@ from dotenv import dotenv_values
 from deploy.declared import services
 from deploy.docker.broker_users import rights_of, topics_of
 from deploy.gateway.upstreams import FILE, ROLES, upstreams
-from services.notifications.delivery.outbound.descriptors import affordable
-from services.notifications.workers import FAST_PLACES, SLOW_PLACES
+from services.notifications.delivery.outbound.descriptors import cap_delivery_slots
+from services.notifications.workers import FAST_SLOTS, SLOW_SLOTS
 from shared import VERSION
 from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging.bus import direct_key
@@ -63,7 +63,7 @@ def stage(name: str) -> str:
     ]
 
 
-def reads(value: str | None, name: str) -> bool:
+def comes_from_env(value: str | None, name: str) -> bool:
     """Check whether a container setting with this ``value`` is taken from the ``.env`` variable ``name``."""
     return value is None or value.startswith(f"${{{name}")
 
@@ -82,7 +82,7 @@ def test_every_service_has_two_apis_and_a_worker() -> None:
 
 
 @pytest.mark.parametrize("first", ["hub", *(f"{service}-api" for service in DECLARED)])
-def test_the_second_container_is_like_the_first_and_has_its_name(first: str) -> None:
+def test_second_container_is_identical_and_shares_the_network_alias(first: str) -> None:
     """The shared alias lets the gateway use both containers. The unique names let Prometheus scrape each."""
     one, two = dict(CONTAINERS[first]), dict(CONTAINERS[f"{first}-2"])
     assert one.pop("networks")["outside"] == {"aliases": [f"{first}-1"]}
@@ -90,7 +90,7 @@ def test_the_second_container_is_like_the_first_and_has_its_name(first: str) -> 
     assert one == two
 
 
-def test_prometheus_asks_every_container_that_counts() -> None:
+def test_prometheus_scrapes_every_container_with_metrics() -> None:
     """Each container is scraped under a unique host name."""
     (job,) = yaml.safe_load(PROMETHEUS.read_text(encoding="utf-8"))["scrape_configs"]
     counting = {n for n, c in CONTAINERS.items() if "build" in c} - JOBS - {"issuer"}
@@ -134,7 +134,7 @@ def test_every_setting_in_env_reaches_its_service(service: str) -> None:
     for container in (f"{service}-api", "gongyue"):
         given = CONTAINERS[container]["environment"]
         assert expected - given.keys() == {"GONGYUE_SERVICES"}, "compose always runs all services"
-        fixed = {name for name in expected & given.keys() if not reads(given[name], name)}
+        fixed = {name for name in expected & given.keys() if not comes_from_env(given[name], name)}
         assert fixed == {"GONGYUE_CA_FILE"}, "it has the path in the container, where it is mounted"
 
 
@@ -190,7 +190,7 @@ def test_only_the_gateway_can_be_reached_from_the_host() -> None:
     assert not [name for name, container in CONTAINERS.items() if "network_mode" in container]
 
 
-def test_the_gateway_is_reached_only_from_this_machine_unless_told_otherwise() -> None:
+def test_gateway_listens_on_localhost_by_default() -> None:
     """A TLS-terminating proxy runs in front of the gateway."""
     assert CONTAINERS["gateway"]["ports"] == ["${GONGYUE_PORT:-127.0.0.1:8000}:8000"]
 
@@ -216,7 +216,7 @@ def test_services_and_pages_can_write_temporary_files() -> None:
     assert [name for name in working if "/tmp" not in CONTAINERS[name]["volumes"]] == []
 
 
-def test_the_pages_know_whether_the_authority_has_given_its_key() -> None:
+def test_hub_gets_the_same_authority_key_as_the_cases_service() -> None:
     name = "CASES_AUTHORITY_KEY"
     assert CONTAINERS["hub"]["environment"][name] == CONTAINERS["cases-api"]["environment"][name]
 
@@ -229,7 +229,7 @@ def test_test_settings_are_off_by_default() -> None:
     assert optional == {"issuer": ["demo", "sign-in"], "demo": ["demo"], "gongyue": ["commands"]}
 
 
-def test_the_settings_of_a_demonstration_are_not_kept_for_production(tmp_path: Path) -> None:
+def test_make_env_rejects_demo_settings_for_production(tmp_path: Path) -> None:
     file = tmp_path / "env"
     assert make_env(file, "demo").returncode == 0
     refused = make_env(file)
@@ -237,7 +237,7 @@ def test_the_settings_of_a_demonstration_are_not_kept_for_production(tmp_path: P
     assert "GONGYUE_TEST_CLOCK" in refused.stderr
 
 
-def test_make_env_fails_until_all_settings_are_there_and_keeps_them(tmp_path: Path) -> None:
+def test_make_env_reports_missing_settings_and_preserves_existing_ones(tmp_path: Path) -> None:
     file = tmp_path / "env"
     given = (
         # No trailing newline.
@@ -260,7 +260,7 @@ def test_make_env_fails_until_all_settings_are_there_and_keeps_them(tmp_path: Pa
     assert "COMPOSE_PROFILES" not in written
 
 
-def test_make_env_asks_for_officers_and_mail_if_there_is_no_provider(tmp_path: Path) -> None:
+def test_make_env_requires_officers_and_smtp_without_an_identity_provider(tmp_path: Path) -> None:
     file = tmp_path / "env"
     file.write_text("GONGYUE_PUBLIC_URL=https://a.example\nCASES_AUTHORITY_KEY=ab\n")
     assert re.findall(r"(\w+) is missing", make_env(file).stderr) == [
@@ -282,7 +282,7 @@ def test_make_env_asks_for_officers_and_mail_if_there_is_no_provider(tmp_path: P
         ("CASES_RECEIPT_KEY=ab\nGONGYUE_ALLOWED_ORIGINS=https://a.example", None),
     ],
 )
-def test_make_env_closes_sign_in_to_other_sites_only_in_a_new_installation(
+def test_make_env_restricts_sign_in_origins_only_in_a_new_installation(
     tmp_path: Path, given: str, written: str | None
 ) -> None:
     (tmp_path / "env").write_text(given)
@@ -290,12 +290,12 @@ def test_make_env_closes_sign_in_to_other_sites_only_in_a_new_installation(
     assert dotenv_values(tmp_path / "env").get("GONGYUE_SIGN_IN_ORIGINS") == written
 
 
-def test_make_env_says_that_it_switches_off_the_database_container(tmp_path: Path) -> None:
+def test_make_env_reports_disabling_the_database_container(tmp_path: Path) -> None:
     (tmp_path / "env").write_text("CASES_DATABASE_URL=postgresql+asyncpg://a:b@db/cases")
     assert "POSTGRES_CONTAINERS=0" in make_env(tmp_path / "env").stderr
 
 
-def test_make_env_leaves_out_the_containers_that_own_servers_replace(tmp_path: Path) -> None:
+def test_make_env_disables_containers_replaced_by_external_servers(tmp_path: Path) -> None:
     file = tmp_path / "env"
     given = [f"{name.upper()}_DATABASE_URL=postgresql+asyncpg://a:b@db/{name}" for name in DECLARED]
     file.write_text("\n".join([*given[1:], "GONGYUE_BROKER_URL=amqps://a:b@mq/gongyue"]))
@@ -314,7 +314,7 @@ def test_make_env_leaves_out_the_containers_that_own_servers_replace(tmp_path: P
     ("written", "is_cut"),
     [("{}", True), ('"{}"', True), ("'{}'", False), ("smtp://host # costs $five", False)],
 )
-def test_make_env_warns_of_a_password_that_compose_would_cut(
+def test_make_env_warns_of_a_password_that_compose_would_truncate(
     written: str, is_cut: bool, tmp_path: Path
 ) -> None:
     file = tmp_path / "env"
@@ -368,4 +368,4 @@ def test_broker_user_has_no_other_rights(service: str) -> None:
 
 def test_webhook_worker_may_open_a_socket_for_every_concurrent_delivery() -> None:
     limit = CONTAINERS["notifications-worker"]["ulimits"]["nofile"]
-    assert affordable(FAST_PLACES, SLOW_PLACES, limit) == (FAST_PLACES, SLOW_PLACES)
+    assert cap_delivery_slots(FAST_SLOTS, SLOW_SLOTS, limit) == (FAST_SLOTS, SLOW_SLOTS)

@@ -115,7 +115,7 @@ def test_every_container_is_healthy(machine: Machine, checkout: Path) -> None:
     assert others == {"migrate": "exited with 0", "topology": "exited with 0"}
 
 
-async def test_nothing_is_wrong_and_the_first_officer_signs_in(
+async def test_check_passes_and_the_first_officer_can_sign_in(
     machine: Machine, checkout: Path
 ) -> None:
     async with mailbox(listener=machine.listen(MAIL_HOST, 25)) as mails:
@@ -125,7 +125,7 @@ async def test_nothing_is_wrong_and_the_first_officer_signs_in(
         assert roles == ["registrar", "secretary"]
 
 
-async def test_cron_makes_a_backup_after_whose_restoration_officers_sign_in_as_before(
+async def test_officers_can_sign_in_after_the_cron_backup_is_restored(
     machine: Machine, checkout: Path
 ) -> None:
     async def run(command: str, folder: Path = checkout) -> str:
@@ -147,7 +147,7 @@ async def test_cron_makes_a_backup_after_whose_restoration_officers_sign_in_as_b
 
 
 @pytest.mark.soak
-def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Path) -> None:
+def test_all_containers_recover_after_a_power_cut(machine: Machine, checkout: Path) -> None:
     """After a power cut, Docker starts all containers at once and ignores the order in the compose file."""
     running = "$(docker compose ps | cut -f 2)"
     cut = f"all={running} && docker compose kill $all && docker compose restart $all"
@@ -157,21 +157,21 @@ def test_everything_comes_back_after_a_power_cut(machine: Machine, checkout: Pat
     assert set(health(machine, checkout).values()) == {"healthy", "exited with 0"}
 
 
-async def test_a_workbook_is_made_although_the_containers_are_read_only(machine: Machine) -> None:
+async def test_excel_export_works_in_read_only_containers(machine: Machine) -> None:
     async with httpx.AsyncClient(transport=TlsProxy(machine.port(8000)), timeout=60) as visitor:
         # Served by the hub and by a service.
         for path in ("/zh/members.xlsx", "/files/members.xlsx"):
             assert (await visitor.get(URL + path)).content.startswith(b"PK"), path
 
 
-def test_check_notices_that_the_pages_do_not_open(machine: Machine, checkout: Path) -> None:
+def test_check_reports_unreachable_pages(machine: Machine, checkout: Path) -> None:
     machine.run("docker compose stop gateway", folder=checkout, check=True)
     checked = machine.run(CHECK, folder=checkout)
     machine.run("docker compose up --detach --wait gateway", folder=checkout, check=True)
     assert "✗ pages: the list of members does not open" in checked.stdout
 
 
-def test_an_upgrade_stops_if_the_data_is_in_the_volume_and_env_names_other_databases(
+def test_upgrade_aborts_if_data_is_in_the_volume_but_env_points_elsewhere(
     machine: Machine, checkout: Path, tmp_path: Path
 ) -> None:
     """Release 0.2.0 ignored these settings. The ``postgres`` database simulates an empty database on another server."""
@@ -188,7 +188,7 @@ def test_an_upgrade_stops_if_the_data_is_in_the_volume_and_env_names_other_datab
     assert machine.run("docker compose ps", folder=checkout).stdout == before
 
 
-def test_a_wrong_setting_is_noticed(machine: Machine, checkout: Path) -> None:
+def test_container_fails_to_start_with_an_invalid_setting(machine: Machine, checkout: Path) -> None:
     command = "NOTIFICATIONS_SMTP_URL=mail docker compose up --detach --wait --no-deps issuer"
     refused = machine.run(command, folder=checkout)
     assert refused.returncode == 1
@@ -197,7 +197,7 @@ def test_a_wrong_setting_is_noticed(machine: Machine, checkout: Path) -> None:
 
 @pytest.mark.soak
 @pytest.mark.timeout(1800)
-def test_the_demonstration_plays_to_its_end(checkout: Path, tmp_path: Path) -> None:
+def test_demo_runs_to_completion(checkout: Path, tmp_path: Path) -> None:
     folder = tmp_path / "demonstration"
     shutil.copytree(checkout, folder, ignore=shutil.ignore_patterns(".env"))
     command = "sh deploy/docker/make-env demo && docker compose up --detach --build"

@@ -21,8 +21,8 @@ from services.membership.settings import MembershipSettings
 from shared.db.database import Database
 from shared.http.server.health import newest_revision
 from shared.service import Service
-from tests.integration.deploy.backups.test_released_backups import FILES, reopened
-from tests.support.postgres import ZONE, TestPostgres, connected
+from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
+from tests.support.postgres import ZONE, TestPostgres, raw_connection
 
 pytestmark = pytest.mark.slow
 
@@ -66,7 +66,7 @@ def execute(url: str, *statements: str) -> None:
     """Run each statement in a separate transaction."""
 
     async def connect() -> None:
-        async with connected(url) as db:
+        async with raw_connection(url) as db:
             for statement in statements:
                 await db.execute(statement)
 
@@ -84,12 +84,12 @@ def with_revision(service: Service, revision: str, folder: Path) -> Service:
 
 async def owners(url: str) -> dict[str, str]:
     """Return the owner of each table."""
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         tables = "SELECT tablename, tableowner FROM pg_tables WHERE schemaname = 'public'"
         return {row["tablename"]: row["tableowner"] for row in await db.fetch(tables)}
 
 
-def administrator_of(service: Service, administrator: str) -> str:
+def administrator_url(service: Service, administrator: str) -> str:
     """Return the administrator's connection URL for the database of ``service``."""
     name = make_url(service.settings.database_url.get_secret_value()).database
     return make_url(administrator).set(database=name).render_as_string(hide_password=False)
@@ -108,10 +108,10 @@ def check_protection(service: Service) -> None:
         with pytest.raises(asyncpg.InsufficientPrivilegeError):
             execute(url, statement)
     execute(url, "DELETE FROM applications")
-    assert asyncio.run(unprotected(service)) == 0
+    assert asyncio.run(count_unprotected_tables(service)) == 0
 
 
-async def unprotected(service: Service) -> int:
+async def count_unprotected_tables(service: Service) -> int:
     """Return the value of the ``history_unprotected`` gauge, which alerts operators."""
     database = Database(service.settings.database_url.get_secret_value(), zone=ZONE)
     async with database.read() as db:
@@ -136,7 +136,7 @@ def test_a_failed_migration_changes_nothing_and_leaves_the_history_protected(
     role = make_url(service.settings.database_url.get_secret_value()).username
     # As an earlier release left it.
     execute(postgres.server.url(role), f"ALTER TABLE acts OWNER TO {role}")
-    assert asyncio.run(unprotected(service)) == 1
+    assert asyncio.run(count_unprotected_tables(service)) == 1
     with pytest.raises(DBAPIError, match="division by zero"):
         migrate(with_revision(service, BROKEN, tmp_path), administrator)
     check_protection(service)
@@ -151,7 +151,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     asyncio.run(make_databases(administrator, [service]))
     assert migrate(with_revision(service, LATER, tmp_path), administrator)
     execute(
-        administrator_of(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
+        administrator_url(service, administrator), "ALTER TABLE later_acts OWNER TO CURRENT_USER"
     )
     before = asyncio.run(owners(url))
     assert before["later_acts"] == before["acts"] != before["applications"]
@@ -162,7 +162,7 @@ def test_databases_of_a_later_release_stay_as_they_are(
     check_protection(service)
 
 
-def test_the_command_names_the_service_that_failed_and_can_be_repeated(
+def test_migrate_reports_the_failed_service_and_can_be_rerun(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     names = ("membership", "cases", "amendments", "notifications")
@@ -192,5 +192,5 @@ async def test_a_database_is_empty_until_it_has_members(
     assert await why_empty(service) == "the database has no tables"
     await asyncio.to_thread(migrate, service, administrator)
     assert await why_empty(service) == "the database has no members and no applications"
-    in_use = await asyncio.to_thread(reopened, postgres, FILES[0])
+    in_use = await asyncio.to_thread(restored_services, postgres, FILES[0])
     assert [await why_empty(one) for one in in_use] == [None] * 4

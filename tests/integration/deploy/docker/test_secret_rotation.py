@@ -17,9 +17,9 @@ from tests.integration.deploy.docker.test_compose_file import make_env
 from tests.support.containers import Machine
 
 MANUAL = (ROOT / "docs/operations/secrets.md").read_text(encoding="utf-8")
-OF_VOLUMES = re.findall(r"`(docker compose exec [^`]+)`, then `([^`]+)`", MANUAL)
+VOLUME_KEY_COMMANDS = re.findall(r"`(docker compose exec [^`]+)`, then `([^`]+)`", MANUAL)
 NEW_SECRETS = "sh deploy/docker/new-secrets"
-OF_ADMINISTRATORS = {"POSTGRES_PASSWORD": "migrate", "RABBITMQ_PASSWORD": "topology"}
+ADMIN_PASSWORD_JOBS = {"POSTGRES_PASSWORD": "migrate", "RABBITMQ_PASSWORD": "topology"}
 SETTINGS = """\
 GONGYUE_PUBLIC_URL=https://gongyue.association.cn
 GONGYUE_OFFICERS='li@association.cn secretary'
@@ -54,13 +54,13 @@ def run(checkout: Path) -> Iterator[Run]:
         def run(command: str) -> CompletedProcess[str]:
             return machine.run(command, folder=checkout)
 
-        for job in OF_ADMINISTRATORS.values():
+        for job in ADMIN_PASSWORD_JOBS.values():
             done = run(f"docker compose run --rm {job}")
             assert done.returncode == 0, done.stderr
         yield run
 
 
-def drawn(folder: Path) -> set[str]:
+def generated_secrets(folder: Path) -> set[str]:
     """Return the names of the secrets that ``make-env`` generates."""
     make_env(folder / "drawn")
     return dotenv_values(folder / "drawn").keys() - {"COMPOSE_PROFILES", "GONGYUE_SIGN_IN_ORIGINS"}
@@ -77,15 +77,17 @@ def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
     secrets = {name for name in settings if not name.endswith(("BROKER_URL", "DATABASE_URL"))}
     assert "NOTIFICATIONS_SMTP_URL" in secrets
     rows = re.findall(r"^\| [^|`]*`…?([A-Z_]+)` \|", MANUAL, re.M)
-    assert [name for name in secrets | drawn(tmp_path) if not name.endswith(tuple(rows))] == []
+    assert [
+        name for name in secrets | generated_secrets(tmp_path) if not name.endswith(tuple(rows))
+    ] == []
 
 
-def test_secrets_are_replaced_also_after_a_failure_half_way(
+def test_secrets_can_be_rotated_after_a_partial_failure(
     run: Run, checkout: Path, tmp_path: Path
 ) -> None:
     before = dotenv_values(checkout / ".env")
     run("docker compose stop rabbitmq")
-    assert run(f"{NEW_SECRETS} {' '.join(OF_ADMINISTRATORS)}").returncode
+    assert run(f"{NEW_SECRETS} {' '.join(ADMIN_PASSWORD_JOBS)}").returncode
     half = dotenv_values(checkout / ".env")
     assert {name for name in half if half[name] != before[name]} == {"POSTGRES_PASSWORD"}
     run("docker compose up --detach --wait rabbitmq")
@@ -93,21 +95,21 @@ def test_secrets_are_replaced_also_after_a_failure_half_way(
     done = run(f"{NEW_SECRETS} && docker compose up --detach --wait")
     assert done.returncode == 0, done.stderr
     after = dotenv_values(checkout / ".env")
-    check_replaced(before, after, drawn(tmp_path))
-    for name, job in OF_ADMINISTRATORS.items():
+    check_replaced(before, after, generated_secrets(tmp_path))
+    for name, job in ADMIN_PASSWORD_JOBS.items():
         again = f"docker compose run --rm --no-deps {job}"
         refused = run(f"{name}={before[name]} {again}")
         assert (refused.returncode, f"run: {NEW_SECRETS} {name}" in refused.stderr) == (1, True)
         assert run(again).returncode == 0
 
-    for exchange, restart in OF_VOLUMES:
+    for exchange, restart in VOLUME_KEY_COMMANDS:
         show = exchange.replace(" rm ", " cat ")
         old = run(show).stdout
         assert old
         assert run(exchange).returncode == run(restart).returncode == 0
         assert run("docker compose up --detach --wait").returncode == 0
         assert run(show).stdout not in ("", old)
-    assert len(OF_VOLUMES) == 2
+    assert len(VOLUME_KEY_COMMANDS) == 2
 
 
 def check_replaced(
@@ -121,7 +123,7 @@ def check_replaced(
         assert old == ("" if name.endswith("PASSWORD") else before[name])
 
 
-def test_only_drawn_secrets_can_be_named(run: Run, checkout: Path) -> None:
+def test_new_secrets_accepts_only_generated_secrets(run: Run, checkout: Path) -> None:
     before = (checkout / ".env").read_bytes()
     for name in ("GONGYUE_OFFICERS", "'.*PASSWORD'", "CASES_AUTHORITY_KEY"):
         refused = run(f"{NEW_SECRETS} POSTGRES_PASSWORD {name}")
@@ -129,7 +131,7 @@ def test_only_drawn_secrets_can_be_named(run: Run, checkout: Path) -> None:
     assert (checkout / ".env").read_bytes() == before
 
 
-def test_servers_of_your_own_keep_their_passwords(tmp_path: Path) -> None:
+def test_passwords_of_external_servers_are_not_rotated(tmp_path: Path) -> None:
     shutil.copytree(ROOT / "deploy" / "docker", tmp_path / "deploy" / "docker")
     shutil.copy(ROOT / "docker-compose.yml", tmp_path)
     own = [f"{s.name.upper()}_DATABASE_URL=postgresql+asyncpg://db/{s.name}" for s in services()]

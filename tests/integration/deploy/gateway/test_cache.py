@@ -17,7 +17,7 @@ from tests.support.world import Request, Who, World
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
-class Counted:
+class RequestCounter:
     """ASGI middleware that counts requests."""
 
     def __init__(self, app: ASGIApp) -> None:
@@ -50,27 +50,29 @@ def without_rules_for_tokens(configuration: str) -> str:
     return "\n".join(lines).replace("proxy_cache public;", everything)
 
 
-async def mixed_up(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
+async def wrongly_cached_paths(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
     """Yield the paths for which the gateway returns a different response than the services do."""
     for operation in READS:
         read = await REQUESTS[operation](world)
         if read.method != "GET":
             continue
         for who in (Who.PUBLIC, read.by, Who.PUBLIC):
-            before, cached, after = None, None, seen(await world.send(read, by=who))
+            before, cached, after = None, None, comparable(await world.send(read, by=who))
             while before != after:  # retry, because background workers change some resources
-                before, cached = after, seen(await through(http, world, read, who))
-                after = seen(await world.send(read, by=who))
+                before, cached = after, comparable(await get_via_gateway(http, world, read, who))
+                after = comparable(await world.send(read, by=who))
             if cached != before:
                 yield read.path
 
 
-async def through(http: httpx.AsyncClient, world: World, read: Request, who: Who) -> httpx.Response:
+async def get_via_gateway(
+    http: httpx.AsyncClient, world: World, read: Request, who: Who
+) -> httpx.Response:
     """Send ``read`` through the gateway as the caller ``who``."""
     return await http.get(read.path, headers={**read.headers, **world.headers(who, read.own)})
 
 
-def seen(answer: httpx.Response) -> tuple[int, Any]:
+def comparable(answer: httpx.Response) -> tuple[int, Any]:
     """Return the status and body of a response, without the fields that differ on every request."""
     if answer.headers["content-type"].endswith("json"):
         body = answer.json()
@@ -80,18 +82,18 @@ def seen(answer: httpx.Response) -> tuple[int, Any]:
     return answer.status_code, answer.content
 
 
-async def test_no_caller_gets_a_response_to_another_caller(world: World) -> None:
+async def test_cache_never_serves_another_callers_response(world: World) -> None:
     async with gateway(world.host) as http:
-        assert [path async for path in mixed_up(world, http)] == []
+        assert [path async for path in wrongly_cached_paths(world, http)] == []
 
 
 async def test_a_cache_that_ignores_tokens_is_detected(world: World) -> None:
     async with gateway(world.host, change=without_rules_for_tokens) as http:
-        assert await anext(mixed_up(world, http))
+        assert await anext(wrongly_cached_paths(world, http))
 
 
-async def test_many_readers_of_the_register_cost_few_requests(world: World) -> None:
-    counted = Counted(world.host)
+async def test_concurrent_register_reads_are_served_from_the_cache(world: World) -> None:
+    counted = RequestCounter(world.host)
     async with gateway(counted) as http:
         first = await http.get("/v1/register")
         answers = await asyncio.gather(*(http.get("/v1/register") for _ in range(200)))
@@ -101,7 +103,7 @@ async def test_many_readers_of_the_register_cost_few_requests(world: World) -> N
         assert (await http.get("/v1/register", headers=known)).status_code == 304
 
 
-async def test_a_flood_from_one_address_is_refused(world: World) -> None:
+async def test_requests_from_one_address_are_rate_limited(world: World) -> None:
     async with gateway(world.host, change=one_request_per_second) as http:
         answers = await asyncio.gather(*(http.get("/v1/register") for _ in range(5)))
         flood = [answer for answer in answers if answer.status_code == 429]

@@ -102,7 +102,7 @@ async def test_metrics_name_the_service_that_the_gateway_does_not_reach(
 
 
 @pytest.mark.asyncio(loop_scope="module")
-async def test_metrics_say_whether_people_can_sign_in(hub: httpx.AsyncClient) -> None:
+async def test_metrics_report_whether_sign_in_is_available(hub: httpx.AsyncClient) -> None:
     assert "\nsign_in_up 1.0" in (await hub.get("/metrics")).text
     UNAVAILABLE["down"] = PROVIDER
     assert "\nsign_in_up 0.0" in (await hub.get("/metrics")).text

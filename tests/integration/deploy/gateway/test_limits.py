@@ -15,14 +15,14 @@ from tests.integration.deploy.gateway.test_cache import gateway, one_request_per
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 
 
-async def answer(request: Request) -> Response:
+async def echo_real_ip(request: Request) -> Response:
     return Response(request.headers.get("x-real-ip", "nobody"))
 
 
-APP = Starlette(routes=[Route("/{path:path}", answer, methods=["GET", "POST"])])
+APP = Starlette(routes=[Route("/{path:path}", echo_real_ip, methods=["GET", "POST"])])
 
 
-def near(configuration: str) -> str:
+def strict_limit_behind_proxy(configuration: str) -> str:
     """Set a strict rate limit and make the gateway trust localhost as a private network."""
     return one_request_per_second(configuration).replace("10.0.0.0/8", "127.0.0.0/8")
 
@@ -45,15 +45,15 @@ async def statuses(
     return Counter(await asyncio.gather(*(ask() for _ in range(many))))
 
 
-async def test_each_visitor_behind_a_load_balancer_has_a_limit_of_their_own() -> None:
-    async with gateway(APP, change=near) as http:
+async def test_rate_limit_is_per_visitor_behind_a_load_balancer() -> None:
+    async with gateway(APP, change=strict_limit_behind_proxy) as http:
         for place, balancer in enumerate(("100.64.3.7", "100.127.0.1", "192.168.0.1")):
             visitors = [f"203.0.{place}.{number}, {balancer}" for number in range(9)]
             answers = [await http.get("/", headers={"X-Forwarded-For": who}) for who in visitors]
             assert {answer.status_code for answer in answers} == {200}, balancer
 
 
-async def test_all_people_of_a_meeting_can_sign_in_through_one_address() -> None:
+async def test_sign_in_rate_limit_allows_a_large_burst_from_one_address() -> None:
     async with gateway(APP) as http:
         assert await statuses(http, 600, "POST", "/issuer/authorize") == {200: 600}
     async with gateway(APP, change=one_sign_in_per_minute) as http:
@@ -61,23 +61,23 @@ async def test_all_people_of_a_meeting_can_sign_in_through_one_address() -> None
         assert await statuses(http, 5, "GET", "/issuer/authorize") == {200: 5}
 
 
-async def test_the_pages_can_call_the_api_for_everybody() -> None:
-    async with gateway(APP, change=near) as http:
+async def test_api_calls_from_the_portal_are_not_rate_limited() -> None:
+    async with gateway(APP, change=strict_limit_behind_proxy) as http:
         assert await statuses(http, 50, Host="gateway:8000") == {200: 50}
         assert (await statuses(http, 5))[429] > 0
         visitor = {"Host": "gateway:8000", "X-Forwarded-For": "203.0.113.7"}
         assert (await statuses(http, 5, **visitor))[429] > 0, "a visitor who writes this name"
 
 
-async def test_only_the_issuer_learns_the_addresses_of_visitors() -> None:
+async def test_client_ip_is_forwarded_only_to_the_issuer() -> None:
     forged = {"X-Forwarded-For": "198.51.100.1, 203.0.113.7", "X-Real-IP": "198.51.100.1"}
     async with gateway(APP, change=lambda text: text.replace("10.0.0.0/8", "127.0.0.0/8")) as http:
         told = [(await http.get(path, headers=forged)).text for path in ("/issuer/token", "/v1/a")]
     assert told == ["203.0.113.7", "nobody"]
 
 
-async def test_people_read_a_sentence_and_programs_a_problem() -> None:
-    async with gateway(APP, change=near) as http:
+async def test_rate_limit_error_is_html_for_browsers_and_json_otherwise() -> None:
+    async with gateway(APP, change=strict_limit_behind_proxy) as http:
         await http.get("/")
         page = await http.get("/", headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"})
         problem = await http.get("/")

@@ -41,7 +41,7 @@ def data(tmp_path: Path) -> Iterator[Path]:
 
 
 @pytest.fixture
-def long() -> Iterator[Path]:
+def long_path() -> Iterator[Path]:
     """A path that is too long for a socket, in a folder that every user can enter."""
     with TemporaryDirectory() as folder:
         Path(folder).chmod(0o711)
@@ -49,7 +49,7 @@ def long() -> Iterator[Path]:
 
 
 @pytest.fixture
-def other() -> Iterator[Callable[..., tuple[subprocess.Popen[str], str]]]:
+def start_in_subprocess() -> Iterator[Callable[..., tuple[subprocess.Popen[str], str]]]:
     """A function that starts a server in another process and returns the process and the server's URL."""
     processes = []
 
@@ -70,7 +70,7 @@ def other() -> Iterator[Callable[..., tuple[subprocess.Popen[str], str]]]:
         process.communicate()
 
 
-async def ask(url: str, *statements: str) -> object:
+async def run_sql(url: str, *statements: str) -> object:
     engine = create_async_engine(url)
     try:
         async with engine.begin() as connection:
@@ -101,12 +101,12 @@ async def test_temporary_server_works_and_leaves_no_files() -> None:
     with EmbeddedPostgres(durable=False) as server:
         server.create_database('od"d', owner="Some Role")
         url = server.url('od"d', "Some Role")
-        assert await ask(url, "SELECT current_user || ' of ' || current_database()") == (
+        assert await run_sql(url, "SELECT current_user || ' of ' || current_database()") == (
             'Some Role of od"d'
         )
-        assert str(await ask(url, "SHOW server_version")).startswith(f"{max(installations())}.")
-        assert await ask(url, "SELECT lower('ÄÉ') || current_setting('timezone')") == "äéUTC"
-        assert await ask(url, "SHOW listen_addresses") == ""
+        assert str(await run_sql(url, "SHOW server_version")).startswith(f"{max(installations())}.")
+        assert await run_sql(url, "SELECT lower('ÄÉ') || current_setting('timezone')") == "äéUTC"
+        assert await run_sql(url, "SHOW listen_addresses") == ""
         folder = socket_folder(url)
         assert folder.stat().st_mode & 0o777 == 0o700
         assert len(str(folder / ".s.PGSQL.5432")) < 100
@@ -116,14 +116,14 @@ async def test_temporary_server_works_and_leaves_no_files() -> None:
 async def test_databases_can_be_cloned_and_dropped_repeatedly() -> None:
     with EmbeddedPostgres(durable=False) as server:
         server.create_database("template", owner="a")
-        await ask(server.url("template", "a"), "CREATE TABLE t AS SELECT 7 AS x")
+        await run_sql(server.url("template", "a"), "CREATE TABLE t AS SELECT 7 AS x")
         for _ in range(2):
             server.create_database("copy", owner="b", template="template")
-        assert await ask(server.url("copy"), "SELECT x FROM t") == 7
+        assert await run_sql(server.url("copy"), "SELECT x FROM t") == 7
         for _ in range(2):
             server.drop_databases(["copy", "nowhere"])
         count = "SELECT count(*) FROM pg_database WHERE datname = 'copy'"
-        assert await ask(server.url(), count) == 0
+        assert await run_sql(server.url(), count) == 0
         with pytest.raises(PostgresUnavailable, match="nowhere"):
             server.create_database("copy", owner="b", template="nowhere")
 
@@ -132,32 +132,32 @@ async def test_tcp_connection_needs_the_password() -> None:
     with EmbeddedPostgres(durable=False, tcp=True) as server:
         server.create_database("mine", owner="me")
         url = server.tcp_url("mine", "me")
-        assert await ask(url, "SELECT host(inet_server_addr())") == "127.0.0.1"
+        assert await run_sql(url, "SELECT host(inet_server_addr())") == "127.0.0.1"
         password = urlsplit(url).password
         assert password
         with pytest.raises(Exception, match="password authentication failed"):
-            await ask(url.replace(password, "guess"), "SELECT 1")
+            await run_sql(url.replace(password, "guess"), "SELECT 1")
 
 
 async def test_data_survives_a_stop_and_a_crash(data: Path) -> None:
     server = EmbeddedPostgres(data)
     with server:
-        await ask(server.url(), "CREATE TABLE t (x int)", "INSERT INTO t VALUES (1)")
+        await run_sql(server.url(), "CREATE TABLE t (x int)", "INSERT INTO t VALUES (1)")
     with server:
-        await ask(server.url(), "INSERT INTO t VALUES (2)")
+        await run_sql(server.url(), "INSERT INTO t VALUES (2)")
         server.kill()
         with pytest.raises(OSError):  # noqa: PT011 - refused, or the socket is gone
-            await ask(server.url(), "SELECT 1")
+            await run_sql(server.url(), "SELECT 1")
         server.start()
-        assert await ask(server.url(), "SELECT sum(x) FROM t") == 3
+        assert await run_sql(server.url(), "SELECT sum(x) FROM t") == 3
 
 
-async def test_long_data_path_gets_a_short_socket_path(long: Path) -> None:
-    with EmbeddedPostgres(long, durable=False) as server:
-        assert (long / "pgdata").is_dir()
+async def test_long_data_path_gets_a_short_socket_path(long_path: Path) -> None:
+    with EmbeddedPostgres(long_path, durable=False) as server:
+        assert (long_path / "pgdata").is_dir()
         folder = socket_folder(server.url())
         assert len(str(folder / ".s.PGSQL.5432")) < 100
-        assert await ask(server.url(), "SELECT 1") == 1
+        assert await run_sql(server.url(), "SELECT 1") == 1
     assert not folder.parent.joinpath("s").exists()
 
 
@@ -178,31 +178,31 @@ async def test_server_does_not_change_permissions_of_other_folders(data: Path) -
 
 
 async def test_data_folder_in_use_is_refused_with_its_process_id(
-    data: Path, other: Callable[..., tuple[subprocess.Popen[str], str]]
+    data: Path, start_in_subprocess: Callable[..., tuple[subprocess.Popen[str], str]]
 ) -> None:
-    process, url = other(data)
+    process, url = start_in_subprocess(data)
     with pytest.raises(PostgresUnavailable, match=f"{data} is in use by process {process.pid}"):
         EmbeddedPostgres(data).start()
-    assert await ask(url, "SELECT 1") == 1
+    assert await run_sql(url, "SELECT 1") == 1
 
 
 async def test_server_of_a_killed_process_is_replaced(
-    data: Path, other: Callable[..., tuple[subprocess.Popen[str], str]]
+    data: Path, start_in_subprocess: Callable[..., tuple[subprocess.Popen[str], str]]
 ) -> None:
-    process, url = other(data)
-    await ask(url, "CREATE TABLE t AS SELECT 7 AS x")
-    orphan = await ask(url, "SELECT pg_read_file('postmaster.pid')")
+    process, url = start_in_subprocess(data)
+    await run_sql(url, "CREATE TABLE t AS SELECT 7 AS x")
+    orphan = await run_sql(url, "SELECT pg_read_file('postmaster.pid')")
     process.send_signal(signal.SIGKILL)
     process.wait()
     with EmbeddedPostgres(data, durable=False) as server:
-        assert await ask(server.url(), "SELECT x FROM t") == 7
-        assert await ask(server.url(), "SELECT pg_read_file('postmaster.pid')") != orphan
+        assert await run_sql(server.url(), "SELECT x FROM t") == 7
+        assert await run_sql(server.url(), "SELECT pg_read_file('postmaster.pid')") != orphan
 
 
 async def test_temporary_server_of_a_killed_process_is_removed(
-    other: Callable[..., tuple[subprocess.Popen[str], str]],
+    start_in_subprocess: Callable[..., tuple[subprocess.Popen[str], str]],
 ) -> None:
-    process, url = other()
+    process, url = start_in_subprocess()
     process.send_signal(signal.SIGKILL)
     process.wait()
     with EmbeddedPostgres(durable=False):

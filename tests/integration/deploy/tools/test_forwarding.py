@@ -11,8 +11,8 @@ import pytest
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
-from deploy.tools.forwarding import Interruption, token_from
-from tests.support.receiving import Received, Reply, receiving
+from deploy.tools.forwarding import TemporaryFailure, token_from
+from tests.support.receiving import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 
@@ -32,22 +32,22 @@ def page(number: int) -> Reply:
     return Reply(200, json.dumps({"items": items, "next": f"whm_{number}"}).encode())
 
 
-async def forwarded(
+async def run_forwarder(
     pages: Sequence[Reply], answers: Sequence[Reply], *options: str
 ) -> tuple[Result, list[Received], list[Received]]:
     """Run the command until it exits. Return its result and the requests that the server and the program received."""
     server_says, program_says = iter(pages), iter(answers)
     async with (
-        receiving(lambda _: next(server_says)) as server,
-        receiving(lambda _: next(program_says)) as program,
+        running_receiver(lambda _: next(server_says)) as server,
+        running_receiver(lambda _: next(program_says)) as program,
     ):
         command = [*COMMAND, "--url", server.url(""), "--forward-to", program.url("in"), *options]
         result = await asyncio.to_thread(CliRunner().invoke, app, command)
     return result, server.received, program.received
 
 
-async def test_it_keeps_its_place_through_failures_and_an_expired_token() -> None:
-    result, asked, posted = await forwarded(
+async def test_forwarding_resumes_after_failures_and_an_expired_token() -> None:
+    result, asked, posted = await run_forwarder(
         [page(1), Reply(401), Reply(503), page(2), Reply(cut=True), page(3), page(3), REFUSAL],
         [Reply(), Reply(), Reply(500), Reply()],
         *("--member", "mem_1"),
@@ -73,22 +73,24 @@ async def test_it_keeps_its_place_through_failures_and_an_expired_token() -> Non
         ([page(1)], [Reply(410)], "answered 410"),
     ],
 )
-async def test_it_ends_if_waiting_does_not_help(
+async def test_forwarding_exits_on_a_permanent_error(
     pages: list[Reply], answers: list[Reply], reason: str, tmp_path: Path
 ) -> None:
-    result, _, _ = await forwarded(pages, answers)
+    result, _, _ = await run_forwarder(pages, answers)
     assert result.exit_code == 1
     assert reason in result.output
     assert not await asyncio.to_thread(lambda: list(tmp_path.iterdir()))
 
 
 @pytest.mark.parametrize(("status", "advice"), [(307, "final address"), (401, "same secret")])
-async def test_it_keeps_the_address_and_says_why_a_program_may_refuse(
+async def test_forwarding_uses_the_exact_url_and_explains_rejections(
     status: int, advice: str
 ) -> None:
-    async with receiving(lambda _: Reply(status)) as program:
+    async with running_receiver(lambda _: Reply(status)) as program:
         path = "in/?a=1&b=2"
-        result, _, _ = await forwarded([page(1), REFUSAL], [], "--forward-to", program.url(path))
+        result, _, _ = await run_forwarder(
+            [page(1), REFUSAL], [], "--forward-to", program.url(path)
+        )
     assert [request.path.lstrip("/") for request in program.received] == [path]
     assert advice in result.output
 
@@ -103,8 +105,8 @@ async def test_it_keeps_the_address_and_says_why_a_program_may_refuse(
         ("--token-command", " "),
     ],
 )
-async def test_a_wrong_option_is_named(wrong: tuple[str, str]) -> None:
-    result, asked, _ = await forwarded([], [], *wrong)
+async def test_invalid_option_is_named_in_the_error(wrong: tuple[str, str]) -> None:
+    result, asked, _ = await run_forwarder([], [], *wrong)
     assert (result.exit_code, asked) == (2, [])
     assert wrong[0] in result.output
 
@@ -112,14 +114,14 @@ async def test_a_wrong_option_is_named(wrong: tuple[str, str]) -> None:
 @pytest.mark.parametrize(
     ("command", "error"),
     [
-        ("false", Interruption),
-        ("echo Bad Gateway", Interruption),
-        ("""echo '{"error": "temporarily_unavailable"}'""", Interruption),
+        ("false", TemporaryFailure),
+        ("echo Bad Gateway", TemporaryFailure),
+        ("""echo '{"error": "temporarily_unavailable"}'""", TemporaryFailure),
         ("""echo '{"error": "invalid_client"}'""", SystemExit),
         ("./no-such-program", SystemExit),
     ],
 )
-def test_a_token_command_is_repeated_only_if_it_can_recover(
+def test_token_command_is_retried_only_after_transient_errors(
     command: str, error: type[BaseException]
 ) -> None:
     with pytest.raises(error, match="token command"):

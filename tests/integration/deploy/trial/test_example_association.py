@@ -15,14 +15,14 @@ from markupsafe import Markup
 
 from deploy import verify
 from deploy.trial.provider import PEOPLE
-from deploy.trial.suite import stored
+from deploy.trial.suite import open_data_folder
 from tests.integration.deploy.trial.test_up import execute
-from tests.support.example import command, copy_example, remove_server, running
+from tests.support.example import command, copy_example, remove_postgres_files, running
 from tests.support.reader import main_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
-CLOSED = timedelta(days=31)
+DOWNTIME = timedelta(days=31)
 TASKS = {
     "member-a": ("Vote: Tell users", "Acknowledgement: ", "copies our product data"),
     "member-b": ("Acknowledgement: ", "copies our product data"),
@@ -43,10 +43,10 @@ TASKS = {
 @pytest.fixture
 def data(tmp_path: Path) -> Iterator[Path]:
     yield tmp_path
-    remove_server(tmp_path)
+    remove_postgres_files(tmp_path)
 
 
-def refusal_of_fresh(data: Path) -> str:
+def error_from_fresh(data: Path) -> str:
     ended = subprocess.run(
         command(data, "--port", "0", "--fresh"), capture_output=True, text=True, check=False
     )
@@ -62,18 +62,18 @@ def now_in(visitor: httpx.Client) -> datetime:
     return datetime.fromisoformat(visitor.get("/v1/test-clock").json()["now"])
 
 
-def keep_closed(data: Path) -> None:
+def simulate_downtime(data: Path) -> None:
     """Simulate a month of downtime: backdate the last-opened timestamp and advance the procedure clock."""
     mark = data / "postgres" / "pgdata" / "gongyue-example.json"
     kept = json.loads(mark.read_text())
-    mark.write_text(json.dumps({**kept, "open_at": kept["open_at"] - CLOSED.total_seconds()}))
-    later = f"UPDATE test_clock SET advance = advance + interval '{CLOSED.days} days'"
-    with stored(data) as services:
+    mark.write_text(json.dumps({**kept, "open_at": kept["open_at"] - DOWNTIME.total_seconds()}))
+    later = f"UPDATE test_clock SET advance = advance + interval '{DOWNTIME.days} days'"
+    with open_data_folder(data) as services:
         for service in services:
             asyncio.run(execute(service.settings.database_url.get_secret_value(), later))
 
 
-def everybody_has_a_task(visitor: httpx.Client) -> None:
+def assert_every_user_has_a_task(visitor: httpx.Client) -> None:
     assert TASKS.keys() == {hint for hint, _, _ in PEOPLE}
     for hint, _, name in PEOPLE:
         home = visitor.get("/sign-in", params={"login_hint": hint, "to": "/en/"}).text
@@ -85,7 +85,7 @@ def everybody_has_a_task(visitor: httpx.Client) -> None:
             visitor.get(unescape(link)).raise_for_status()
 
 
-def the_first_page_has_the_links(visitor: httpx.Client) -> None:
+def assert_home_page_has_demo_links(visitor: httpx.Client) -> None:
     for language in ("zh", "en"):
         visitor.cookies.clear()
         home = visitor.get(f"/{language}").text
@@ -103,7 +103,7 @@ def the_first_page_has_the_links(visitor: httpx.Client) -> None:
     assert days == sorted(days, reverse=True)
 
 
-def one_vote_decides(visitor: httpx.Client) -> None:
+def assert_one_vote_decides_the_ballot(visitor: httpx.Client) -> None:
     ballot = visitor.get("/en/try/vote")
     assert "Member A" in text_of(visitor.get("/en/mandates"))
     vote = {"act": f"PUT {ballot.url.path.removeprefix('/en/')}/vote", "choice": "for"}
@@ -114,44 +114,44 @@ def one_vote_decides(visitor: httpx.Client) -> None:
         assert "45 voted for it; 45 were needed" in text_of(visitor.post("/en/try/close"))
 
 
-def the_recount_holds(visitor: httpx.Client) -> None:
+def assert_recount_succeeds(visitor: httpx.Client) -> None:
     found = re.search(r"curl -s (\S+) .*?--seal (\w{64})", text_of(visitor.get("/en/try/recount")))
     assert found
     assert verify.run(visitor.get(found[1]).content, seal=found[2])[0]
 
 
-def test_everybody_has_a_task_after_a_month_and_in_a_fresh_example(
+def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     data: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     """A single scenario, because each example association takes half a minute to create."""
     copy_example(data, tmp_path_factory)
     with running(data, "--demo", is_killed=True) as visitor:
-        assert "is in use by process" in refusal_of_fresh(data)
+        assert "is in use by process" in error_from_fresh(data)
         before = now_in(visitor)
-    keep_closed(data)
+    simulate_downtime(data)
     with running(data, "--demo") as visitor:
         assert before < now_in(visitor) < before + timedelta(minutes=10)
-        everybody_has_a_task(visitor)
-        the_first_page_has_the_links(visitor)
-        the_recount_holds(visitor)
+        assert_every_user_has_a_task(visitor)
+        assert_home_page_has_demo_links(visitor)
+        assert_recount_succeeds(visitor)
         authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
         (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
         assert (data / key).exists()
-        one_vote_decides(visitor)
+        assert_one_vote_decides_the_ballot(visitor)
     with running(data, "--fresh") as visitor:
-        everybody_has_a_task(visitor)
+        assert_every_user_has_a_task(visitor)
         before = now_in(visitor)
-    keep_closed(data)
+    simulate_downtime(data)
     with running(data) as visitor:  # without --demo, users may enter real data
-        assert now_in(visitor) > before + CLOSED
+        assert now_in(visitor) > before + DOWNTIME
         assert "Try this" not in visitor.get("/en/").text
-    assert "Nothing was deleted" in refusal_of_fresh(data)
+    assert "Nothing was deleted" in error_from_fresh(data)
 
 
-def test_a_real_folder_without_members_is_neither_filled_nor_deleted(data: Path) -> None:
+def test_real_data_without_members_is_untouched_by_demo_and_fresh(data: Path) -> None:
     with running(data) as visitor:
         visitor.post("/v1/oversight-reports", json={"text": "未回避"}).raise_for_status()
-    assert "Nothing was deleted" in refusal_of_fresh(data)
+    assert "Nothing was deleted" in error_from_fresh(data)
     with running(data, "--demo") as visitor:
         assert visitor.get("/v1/register").json()["members_count"] == 0
         assert visitor.get("/en/try/vote").url.path == "/en/"

@@ -14,19 +14,19 @@ import httpx
 import pytest
 
 from deploy.issuer import DevelopmentIssuer
-from deploy.oversight import open_report, read_key
-from deploy.trial.suite import AUTHORITY_KEY, stored
+from deploy.oversight import decrypt_report, read_key
+from deploy.trial.suite import AUTHORITY_KEY, open_data_folder
 from shared.db.migrations import upgrade
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port
-from tests.support.postgres import connected
+from tests.support.postgres import raw_connection
 
 pytestmark = pytest.mark.slow
 
-PATIENCE_SECONDS = 60
+TIMEOUT_SECONDS = 60
 GONGYUE = ("-m", "deploy.cli")
-GONGYUE_UNTIL_TOLD = """
+STOPPABLE_GONGYUE = """
 import gc, sys, threading, uvicorn
 from deploy.cli import main
 
@@ -72,7 +72,7 @@ def serving(
 
 def wait_until(is_true: Callable[[], bool]) -> None:
     """Wait for a condition. Fails the test after a minute."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while not is_true():
         assert time.monotonic() < deadline
         time.sleep(0.1)
@@ -89,7 +89,7 @@ def is_ready(port: int) -> bool:
 
 async def execute(url: str, statement: str) -> None:
     """Run ``statement`` in the database at ``url``."""
-    async with connected(url) as db:
+    async with raw_connection(url) as db:
         await db.execute(statement)
 
 
@@ -99,7 +99,7 @@ def postgres_pid(data: Path) -> int:
     return int(first)
 
 
-def test_up_keeps_its_keys_restarts_its_database_and_ends_it_with_sigterm(data: Path) -> None:
+def test_up_stores_keys_restarts_postgres_and_stops_it_on_sigterm(data: Path) -> None:
     port = free_port()
     url = f"http://127.0.0.1:{port}/v1/oversight-reports"
     with serving(data, port) as process:
@@ -112,7 +112,7 @@ def test_up_keeps_its_keys_restarts_its_database_and_ends_it_with_sigterm(data: 
             answer = http.get(url, headers={"Authorization": f"Bearer {token}"})
         (report,) = answer.json()["items"]
         key = read_key(data / "keys" / AUTHORITY_KEY)
-        assert open_report(report, key) == ("未回避", [])
+        assert decrypt_report(report, key) == ("未回避", [])
         command = [sys.executable, "-m", "deploy.cli", "up", "--data", str(data)]
         second = subprocess.run(command, capture_output=True, text=True, check=False)
         assert second.returncode == 1
@@ -124,26 +124,26 @@ def test_up_keeps_its_keys_restarts_its_database_and_ends_it_with_sigterm(data: 
         server = postgres_pid(data)
         os.kill(server, 0)
         process.send_signal(signal.SIGTERM)
-        assert process.wait(PATIENCE_SECONDS) == 0
+        assert process.wait(TIMEOUT_SECONDS) == 0
     with pytest.raises(ProcessLookupError):
         os.kill(server, 0)
 
 
 def test_up_starts_with_the_data_of_a_later_release(data: Path) -> None:
-    with stored(data, is_new=True) as services:
+    with open_data_folder(data, is_new=True) as services:
         for service in services:
             url = service.settings.database_url.get_secret_value()
             upgrade(url, service.migrations)
             asyncio.run(execute(url, "UPDATE alembic_version SET version_num = '9999'"))
     with serving(data, free_port()) as process:
         process.send_signal(signal.SIGTERM)
-        assert process.wait(PATIENCE_SECONDS) == 0
+        assert process.wait(TIMEOUT_SECONDS) == 0
 
 
 def test_up_fails_when_its_web_server_has_stopped(data):
-    with serving(data, free_port(), ["-c", GONGYUE_UNTIL_TOLD]) as process:
+    with serving(data, free_port(), ["-c", STOPPABLE_GONGYUE]) as process:
         server = postgres_pid(data)
-        process.communicate("stop\n", timeout=PATIENCE_SECONDS)
+        process.communicate("stop\n", timeout=TIMEOUT_SECONDS)
         assert process.returncode == 1
     errors = (data.parent / "errors").read_text()
     assert errors.endswith("gongyue ends: its web server has stopped\n")
@@ -157,6 +157,6 @@ def test_up_fails_when_its_database_cannot_be_started_again(data):
         right = version.read_text()
         version.write_text("99\n")
         os.kill(postgres_pid(data), signal.SIGKILL)
-        assert process.wait(PATIENCE_SECONDS) == 1
+        assert process.wait(TIMEOUT_SECONDS) == 1
     version.write_text(right)
     assert "\ngongyue ends: data folder" in (data.parent / "errors").read_text()

@@ -14,7 +14,7 @@ from deploy.trial.suite import SERVICES, prepare, serving
 from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL
 from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
-from shared.kernel.list_columns import meaning_of
+from shared.kernel.list_columns import column_for_header
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.timeout(300)
-async def test_a_list_without_addresses_invents_no_representatives(
+async def test_import_without_email_addresses_creates_no_representatives(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("GONGYUE_OFFICERS", "li@association.example registrar")
@@ -59,4 +59,4 @@ async def test_a_list_without_addresses_invents_no_representatives(
         for language in ("zh", "en"):
             empty = load_workbook(io.BytesIO((await http.get(f"/{language}/members.xlsx")).content))
             (header,) = empty.worksheets[0].values
-            assert meaning_of(str(header[-1])) == REPRESENTATIVE_EMAIL
+            assert column_for_header(str(header[-1])) == REPRESENTATIVE_EMAIL

@@ -8,15 +8,15 @@ import httpx
 import pytest
 import pytest_asyncio
 
-from deploy.whole.admission import SIGN_IN_FORMS
-from deploy.whole.slots import MOST_WAITING, PLACES
-from services.signin.codes import MAILS_FROM_ONE_PLACE
+from deploy.whole.admission import SIGN_IN_RATE_LIMIT
+from deploy.whole.slots import MAX_CONCURRENT_REQUESTS, MAX_WAITING_CLIENTS
+from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from tests.support import visitors
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.postgres import connected
+from tests.support.postgres import raw_connection
 from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
-from tests.support.visitors import Browser, Codes
+from tests.support.visitors import Browser, SignInCodes
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -48,7 +48,7 @@ async def server(
         yield server
 
 
-async def test_check_finds_nothing_wrong_and_the_log_says_that_no_broker_is_used(
+async def test_check_passes_and_the_unused_broker_is_logged(
     server: SmallServer,
 ) -> None:
     checked = await asyncio.to_thread(server.run, "check", "--gateway", server.url)
@@ -57,13 +57,13 @@ async def test_check_finds_nothing_wrong_and_the_log_says_that_no_broker_is_used
     assert "broker_not_used" in server.log.read_text()
 
 
-async def test_it_does_not_start_outside_production(server: SmallServer) -> None:
+async def test_serve_does_not_start_outside_production(server: SmallServer) -> None:
     ended = await asyncio.to_thread(server.run, "serve", GONGYUE_ENVIRONMENT="development")
     assert ended.returncode == 1
     assert ended.stderr.startswith("gongyue does not start: set GONGYUE_ENVIRONMENT=production")
 
 
-async def test_there_is_no_test_clock_nobody_to_pick_and_officers_need_their_app(
+async def test_production_has_no_test_clock_or_demo_login_and_requires_2fa(
     server: SmallServer, mails: Mailbox
 ) -> None:
     async with server.client() as http, httpx.AsyncHTTPTransport() as wire:
@@ -71,15 +71,15 @@ async def test_there_is_no_test_clock_nobody_to_pick_and_officers_need_their_app
         browser = Browser(server, wire, "198.18.0.1")
         assert 'name="address"' in await browser.open("/sign-in?login_hint=secretary")
         await browser.open("", address=OFFICER)
-        page = await browser.open("", address=OFFICER, code=await Codes(mails).of(OFFICER))
+        page = await browser.open("", address=OFFICER, code=await SignInCodes(mails).of(OFFICER))
         assert 'name="number"' in page
 
 
-async def test_after_a_kill_and_a_crash_of_postgresql_a_representative_reads_a_circular(
+async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
     server: SmallServer, mails: Mailbox
 ) -> None:
     async with server.client() as http, httpx.AsyncHTTPTransport() as wire:
-        async with connected(server.postgres.url("notifications")) as held, held.transaction():
+        async with raw_connection(server.postgres.url("notifications")) as held, held.transaction():
             # So that events are in flight at the kill.
             await held.execute("LOCK TABLE incoming_events")
             path = await visitors.begin_import(server, http, MEMBERS)
@@ -88,18 +88,18 @@ async def test_after_a_kill_and_a_crash_of_postgresql_a_representative_reads_a_c
         server.start()
         await server.ready()
         await visitors.issue_circular(server, http, MEMBERS)
-        async with connected(server.postgres.url()) as administrator:
+        async with raw_connection(server.postgres.url()) as administrator:
             await administrator.execute("CHECKPOINT")  # this test server does not sync to disk
         server.postgres.kill()
         assert (await http.get("/readyz")).status_code == 503
         server.postgres.start()
         await server.ready()
         browser = Browser(server, wire, "2001:db8::1")
-        page = await visitors.read_circular(browser, Codes(mails), visitors.representative(7))
+        page = await visitors.read_circular(browser, SignInCodes(mails), visitors.representative(7))
         assert "请阅知。" in page
 
 
-async def test_metrics_are_for_this_machine_only(server: SmallServer) -> None:
+async def test_metrics_are_served_only_to_localhost(server: SmallServer) -> None:
     async with server.client() as own, server.client("198.18.0.2") as visitor:
         assert (await own.get("/metrics")).status_code == 200
         for path in ("/metrics", "/metrics%0A", "/%6Detrics"):
@@ -108,35 +108,35 @@ async def test_metrics_are_for_this_machine_only(server: SmallServer) -> None:
         assert posing.status_code == 404
 
 
-async def test_a_visitor_cannot_name_another_place_to_get_more_codes(server: SmallServer) -> None:
+async def test_spoofed_ip_headers_do_not_bypass_the_sign_in_code_limit(server: SmallServer) -> None:
     form = {"address": "zhao@unit.example"}
     async with server.client() as http:
         statuses = []
-        for number in range(MAILS_FROM_ONE_PLACE + 1):
+        for number in range(MAX_EMAILS_PER_NETWORK + 1):
             headers = {
                 "X-Real-IP": f"198.18.1.{number}",
                 "X-Forwarded-For": f"198.18.2.{number}, 2001:db8:0:1::{number + 1}",
             }
             statuses.append((await http.post(FORM, data=form, headers=headers)).status_code)
-        assert statuses == [200] * MAILS_FROM_ONE_PLACE + [429]
+        assert statuses == [200] * MAX_EMAILS_PER_NETWORK + [429]
         other = await http.post(FORM, data=form, headers={"X-Forwarded-For": "2001:db8:0:2::1"})
         assert other.status_code == 200
 
 
-async def test_a_flood_of_sign_in_forms_stops_only_its_sender(server: SmallServer) -> None:
+async def test_sign_in_flood_rate_limits_only_its_sender(server: SmallServer) -> None:
     async with server.client("198.18.0.3") as flood, server.client("198.18.0.4") as other:
         sent = 0
         while (answer := await flood.post("/issuer/authorize")).status_code == 400:
             sent += 1
-            assert sent < 10 * SIGN_IN_FORMS[0]
-        assert sent >= SIGN_IN_FORMS[0]
+            assert sent < 10 * SIGN_IN_RATE_LIMIT[0]
+        assert sent >= SIGN_IN_RATE_LIMIT[0]
         assert (answer.json()["status"], answer.headers["retry-after"]) == (429, "1")
         assert (await other.post("/issuer/authorize")).status_code == 400
 
 
-async def test_visitors_who_never_finish_their_forms_keep_nobody_out(server: SmallServer) -> None:
+async def test_unfinished_request_bodies_do_not_block_other_visitors(server: SmallServer) -> None:
     async with AsyncExitStack() as stack:
-        for number in range(2 * MOST_WAITING):
+        for number in range(2 * MAX_WAITING_CLIENTS):
             _, slow = await asyncio.open_connection("127.0.0.1", server.port)
             stack.callback(slow.close)
             slow.write(
@@ -147,7 +147,7 @@ async def test_visitors_who_never_finish_their_forms_keep_nobody_out(server: Sma
             assert (await visitor.get("/zh/members")).status_code == 200
 
 
-async def test_under_overload_people_get_a_sentence_and_afterwards_their_page(
+async def test_overloaded_server_shows_an_error_page_and_recovers(
     server: SmallServer,
 ) -> None:
     async with server.client() as http:
@@ -157,9 +157,12 @@ async def test_under_overload_people_get_a_sentence_and_afterwards_their_page(
             return await http.get("/v1/inbox", headers=headers | token)
 
         token = {"Authorization": f"Bearer {server.signer.token(sub='qian@unit.example')}"}
-        async with connected(server.postgres.url("notifications")) as held, held.transaction():
+        async with raw_connection(server.postgres.url("notifications")) as held, held.transaction():
             await held.execute("LOCK TABLE roster_mandates")
-            crowd = [asyncio.ensure_future(visit(n)) for n in range(MOST_WAITING + 3 * PLACES)]
+            crowd = [
+                asyncio.ensure_future(visit(n))
+                for n in range(MAX_WAITING_CLIENTS + 3 * MAX_CONCURRENT_REQUESTS)
+            ]
             for next_answer in asyncio.as_completed(crowd):
                 if "Too many people" in (refused := await next_answer).text:
                     break

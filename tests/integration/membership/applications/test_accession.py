@@ -30,7 +30,7 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) ->
     assert appointed.data["scopes"] == ["all"]
 
 
-async def test_a_stranger_cannot_keep_a_company_out(office: Office) -> None:
+async def test_third_party_applications_cannot_block_a_company_from_joining(office: Office) -> None:
     """Anyone can apply in a company's name. Approving the genuine application closes the others."""
     unit = office.unit()
     strangers = [office.app.as_(f"stranger {n}") for n in range(3)]
@@ -67,7 +67,7 @@ async def test_one_person_can_have_fifty_applications_in_progress(office: Office
     assert facts(problem, "most") == ("too_many_applications", 50)
 
 
-async def test_an_applicant_can_answer_what_is_missing(office: Office) -> None:
+async def test_applicant_can_add_missing_documents_and_resubmit(office: Office) -> None:
     unit = office.unit()
     returned = await office.handle(
         await office.apply(unit), "returning", {"missing": ["营业执照副本"]}
@@ -91,7 +91,7 @@ async def test_an_applicant_can_answer_what_is_missing(office: Office) -> None:
     assert [m["subject"]["sub"] for m in seen["entrusted"]] == ["li.min"]
 
 
-async def test_a_subject_that_contains_a_member_id_gets_no_answer_of_that_member(
+async def test_subject_containing_a_member_id_does_not_share_its_idempotency_keys(
     office: Office,
 ) -> None:
     """Idempotent responses are stored by caller and key, so two different callers must never collide."""
@@ -107,7 +107,7 @@ async def test_a_subject_that_contains_a_member_id_gets_no_answer_of_that_member
     assert [answer.status_code for answer in answers] == [201, 201]
 
 
-async def test_repeated_idempotency_key_returns_the_first_answer(office: Office) -> None:
+async def test_repeated_idempotency_key_returns_the_first_response(office: Office) -> None:
     unit = office.unit()
     key = {"Idempotency-Key": "one"}
     liaison = office.liaison(unit)
@@ -323,7 +323,7 @@ async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
     await office.public.get("/v1/applications", expect=401)
 
 
-async def test_application_shows_the_review_term_and_its_rule(office: Office) -> None:
+async def test_application_shows_the_review_deadline_and_its_rule(office: Office) -> None:
     """The review period is 30 days (Art. 28). The review is overdue from day 31."""
     application = await office.apply(office.unit())
     assert application["review_basis"] == {

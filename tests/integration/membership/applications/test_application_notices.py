@@ -7,15 +7,17 @@ from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
 from tests.integration.membership.office import DAY, Office, an_application
 
-NEWS = ApplicationAdvanced, ApplicationWaits
+APPLICATION_EVENTS = ApplicationAdvanced, ApplicationWaits
 
 
-async def stages(office: Office) -> list[str]:
+async def published_stages(office: Office) -> list[str]:
     """Return the stages of all published application events, in order."""
-    return [event.data["stage"] for event in await office.announced(*NEWS)]
+    return [event.data["stage"] for event in await office.announced(*APPLICATION_EVENTS)]
 
 
-async def test_everyone_hears_of_a_returned_and_approved_application(office: Office) -> None:
+async def test_each_stage_of_a_returned_and_approved_application_is_published(
+    office: Office,
+) -> None:
     unit = office.unit()
     returned = await office.handle(await office.apply(unit), "returning", {"missing": ["执照"]})
     again = an_application(unit)
@@ -24,44 +26,44 @@ async def test_everyone_hears_of_a_returned_and_approved_application(office: Off
         f"{path_of(returned)}/resubmission", again, headers=if_match(returned)
     )
     approved = await office.handle(done, "approval")
-    assert await stages(office) == ["submitted", "returned", "resubmitted", "approved"]
-    told = (await office.announced(ApplicationAdvanced))[-1].data
-    assert told["email"] == "liaison@unit.example"
-    assert told["due_on"] == approved["signature_due_on"]
+    assert await published_stages(office) == ["submitted", "returned", "resubmitted", "approved"]
+    event_data = (await office.announced(ApplicationAdvanced))[-1].data
+    assert event_data["email"] == "liaison@unit.example"
+    assert event_data["due_on"] == approved["signature_due_on"]
 
 
-async def test_whoever_also_applied_hears_that_the_application_has_ended(office: Office) -> None:
+async def test_other_applicant_is_notified_when_application_is_superseded(office: Office) -> None:
     unit = office.unit()
     await office.apply(unit)
     await office.approved(unit)
-    assert await stages(office) == ["submitted", "submitted", "approved", "superseded"]
+    assert await published_stages(office) == ["submitted", "submitted", "approved", "superseded"]
 
 
-async def test_an_applicant_hears_once_that_the_signature_is_missing(office: Office) -> None:
+async def test_applicant_is_reminded_once_of_the_missing_signature(office: Office) -> None:
     approved = await office.approved(office.unit())
     due_on = approved["signature_due_on"]
     days = (date.fromisoformat(due_on) - await office.today()).days
     await office.advance((days - 8) * DAY)
-    assert (await stages(office))[2:] == []
+    assert (await published_stages(office))[2:] == []
     await office.advance(3 * DAY)
-    assert (await stages(office))[2:] == ["unsigned"]
+    assert (await published_stages(office))[2:] == ["unsigned"]
     await office.advance(6 * DAY)
-    assert (await stages(office))[2:] == ["unsigned", "lapsed"]
+    assert (await published_stages(office))[2:] == ["unsigned", "lapsed"]
 
 
-async def test_registrars_hear_once_that_a_review_is_late(office: Office) -> None:
+async def test_registrars_are_notified_once_of_an_overdue_review(office: Office) -> None:
     application = await office.apply(office.unit())
     days = (date.fromisoformat(application["review_due_on"]) - await office.today()).days
     await office.advance(days * DAY - timedelta(hours=1))
-    assert await stages(office) == ["submitted"]
+    assert await published_stages(office) == ["submitted"]
     await office.advance(5 * DAY)
-    assert await stages(office) == ["submitted", "overdue"]
+    assert await published_stages(office) == ["submitted", "overdue"]
     for query, then in (("", None), ("?overdue=true", "waiting")):
         agenda = await office.registrar.get(f"/v1/membership-agenda{query}")
         assert [due["then"] for due in agenda["items"] if due["is_mine"]] == [then]
 
 
-async def test_applications_for_one_company_name_each_other(office: Office) -> None:
+async def test_registrar_sees_other_applications_for_the_same_company(office: Office) -> None:
     unit, another = office.unit("上海示例甲科技有限公司"), office.unit()
     first, second = await office.apply(unit), await office.apply(unit)
     await office.apply(another)

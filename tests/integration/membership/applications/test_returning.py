@@ -14,7 +14,7 @@ from shared.contracts.membership import (
 )
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.integration.membership.imports.test_imports import a_list
+from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.office import DAY, Office, deciders, facts, particulars_of
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
@@ -42,7 +42,7 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office
     assert first.data["period_id"] != second.data["period_id"]
 
 
-async def test_plans_of_an_earlier_membership_have_no_effect(office: Office) -> None:
+async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office: Office) -> None:
     """A unit schedules a name change, leaves before it takes effect, and rejoins under its old name with a new
     address.
     """
@@ -65,7 +65,9 @@ async def test_plans_of_an_earlier_membership_have_no_effect(office: Office) -> 
         assert "新字号" not in str(await office.public.get(path)), path
 
 
-async def test_a_plan_goes_on_if_a_cancellation_is_annulled(office: Office) -> None:
+async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
+    office: Office,
+) -> None:
     unit = await office.member(office.unit("老字号公司"))
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{await office.today() + 30 * DAY}"}
     headers = if_match(await office.read(unit))
@@ -79,7 +81,7 @@ async def test_a_plan_goes_on_if_a_cancellation_is_annulled(office: Office) -> N
     assert event.data["legal_name_zh"] == "新字号公司"
 
 
-async def test_decider_of_the_cancellation_cannot_handle_the_return(
+async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplication(
     office: Office,
 ) -> None:
     """The application shows the registrar the case that led to the cancellation."""
@@ -104,14 +106,14 @@ async def test_decider_of_the_cancellation_cannot_handle_the_return(
         "refusal",
         "closing",
     ]
-    kept = await colleague.act(application, "approval", expect=409)
-    assert (await office.registrar.agree(kept, expect=403))["code"] == "officer_is_concerned"
-    await office.app.as_("third", Role.REGISTRAR).agree(kept)
+    pending = await colleague.act(application, "approval", expect=409)
+    assert (await office.registrar.agree(pending, expect=403))["code"] == "officer_is_concerned"
+    await office.app.as_("third", Role.REGISTRAR).agree(pending)
     await office.sign(unit, application)
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
-async def test_the_last_contact_address_hears_of_a_return_before_it_is_decided(
+async def test_last_contact_address_is_notified_before_rejoining_is_approved(
     office: Office,
 ) -> None:
     unit = await office.member()
@@ -120,26 +122,33 @@ async def test_the_last_contact_address_hears_of_a_return_before_it_is_decided(
     application = await office.apply(unit, particulars=new)
     for _ in range(2):
         await office.handle(application, "approval", expect=409)
-    (told,) = (event.data for event in await office.announced(ReturnRequested))
-    assert (told["email"], told["legal_representative"]) == ("liaison@unit.example", "王强")
-    assert not told["is_decided"]
+    (published,) = (event.data for event in await office.announced(ReturnRequested))
+    assert (published["email"], published["legal_representative"]) == (
+        "liaison@unit.example",
+        "王强",
+    )
+    assert not published["is_decided"]
 
 
-async def test_a_list_brings_back_a_unit_only_if_one_registrar_is_enough(office: Office) -> None:
+async def test_import_readmits_a_former_member_only_if_two_person_approval_is_off(
+    office: Office,
+) -> None:
     unit = await office.member()
     await office.withdraw(unit)
-    file = a_list(unit, acceded_on=f"{await office.today()}")
+    file = member_list_csv(unit, acceded_on=f"{await office.today()}")
     job = await office.import_file(file)
     (row,) = await office.registrar.pages(f"{path_of(job)}/rows")
     assert (job["status"], row["reasons"][0]["zh"][:7]) == ("refused", "该单位已经退出")
     assert await office.announced(ReturnRequested) == []
     await one_registrar_decides(office)
     assert (await office.import_file(file))["status"] == "done"
-    (told,) = (event.data for event in await office.announced(ReturnRequested))
-    assert (told["email"], told["is_decided"]) == ("liaison@unit.example", True)
+    (published,) = (event.data for event in await office.announced(ReturnRequested))
+    assert (published["email"], published["is_decided"]) == ("liaison@unit.example", True)
 
 
-async def test_a_founding_gives_no_stranger_a_unit_that_had_left(office: Office) -> None:
+async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
+    office: Office,
+) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     named = InitiatingUnit(
@@ -156,11 +165,11 @@ async def test_a_founding_gives_no_stranger_a_unit_that_had_left(office: Office)
     assert (await office.read(unit))["status"] == "ceased"
     (made,) = await office.app.as_("stranger").pages("/v1/applications")
     assert (made["kind"], made["status"]) == ("return", "submitted")
-    told = await office.announced(ApplicationWaits)
-    assert made["id"] in str(told[-1])
+    published = await office.announced(ApplicationWaits)
+    assert made["id"] in str(published[-1])
 
 
-async def test_an_application_ends_if_a_correction_gives_its_identifier_to_a_member(
+async def test_application_is_closed_if_a_correction_gives_its_identifier_to_a_member(
     office: Office,
 ) -> None:
     """Otherwise the applicant could sign after that member has left, and take over its record."""

@@ -16,7 +16,9 @@ def service(service: Service) -> Service:
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 
 
-async def test_signatories_hear_once_of_the_approval_and_of_the_last_day(office: Office) -> None:
+async def test_signatories_are_notified_once_of_approval_and_of_signing_deadline(
+    office: Office,
+) -> None:
     def entrusted(sub: str, **until: str) -> dict[str, object]:
         return {
             "name": "李敏",
@@ -36,8 +38,10 @@ async def test_signatories_hear_once_of_the_approval_and_of_the_last_day(office:
     approved = await office.handle(application, "approval")
     days = (date.fromisoformat(approved["signature_due_on"]) - await office.today()).days
     await office.advance((days - 5) * DAY)
-    told = [(e.data["stage"], e.data["email"]) for e in await office.announced(ApplicationAdvanced)]
-    assert told == [
+    notified = [
+        (e.data["stage"], e.data["email"]) for e in await office.announced(ApplicationAdvanced)
+    ]
+    assert notified == [
         (stage, f"{person}@unit.example")
         for stage in ("approved", "unsigned")
         for person in ("liaison", "boss")

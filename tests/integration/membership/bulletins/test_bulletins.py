@@ -15,7 +15,7 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of
 from tests.integration.membership.office import DAY, Json, Office, Unit
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.postgres import ZONE
 
 
@@ -85,7 +85,7 @@ async def test_an_edition_has_the_newest_checkpoint_of_the_public_log(office: Of
         )
         for number, checkpoint in enumerate(("old", "new"), start=1)
     ]
-    await hear(office.database, EVENT_HANDLERS, signed)
+    await consume_events(office.database, EVENT_HANDLERS, signed)
     await advance_to_next_month(office)
     assert (await edition(office, 1))["checkpoint"] == "new"
 
@@ -105,7 +105,7 @@ async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office:
     assert (await edition(office, 3))["movements"] == []
 
 
-async def test_names_that_never_became_valid_are_printed_nowhere(office: Office) -> None:
+async def test_names_that_never_took_effect_are_not_published(office: Office) -> None:
     """One scheduled name had a typo that was corrected in time. Another scheduled rename was canceled."""
     unit, other = await office.member(office.unit("甲公司")), await office.member()
     planned = await office.today() + 2 * DAY

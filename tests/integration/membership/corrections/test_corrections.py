@@ -13,7 +13,7 @@ from tests.integration.membership.office import DAY, Office, facts
 EVIDENCE = {"evidence": "入会登记表〔2014〕第 31 号"}
 
 
-async def test_a_wrong_day_of_a_list_is_put_right_with_an_erratum(office: Office) -> None:
+async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Office) -> None:
     """The imported join date is recent, so a bulletin has already published it."""
     wrong = await office.today()
     rows = list(csv.reader(io.StringIO(invented_member_list(1).decode("utf-8-sig"))))
@@ -46,7 +46,7 @@ async def test_a_wrong_day_of_a_list_is_put_right_with_an_erratum(office: Office
     assert notice.data["changes"] == ["member_since"]
 
 
-async def test_a_code_with_a_wrong_check_digit_needs_two_registrars_who_confirm_it(
+async def test_identifier_with_wrong_check_digit_needs_confirmation_by_two_registrars(
     office: Office,
 ) -> None:
     unit = await office.member()
@@ -63,7 +63,7 @@ async def test_a_code_with_a_wrong_check_digit_needs_two_registrars_who_confirm_
     assert done["identifier"] == body["identifier"]
 
 
-async def test_an_identifier_belongs_to_one_unit(office: Office) -> None:
+async def test_correction_rejects_the_identifier_of_another_unit(office: Office) -> None:
     unit, other = await office.member(), await office.member()
     wrong, right = {"identifier": other.identifier}, {"identifier": office.unit().identifier}
     headers = if_match(await office.read(unit))

@@ -18,11 +18,11 @@ pytestmark = pytest.mark.slow
 EVIDENCE = {"evidence": "来函〔2026〕第 9 号"}
 
 
-async def ending_of(office: Office, unit: Unit) -> str:
+async def ending_path(office: Office, unit: Unit) -> str:
     return f"/v1/endings/{(await office.read(unit))['details']['periods'][0]['ending_id']}"
 
 
-async def corrected(office: Office, unit: Unit, **right: object) -> Json:
+async def apply_correction(office: Office, unit: Unit, **right: object) -> Json:
     """Submit a correction of the unit's register entry and approve it as a second registrar."""
     path, second = f"{unit.path}/correction", office.app.as_("second", Role.REGISTRAR)
     headers = if_match(await office.read(unit))
@@ -31,31 +31,33 @@ async def corrected(office: Office, unit: Unit, **right: object) -> Json:
     return done
 
 
-async def test_registrars_cannot_undo_an_expulsion_nor_an_ending_that_is_overtaken(
+async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_termination(
     office: Office,
 ) -> None:
     expelled, fled, returned = [await office.member() for _ in range(3)]
     second = office.app.as_("second", Role.REGISTRAR)
     await office.cancel(expelled)
-    ending = await ending_of(office, expelled)
+    ending = await ending_path(office, expelled)
     refused = await office.registrar.post(f"{ending}/reversal", EVIDENCE, expect=409)
     assert refused["code"] == "decided_in_case"
     assert (await office.registrar.get(ending))["allowed_actions"] == []
     for unit in (fled, returned):
         await office.withdraw(unit)
-        await office.registrar.post(f"{await ending_of(office, unit)}/reversal", EVIDENCE)
+        await office.registrar.post(f"{await ending_path(office, unit)}/reversal", EVIDENCE)
     await office.cancel(fled)
     await office.chair(fled).ask("DELETE", f"{fled.path}/withdrawal", expect=409)
     await office.member(returned)
     for unit, code in ((fled, "expelled_meanwhile"), (returned, "nothing_to_confirm")):
-        ending = await ending_of(office, unit)
+        ending = await ending_path(office, unit)
         assert (await second.post(f"{ending}/confirmation", expect=409))["code"] == code
         assert (await second.get(ending))["allowed_actions"] == []
 
 
 async def test_two_units_exchange_their_identifiers_by_one_correction(office: Office) -> None:
     unit, other = await office.member(), await office.member()
-    done = await corrected(office, unit, identifier=other.identifier, identifiers_exchanged=True)
+    done = await apply_correction(
+        office, unit, identifier=other.identifier, identifiers_exchanged=True
+    )
     assert (done["identifier"], done["details"]["former_identifiers"]) == (other.identifier, [])
     (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
     assert (found["id"], found["identifier"]) == (other.member_id, unit.identifier)
@@ -64,13 +66,15 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(office: Of
         (unit.member_id, other.identifier),
         (other.member_id, unit.identifier),
     ]
-    told = {one.data["member_id"] for one in await office.announced(MemberRecordChanged)}
-    assert told == {unit.member_id, other.member_id}
+    notified = {one.data["member_id"] for one in await office.announced(MemberRecordChanged)}
+    assert notified == {unit.member_id, other.member_id}
 
 
-async def test_a_former_identifier_is_found_and_named_to_the_registrar(office: Office) -> None:
+async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_registrars(
+    office: Office,
+) -> None:
     unit = await office.member()
-    await corrected(office, unit, identifier=office.unit().identifier)
+    await apply_correction(office, unit, identifier=office.unit().identifier)
     (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
     assert found["id"] == unit.member_id
     application = path_of(await office.apply(unit))
@@ -92,9 +96,11 @@ async def test_a_former_identifier_is_found_and_named_to_the_registrar(office: O
     assert (await imported(unit.identifier))["status"] == "done"
 
 
-async def test_an_upgrade_finds_the_identifiers_of_earlier_corrections(office: Office) -> None:
+async def test_migration_backfills_former_identifiers_from_earlier_corrections(
+    office: Office,
+) -> None:
     unit, service = await office.member(), office.service
-    await corrected(office, unit, identifier=office.unit().identifier)
+    await apply_correction(office, unit, identifier=office.unit().identifier)
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0024")
     await asyncio.to_thread(upgrade, url, service.migrations)

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 STILL_HERE = {"reasons": "我单位仍在经营。"}
 
 
-async def entered(office: Office, unit: Unit, act: str = "dissolution", **body: str) -> str:
+async def record_ending(office: Office, unit: Unit, act: str = "dissolution", **body: str) -> str:
     """Record an unconfirmed termination as the registrar and return its URL path."""
     shown = await office.cease(unit, act, **body)
     (announced,) = shown["details"]["announced_endings"]
@@ -31,23 +31,23 @@ async def notices(office: Office) -> list[Json]:
 
 async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> None:
     unit = await office.member()
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     own = await office.registrar.post(f"{ending}/confirmation", expect=403)
     assert own["code"] == "second_registrar_needed"
     await office.advance(40 * DAY)
     assert await status_of(office, unit) == "member"
-    (told,) = await notices(office)
-    assert (told["stage"], told["evidence"]) == ("entered", "2026-118")
-    assert told["recipients"] == [{"member_id": unit.member_id}]
+    (notification,) = await notices(office)
+    assert (notification["stage"], notification["evidence"]) == ("entered", "2026-118")
+    assert notification["recipients"] == [{"member_id": unit.member_id}]
     seen = await office.chair(unit).get(ending)
     assert (seen["evidence"], seen["entered_by"]) == ("2026-118", None)
 
 
-async def test_confirmed_ending_takes_effect_by_itself_after_the_days_to_object(
+async def test_confirmed_termination_takes_effect_after_the_objection_period(
     office: Office,
 ) -> None:
     unit = await office.member()
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     confirmed = await second_registrar(office).post(f"{ending}/confirmation")
     assert confirmed["status"] == "announced"
     assert confirmed["effective_on"] == str(await office.today() + 11 * DAY)
@@ -59,9 +59,9 @@ async def test_confirmed_ending_takes_effect_by_itself_after_the_days_to_object(
     await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=404)
 
 
-async def test_late_confirmation_gives_the_days_to_object_anew(office: Office) -> None:
+async def test_late_confirmation_restarts_the_objection_period(office: Office) -> None:
     unit = await office.member()
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     await office.advance(30 * DAY)
     confirmed = await second_registrar(office).post(f"{ending}/confirmation")
     day = str(await office.today() + 11 * DAY)
@@ -77,15 +77,15 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     office: Office,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
     await office.advance(9 * DAY)
     contested = await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
     assert (contested["status"], contested["allowed_actions"]) == ("awaits_confirmation", [])
     again = await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=409)
     assert again["code"] == "already_objected"
-    (heard,) = await office.announced(MemberEndingContested)
-    assert heard.data["objection"] == STILL_HERE["reasons"]
+    (event,) = await office.announced(MemberEndingContested)
+    assert event.data["objection"] == STILL_HERE["reasons"]
     await office.advance(30 * DAY)
     assert await status_of(office, unit) == "member"
     assert (await second.post(f"{ending}/confirmation", expect=422))["code"] == "reasons_missing"
@@ -97,7 +97,7 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
 
 
 @pytest.mark.parametrize("four_eyes", [True, False])
-async def test_entering_an_ending_again_does_not_spare_the_reasons_after_an_objection(
+async def test_termination_resubmitted_after_an_objection_still_requires_reasons(
     office: Office, four_eyes: bool
 ) -> None:
     if not four_eyes:
@@ -105,9 +105,9 @@ async def test_entering_an_ending_again_does_not_spare_the_reasons_after_an_obje
     unit = await office.member()
     first = (await office.cease(unit, "dissolution"))["details"]["announced_endings"][0]["id"]
     await office.chair(unit).post(f"/v1/endings/{first}/objection", STILL_HERE)
-    replaced = await entered(office, unit)
+    replaced = await record_ending(office, unit)
     await office.take_back(unit, "dissolution")
-    again = await entered(
+    again = await record_ending(
         office, unit, "merger", successor_member_id=(await office.member()).member_id
     )
     assert len({f"/v1/endings/{first}", replaced, again}) == 3
@@ -121,20 +121,23 @@ async def test_entering_an_ending_again_does_not_spare_the_reasons_after_an_obje
     assert await status_of(office, unit) == "ceased"
 
 
-async def test_units_concerned_hear_that_an_ending_was_taken_back(office: Office) -> None:
+async def test_affected_units_are_notified_when_a_termination_is_retracted(office: Office) -> None:
     unit = await office.member()
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     await office.take_back(unit, "dissolution")
     assert [notice["stage"] for notice in await notices(office)] == ["entered", "called_off"]
     assert (await office.registrar.get(ending))["status"] == "called_off"
     await second_registrar(office).post(f"{ending}/confirmation", expect=409)
 
 
-async def test_successor_hears_of_a_merger_and_can_object(office: Office) -> None:
+async def test_successor_is_notified_of_a_merger_and_can_object(office: Office) -> None:
     unit, successor, other = [await office.member() for _ in range(3)]
-    ending = await entered(office, unit, "merger", successor_member_id=successor.member_id)
-    (told,) = await notices(office)
-    assert [r["member_id"] for r in told["recipients"]] == [unit.member_id, successor.member_id]
+    ending = await record_ending(office, unit, "merger", successor_member_id=successor.member_id)
+    (notification,) = await notices(office)
+    assert [r["member_id"] for r in notification["recipients"]] == [
+        unit.member_id,
+        successor.member_id,
+    ]
     contested = await office.chair(successor).post(f"{ending}/objection", STILL_HERE)
     assert [o["member_id"] for o in contested["objections"]] == [successor.member_id]
     await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
@@ -142,10 +145,10 @@ async def test_successor_hears_of_a_merger_and_can_object(office: Office) -> Non
     assert (await office.chair(other).get("/v1/endings"))["items"] == []
 
 
-async def test_wrong_ending_is_put_right_by_two_registrars(office: Office) -> None:
+async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office) -> None:
     """The unit gets its membership period and representatives back, and the register gets a new version."""
     unit, second = await office.member(), second_registrar(office)
-    ending = await entered(office, unit)
+    ending = await record_ending(office, unit)
     await second.post(f"{ending}/confirmation")
     early = await office.registrar.post(f"{ending}/reversal", {"evidence": "119"}, expect=409)
     assert early["code"] == "ending_not_in_effect"
@@ -159,11 +162,15 @@ async def test_wrong_ending_is_put_right_by_two_registrars(office: Office) -> No
     shown = await office.chair(unit).get(unit.path)
     assert (shown["status"], len(shown["details"]["periods"])) == ("member", 1)
     after = (await office.public.get("/v1/register"))["register_version"]
-    told = (await notices(office))[-1]
-    assert (told["stage"], told["register_version"], after) == ("reversed", after, before + 1)
+    notification = (await notices(office))[-1]
+    assert (notification["stage"], notification["register_version"], after) == (
+        "reversed",
+        after,
+        before + 1,
+    )
 
 
-async def test_one_registrar_is_enough_if_the_rulebook_says_so_but_the_days_to_object_stay(
+async def test_objection_period_applies_even_if_the_rulebook_allows_one_registrar(
     office: Office,
 ) -> None:
     await one_registrar_decides(office)
@@ -176,7 +183,7 @@ async def test_one_registrar_is_enough_if_the_rulebook_says_so_but_the_days_to_o
     assert await status_of(office, unit) == "ceased"
 
 
-async def test_a_unit_that_writes_a_letter_leaves_once_two_registrars_agree(
+async def test_written_withdrawal_takes_effect_after_two_registrars_approve(
     office: Office,
 ) -> None:
     """The unit has no representative in the system, so it cannot declare its withdrawal online."""
@@ -196,7 +203,7 @@ async def test_a_unit_that_writes_a_letter_leaves_once_two_registrars_agree(
     assert (await office.read(unit))["status"] == "ceased"
 
 
-async def test_registrars_cannot_touch_a_withdrawal_that_the_unit_declared(office: Office) -> None:
+async def test_registrars_cannot_change_a_withdrawal_that_the_unit_declared(office: Office) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 5 * DAY)
     path, shown = f"{unit.path}/written-withdrawal", await office.read(unit)

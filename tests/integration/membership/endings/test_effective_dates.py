@@ -7,7 +7,7 @@ import pytest
 from shared.kernel.terms import end_of, next_working_day
 from tests.integration.membership.endings.test_confirmation_and_objection import (
     STILL_HERE,
-    entered,
+    record_ending,
     status_of,
 )
 from tests.integration.membership.mandates.test_claim_codes import second_registrar
@@ -18,7 +18,7 @@ from tests.support.postgres import ZONE
 pytestmark = pytest.mark.slow
 
 
-async def before_a_day_off(office: Office, days: int, **terms: int) -> date:
+async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: int) -> date:
     """Enable China's holidays and advance the clock until a period of ``days`` days would end on a non-working day.
 
     Return the next working day, which is the actual deadline.
@@ -31,45 +31,49 @@ async def before_a_day_off(office: Office, days: int, **terms: int) -> date:
     return next_working_day(last, "CN")
 
 
-async def to_the_evening_of(office: Office, day: date) -> None:
+async def advance_to_evening(office: Office, day: date) -> None:
     await office.clock.advance_to(end_of(day, ZONE) - timedelta(hours=1))
 
 
 async def test_a_unit_can_object_on_the_tenth_day(office: Office) -> None:
     unit = await office.member()
-    ending, tenth = await entered(office, unit), await office.today() + 10 * DAY
+    ending, tenth = await record_ending(office, unit), await office.today() + 10 * DAY
     await second_registrar(office).post(f"{ending}/confirmation")
     (due,) = (await office.chair(unit).get("/v1/membership-agenda"))["items"]
     assert due["due_on"] == f"{tenth}"
-    await to_the_evening_of(office, tenth)
+    await advance_to_evening(office, tenth)
     await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
 
 
-async def test_the_last_day_to_object_moves_off_a_holiday(office: Office) -> None:
+async def test_objection_deadline_on_a_holiday_moves_to_the_next_working_day(
+    office: Office,
+) -> None:
     unit = await office.member()
-    last = await before_a_day_off(office, 10)
-    ending = await entered(office, unit)
+    last = await advance_until_deadline_is_holiday(office, 10)
+    ending = await record_ending(office, unit)
     confirmed = await second_registrar(office).post(f"{ending}/confirmation")
     assert confirmed["effective_on"] == f"{last + DAY}"
 
 
-async def test_a_withdrawal_takes_effect_after_its_whole_notice(office: Office) -> None:
+async def test_withdrawal_takes_effect_after_the_full_notice_period(office: Office) -> None:
     unit, by_letter = await office.member(), await office.member()
-    last = await before_a_day_off(office, 30, withdrawal__notice_term=30)
+    last = await advance_until_deadline_is_holiday(office, 30, withdrawal__notice_term=30)
     assert (await office.withdraw(unit, last, expect=422))["earliest_on"] == f"{last + DAY}"
     await office.withdraw(unit)
-    recorded = await office.registrar.get(await entered(office, by_letter, "written-withdrawal"))
+    recorded = await office.registrar.get(
+        await record_ending(office, by_letter, "written-withdrawal")
+    )
     assert recorded["effective_on"] == f"{last + DAY}"
-    await to_the_evening_of(office, last)
+    await advance_to_evening(office, last)
     assert await status_of(office, unit) == "member"
     await office.advance(timedelta(hours=1))
     assert await status_of(office, unit) == "ceased"
 
 
-async def test_a_day_that_was_announced_stays(office: Office) -> None:
+async def test_confirmation_preserves_an_already_announced_effective_date(office: Office) -> None:
     """Released versions announced the tenth day as the effective date."""
     unit = await office.member()
-    ending, tenth = await entered(office, unit), await office.today() + 10 * DAY
+    ending, tenth = await record_ending(office, unit), await office.today() + 10 * DAY
     await office.execute(
         "UPDATE endings SET effective_on = effective_on - 1, effective_at = effective_at - interval '24 hours'"
     )

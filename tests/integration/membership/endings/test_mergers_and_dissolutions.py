@@ -15,7 +15,7 @@ from shared.contracts.membership import (
 )
 from shared.db.database import Database
 from shared.db.roster import members_at
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.terms import start_of
@@ -159,7 +159,7 @@ async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, ac
     assert none["code"] == f"no_{act}_pending"
 
 
-async def test_dissolution_ends_the_membership_today_and_records_the_true_day(
+async def test_dissolution_ends_the_membership_today_and_records_the_actual_date(
     office: Office,
 ) -> None:
     unit, _ = await unit_and_successor(office)
@@ -360,7 +360,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
     ]
     listener = Database(await asyncio.to_thread(postgres.new_database), zone=ZONE)
     async with listener.begin() as tx:
-        await enter_changes(tx, changes)
+        await apply_register_changes(tx, changes)
         for version, expected in (
             (len(changes) - 1, {unit, successor}),
             (len(changes), {successor}),

@@ -8,7 +8,7 @@ from tests.integration.membership.office import Office
 DAY = timedelta(days=1)
 
 
-async def test_a_stay_that_arrives_after_midnight_takes_the_ending_back(office: Office) -> None:
+async def test_late_stay_reverses_a_cancellation_that_already_took_effect(office: Office) -> None:
     unit = await office.member()
     decided = await office.cancel(unit, effective_at=await office.now() + DAY)
     await office.advance(2 * DAY)

@@ -224,7 +224,7 @@ async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
     assert len(await office.announced(MemberCancellationMoot)) == 1
 
 
-async def test_act_that_waits_for_the_lock_is_refused_if_the_membership_ends_meanwhile(
+async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_meanwhile(
     office: Office,
 ) -> None:
     unit = await office.member()
@@ -387,6 +387,6 @@ async def test_annulment_that_restores_a_membership_closes_the_units_open_applic
 
 async def test_cancellation_of_an_unknown_unit_is_retried(office: Office) -> None:
     """Events of different services can arrive in any order."""
-    stranger = Unit(99, "未知公司", new_id("mem"))
-    (event,) = await office.tell(office.cases, cancellation_of(stranger))
+    unknown_unit = Unit(99, "未知公司", new_id("mem"))
+    (event,) = await office.tell(office.cases, cancellation_of(unknown_unit))
     assert await office.status_of(event) == ("pending", "not_found")

@@ -11,14 +11,14 @@ from services.membership.imports.usecases.workbooks import XLSX
 from shared.contracts.membership import MemberRecordChanged
 from tests.integration.membership.imports.test_imports import report
 from tests.integration.membership.office import Json, Office, Unit, particulars_of
-from tests.support.data import given
+from tests.support.data import read_data_file
 
 pytestmark = pytest.mark.slow
 
 Rows = list[dict[str, str]]
 
 
-async def exported(office: Office) -> Rows:
+async def export_members(office: Office) -> Rows:
     """Export the member list as a registrar and return its CSV rows."""
     answer = await office.registrar.ask(
         "GET", "/v1/members", headers={"Accept": "text/csv"}, expect=200
@@ -26,7 +26,7 @@ async def exported(office: Office) -> Rows:
     return list(csv.DictReader(io.StringIO(answer.text)))
 
 
-def written(rows: Rows) -> bytes:
+def to_csv(rows: Rows) -> bytes:
     file = io.StringIO()
     writer = csv.DictWriter(file, rows[0])
     writer.writeheader()
@@ -53,14 +53,14 @@ async def members(office: Office) -> list[Unit]:
 
 async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> None:
     first, second, third = await members(office)
-    rows = await exported(office)
-    unchanged = await office.import_file(written(rows), has_changes=True)
+    rows = await export_members(office)
+    unchanged = await office.import_file(to_csv(rows), has_changes=True)
     assert (unchanged["status"], unchanged["rows_accepted"]) == ("done", 3)
     assert await rows_of(office, unchanged) == []
 
     untouched = (await office.read(third))["version"]
     rows[0]["contact_email"], rows[1]["legal_name_zh"] = "new@unit.example", "新名有限公司"
-    tried = await office.import_file(written(rows), has_changes=True, dry_run=True)
+    tried = await office.import_file(to_csv(rows), has_changes=True, dry_run=True)
     assert tried["status"] == "checked"
     assert "unreachable" in tried["left_out"]
     mail, name = await rows_of(office, tried)
@@ -70,26 +70,26 @@ async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> No
     assert (name["member_id"], name["changes"][0]["old"]) == (second.member_id, second.name)
     assert (await office.read(first))["contact"]["contact_email"] == "liaison@unit.example"
 
-    assert (await office.import_file(written(rows), has_changes=True))["status"] == "done"
+    assert (await office.import_file(to_csv(rows), has_changes=True))["status"] == "done"
     assert (await office.read(first))["contact"]["contact_email"] == "new@unit.example"
     assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
-    told = await office.announced(MemberRecordChanged)
-    assert [(t.data["member_id"], t.data["changes"]) for t in told] == [
+    events = await office.announced(MemberRecordChanged)
+    assert [(t.data["member_id"], t.data["changes"]) for t in events] == [
         (first.member_id, ["contact"]),
         (second.member_id, ["names"]),
     ]
     assert (await office.read(third))["version"] == untouched
 
 
-async def test_one_wrong_row_changes_nothing(office: Office) -> None:
+async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None:
     """One member has left since the export, one e-mail address is invalid, and one row is duplicated."""
     _, second, _ = await members(office)
-    rows = await exported(office)
+    rows = await export_members(office)
     rows[0]["contact_email"] = "nobody"
     rows[1]["group"] = "示例集团"
     rows.append({**rows[2]})
     await office.withdraw(second)
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("refused", 3)
     assert [row["problems"] for row in await rows_of(office, job)] == [
         ["contact_email: not an address"],
@@ -99,15 +99,15 @@ async def test_one_wrong_row_changes_nothing(office: Office) -> None:
     assert await office.announced(MemberRecordChanged) == []
 
 
-async def test_what_a_unit_changed_meanwhile_is_not_lost(office: Office) -> None:
+async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(office: Office) -> None:
     """The file still has the unit's old address. Only the registrar can know which address is right."""
     first, second, _ = await members(office)
-    rows = await exported(office)
+    rows = await export_members(office)
     headers = if_match(await office.read(first))
     change = {"contact_email": "today@unit.example"}
     await office.chair(first).ask("PATCH", first.path, change, headers=headers, expect=200)
     rows[1]["legal_name_zh"] = "新名有限公司"
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     (row,) = [row for row in await rows_of(office, job) if row["problems"]]
     assert (job["status"], row["member_id"], row["problems"]) == (
         "done",
@@ -136,9 +136,9 @@ async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -
 
 
 @pytest.mark.slow
-async def test_the_register_is_read_back_as_it_was_given_out(office: Office) -> None:
+async def test_reimporting_an_unedited_export_changes_nothing(office: Office) -> None:
     """Round-trip 1,200 units as Excel and as CSV. No identifier is converted to a number."""
-    file = given("roll.csv")
+    file = read_data_file("roll.csv")
     assert (await office.import_file(file))["status"] == "done"
     for kind in (XLSX, "text/csv"):
         answer = await office.registrar.ask(
@@ -151,13 +151,13 @@ async def test_the_register_is_read_back_as_it_was_given_out(office: Office) -> 
 
 async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -> None:
     await members(office)
-    rows = await exported(office)
+    rows = await export_members(office)
     rows[0]["contact_email"] = rows[0]["contact_email"].replace("@", "＠")
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], await rows_of(office, job)) == ("done", [])
 
 
-async def test_a_register_moves_to_another_association(office: Office) -> None:
+async def test_export_of_another_association_can_be_imported(office: Office) -> None:
     """The members are created as new. A row of a former member is rejected, not silently imported."""
     unit, former = office.unit(), office.unit()
     rows = [

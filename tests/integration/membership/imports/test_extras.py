@@ -8,7 +8,7 @@ from tests.integration.membership.mandates.test_claim_codes import claim, second
 from tests.integration.membership.office import DAY, Office
 
 
-async def test_a_unit_from_a_bare_list_gets_a_letter_and_its_extras_end_after_it_has_left(
+async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit_leaves(
     office: Office,
 ) -> None:
     unit = office.unit()

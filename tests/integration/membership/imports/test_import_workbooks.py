@@ -7,11 +7,11 @@ import json
 import pytest
 from openpyxl import Workbook
 
-from services.membership.imports.usecases.imports import MOST_ATTEMPTS
+from services.membership.imports.usecases.imports import MAX_IMPORT_ATTEMPTS
 from services.membership.imports.usecases.workbooks import XLSX
-from tests.integration.membership.imports.test_imports import COLUMNS, a_list, report
+from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
 from tests.integration.membership.office import Json, Office
-from tests.support.data import given
+from tests.support.data import read_data_file
 from tests.support.documented import document_of
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
@@ -41,8 +41,8 @@ async def import_workbook(office: Office, data: bytes, *, dry_run: bool = False)
 
 async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Office) -> None:
     """Only the report of a row that is too short differs: it lists the missing cells."""
-    expected = json.loads(given("roll-messy.expected.json"))
-    data = as_workbook(given("roll-messy.gb18030.csv").decode("gb18030"))
+    expected = json.loads(read_data_file("roll-messy.expected.json"))
+    data = as_workbook(read_data_file("roll-messy.gb18030.csv").decode("gb18030"))
     job = await import_workbook(office, data, dry_run=True)
     assert (job["status"], job["media_type"]) == ("refused", XLSX)
     assert (job["rows_total"], job["rows_accepted"]) == (expected["rows"], expected["accepted"])
@@ -58,7 +58,7 @@ async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Of
 async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     office: Office,
 ) -> None:
-    text = given("roll.csv").decode("utf-8-sig")
+    text = read_data_file("roll.csv").decode("utf-8-sig")
     job = await import_workbook(office, as_workbook(text))
     assert (job["status"], job["rows_accepted"]) == ("done", 1200)
     members = await office.public.pages("/v1/members")
@@ -99,7 +99,7 @@ async def test_unreadable_file_is_refused_and_does_not_block_later_imports(
     job = await import_workbook(office, data)
     assert job["status"] == "refused"
     assert await report(office, job) == {1: [why]}
-    after = await office.import_file(a_list(office.unit()))
+    after = await office.import_file(member_list_csv(office.unit()))
     assert after["status"] == "done"
 
 
@@ -116,13 +116,13 @@ async def test_workbook_uploaded_as_csv_is_refused(office: Office) -> None:
     assert job["status"] == "refused"
 
 
-async def test_crashing_import_is_retried_after_the_others_and_fails_in_the_end(
+async def test_crashing_import_is_retried_after_other_jobs_and_eventually_fails(
     office: Office,
 ) -> None:
     headers = {"Content-Type": "text/csv"}
     first, second = [
         await office.registrar.post(
-            "/v1/imports", content=a_list(office.unit()), headers=headers, expect=202
+            "/v1/imports", content=member_list_csv(office.unit()), headers=headers, expect=202
         )
         for _ in range(2)
     ]
@@ -135,7 +135,7 @@ async def test_crashing_import_is_retried_after_the_others_and_fails_in_the_end(
         "checking",
         "queued",
     )
-    for _ in range(MOST_ATTEMPTS - 1):
+    for _ in range(MAX_IMPORT_ATTEMPTS - 1):
         with pytest.raises(KeyError):
             await office.run_timer("run_imports")
         assert await status_of(office, second) == "done"

@@ -14,7 +14,7 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.integration.membership.office import DAY, Json, Office, Unit, deciders
 from tests.integration.membership.test_event_handlers import one_registrar_decides
-from tests.support.data import given
+from tests.support.data import read_data_file
 from tests.support.suite import ISSUER
 
 COLUMNS = (
@@ -28,7 +28,7 @@ COLUMNS = (
 )
 
 
-def a_list(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:
+def member_list_csv(*units: Unit, acceded_on: str = "2014-08-21", encoding: str = "utf-8") -> bytes:
     """Build a member list in CSV with one row per unit."""
     out = io.StringIO()
     writer = csv.writer(out)
@@ -47,8 +47,8 @@ async def report(office: Office, job: Json, query: str = "") -> dict[int, list[s
 
 async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(office: Office) -> None:
     """The file is encoded in GB18030."""
-    expected = json.loads(given("roll-messy.expected.json"))
-    job = await office.import_file(given("roll-messy.gb18030.csv"), dry_run=True)
+    expected = json.loads(read_data_file("roll-messy.expected.json"))
+    job = await office.import_file(read_data_file("roll-messy.gb18030.csv"), dry_run=True)
     assert (job["status"], job["dry_run"]) == ("refused", True)
     assert job["rows_total"] == job["rows_checked"] == expected["rows"]
     assert job["rows_accepted"] == expected["accepted"]
@@ -58,14 +58,17 @@ async def test_messy_list_is_refused_with_a_reason_for_every_bad_line(office: Of
         "refused_lines"
     ]
     assert len(await report(office, job)) == expected["rows"]
-    whole = await office.import_file(given("roll-messy.gb18030.csv"))
+    whole = await office.import_file(read_data_file("roll-messy.gb18030.csv"))
     assert whole["status"] == "refused"
     assert (await office.public.get("/v1/register"))["members_count"] == 0
 
 
 async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> None:
-    bad = {int(line) for line in json.loads(given("roll-messy.expected.json"))["refused_lines"]}
-    text = given("roll-messy.gb18030.csv").decode("gb18030")
+    bad = {
+        int(line)
+        for line in json.loads(read_data_file("roll-messy.expected.json"))["refused_lines"]
+    }
+    text = read_data_file("roll-messy.gb18030.csv").decode("gb18030")
     reader = csv.reader(io.StringIO(text, newline=""))
     out = io.StringIO()
     writer = csv.writer(out)
@@ -85,7 +88,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
 @pytest.mark.slow
 async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     """Each row increments the register version, and the hash chain stays intact."""
-    file = given("roll.csv")
+    file = read_data_file("roll.csv")
     rows = list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"))))
     job = await office.import_file(file)
     assert (job["status"], job["rows_accepted"]) == ("done", 1200)
@@ -110,9 +113,9 @@ async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     assert (again["status"], again["rows_refused"]) == ("refused", 1200)
 
 
-async def test_list_with_a_member_is_refused_as_a_whole(office: Office) -> None:
+async def test_list_with_an_existing_member_is_rejected_entirely(office: Office) -> None:
     member, new = await office.member(), office.unit()
-    job = await office.import_file(a_list(member, new))
+    job = await office.import_file(member_list_csv(member, new))
     assert (job["status"], job["rows_accepted"], job["rows_refused"]) == ("refused", 1, 1)
     assert await report(office, job) == {2: ["already_member"], 3: []}
     assert (await office.public.get("/v1/register"))["members_count"] == 1
@@ -123,7 +126,7 @@ async def test_list_with_a_member_is_refused_as_a_whole(office: Office) -> None:
 async def test_import_closes_the_applications_of_its_members(office: Office) -> None:
     applying = office.unit()
     application = await office.apply(applying)
-    job = await office.import_file(a_list(applying, office.unit()))
+    job = await office.import_file(member_list_csv(applying, office.unit()))
     assert job["status"] == "done"
     closed = await office.registrar.get(path_of(application))
     assert (closed["status"], closed["closed_because"]) == ("closed", "superseded")
@@ -136,13 +139,13 @@ async def test_import_of_a_former_member_opens_a_new_period_on_its_record(office
     await office.withdraw(unit)
     left_on = await office.today()
     await office.advance(10 * DAY)
-    early = a_list(unit, acceded_on=(left_on - DAY).isoformat())
+    early = member_list_csv(unit, acceded_on=(left_on - DAY).isoformat())
     for dry_run in (True, False):
         job = await office.import_file(early, dry_run=dry_run)
         assert job["status"] == "refused"
         assert await report(office, job) == {2: ["periods_would_overlap"]}
     back_on = left_on + 5 * DAY
-    job = await office.import_file(a_list(unit, acceded_on=back_on.isoformat()))
+    job = await office.import_file(member_list_csv(unit, acceded_on=back_on.isoformat()))
     assert job["status"] == "done"
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"]) == ("member", back_on.isoformat())
@@ -154,14 +157,14 @@ async def test_decider_of_a_cancellation_cannot_import_the_unit_again(
 ) -> None:
     unit = await office.member()
     await office.cancel(unit, deciders=deciders("registrar"))
-    file = a_list(unit, acceded_on=(await office.today()).isoformat())
+    file = member_list_csv(unit, acceded_on=(await office.today()).isoformat())
     job = await office.import_file(file, dry_run=True)
     assert await report(office, job) == {2: ["handler_decided_cancellation"]}
 
 
 async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) -> None:
     units = [office.unit() for _ in range(6)]
-    job = await office.import_file(a_list(*units), dry_run=True)
+    job = await office.import_file(member_list_csv(*units), dry_run=True)
     rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
     read = [row["entry"] for row in rows]
     assert [entry and entry["legal_name_zh"] for entry in read] == [
@@ -169,13 +172,13 @@ async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) ->
         None,
     ]
     assert (read[0]["identifier"], read[0]["acceded_on"]) == (units[0].identifier, "2014-08-21")
-    done = await office.import_file(a_list(*units))
+    done = await office.import_file(member_list_csv(*units))
     kept = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
     assert {row["entry"] for row in kept} == {None}
 
 
 async def test_dry_run_without_problems_does_not_change_the_register(office: Office) -> None:
-    job = await office.import_file(a_list(office.unit()), dry_run=True)
+    job = await office.import_file(member_list_csv(office.unit()), dry_run=True)
     assert (job["status"], job["rows_accepted"]) == ("checked", 1)
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
@@ -185,7 +188,7 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
     office: Office,
 ) -> None:
     """Progress is committed separately. If a process dies, another one takes over its job."""
-    file = a_list(*(office.unit() for _ in range(600)))
+    file = member_list_csv(*(office.unit() for _ in range(600)))
     job = await office.registrar.post(
         "/v1/imports", content=file, headers={"Content-Type": "text/csv"}, expect=202
     )
@@ -211,7 +214,7 @@ async def test_concurrent_workers_import_each_list_once(office: Office) -> None:
     for _ in range(3):
         await office.registrar.post(
             "/v1/imports",
-            content=a_list(office.unit()),
+            content=member_list_csv(office.unit()),
             headers={"Content-Type": "text/csv"},
             expect=202,
         )
@@ -226,7 +229,10 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
     """The embedded suite does this, with the subject ``dev:<member ID>``."""
     unit = office.unit()
     await office.registrar.post(
-        "/v1/imports", content=a_list(unit), headers={"Content-Type": "text/csv"}, expect=202
+        "/v1/imports",
+        content=member_list_csv(unit),
+        headers={"Content-Type": "text/csv"},
+        expect=202,
     )
     await run_imports(office.database, ISSUER)
     (member,) = await office.public.pages("/v1/members")
@@ -255,7 +261,9 @@ async def test_file_that_is_not_a_member_list_is_refused(
     assert first == problem
 
 
-async def test_a_list_as_associations_have_it_is_imported(office: Office) -> None:
+async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
+    office: Office,
+) -> None:
     """The upload has Excel's media type for CSV. The ignored title and columns are reported.
 
     A missing English name defaults to the Chinese name.
@@ -280,7 +288,7 @@ async def test_a_list_as_associations_have_it_is_imported(office: Office) -> Non
     assert (member["member_since"], member["group"]) == ("2014-08-21", "示例集团")
 
 
-async def test_a_refused_row_names_the_column_as_in_the_file(office: Office) -> None:
+async def test_row_errors_use_the_column_names_of_the_file(office: Office) -> None:
     lines = [
         "名称,信用代码,行业,法人,邮箱,入会时间",
         "甲公司,911,接入服务,张磊,a@unit.example,3/9/2014",
@@ -295,7 +303,7 @@ async def test_a_refused_row_names_the_column_as_in_the_file(office: Office) -> 
 
 async def test_only_the_registrar_can_import(office: Office) -> None:
     headers = {"Content-Type": "text/csv"}
-    file = a_list(office.unit())
+    file = member_list_csv(office.unit())
     for role in sorted(TOKEN_ROLES - {Role.REGISTRAR}):
         caller = office.app.as_("someone", role)
         await caller.post("/v1/imports", content=file, headers=headers, expect=404)

@@ -7,12 +7,12 @@ from shared.contracts.membership import ListJoined, RowsSkipped
 from shared.kernel.actor import Role
 from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
 from tests.integration.membership.imports.test_change_lists import (
-    exported,
+    export_members,
     members,
     rows_of,
-    written,
+    to_csv,
 )
-from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import DAY, Office, Unit
 
 pytestmark = pytest.mark.slow
@@ -20,69 +20,73 @@ pytestmark = pytest.mark.slow
 NEWER = "the register may have a newer one"
 
 
-async def change_itself(office: Office, unit: Unit, **change: str) -> None:
+async def update_as_unit(office: Office, unit: Unit, **change: str) -> None:
     headers = if_match(await office.read(unit))
     await office.chair(unit).ask("PATCH", unit.path, change, headers=headers, expect=200)
 
 
-async def test_units_that_changed_or_left_are_named_and_the_others_are_written(
+async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
     office: Office,
 ) -> None:
     changed, gone, _ = await members(office)
-    await office.import_file(a_list(*(office.unit() for _ in range(30))))  # more than one batch
-    rows = [row | {"group": "示例集团"} for row in await exported(office)]
-    await change_itself(office, changed, contact_email="today@unit.example")
+    await office.import_file(
+        member_list_csv(*(office.unit() for _ in range(30)))
+    )  # more than one batch
+    rows = [row | {"group": "示例集团"} for row in await export_members(office)]
+    await update_as_unit(office, changed, contact_email="today@unit.example")
     await office.withdraw(gone)
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_written"], job["rows_refused"]) == ("done", 31, 2)
     named = {r["member_id"]: r["problems"] for r in await rows_of(office, job) if r["problems"]}
     assert named == {
         changed.member_id: ["changed since the list was made"],
         gone.member_id: ["not_member"],
     }
-    assert [row["id"] for row in await exported(office) if not row["group"]] == [changed.member_id]
-    (news,) = await office.announced(RowsSkipped)
-    assert news.data == {"import_id": job["id"], "skipped_count": 2}
+    assert [row["id"] for row in await export_members(office) if not row["group"]] == [
+        changed.member_id
+    ]
+    (event,) = await office.announced(RowsSkipped)
+    assert event.data == {"import_id": job["id"], "skipped_count": 2}
 
 
-async def test_the_registrars_are_told_that_a_list_did_not_replace_a_units_own_address(
+async def test_registrars_are_notified_when_an_address_set_by_the_unit_is_not_replaced(
     office: Office,
 ) -> None:
     unit = await office.member()
-    await change_itself(office, unit, contact_email="own@unit.example")
-    file = written([{"identifier": unit.identifier, "contact_email": "listed@unit.example"}])
+    await update_as_unit(office, unit, contact_email="own@unit.example")
+    file = to_csv([{"identifier": unit.identifier, "contact_email": "listed@unit.example"}])
     await office.import_file(file, has_changes=True, dry_run=True)
     assert await office.announced(RowsSkipped) == []
     job = await office.import_file(file, has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("done", 1)
-    (news,) = await office.announced(RowsSkipped)
-    assert news.data == {"import_id": job["id"], "skipped_count": 1}
+    (event,) = await office.announced(RowsSkipped)
+    assert event.data == {"import_id": job["id"], "skipped_count": 1}
 
 
-async def test_a_unit_that_left_is_named_also_if_its_row_changes_nothing(office: Office) -> None:
+async def test_former_member_is_reported_even_if_its_row_changes_nothing(office: Office) -> None:
     await members(office)
     gone = await office.member()
-    rows = await exported(office)
+    rows = await export_members(office)
     await office.withdraw(gone)
-    (row,) = await rows_of(office, await office.import_file(written(rows), has_changes=True))
+    (row,) = await rows_of(office, await office.import_file(to_csv(rows), has_changes=True))
     assert (row["member_id"], row["problems"]) == (gone.member_id, ["not_member"])
 
 
-async def test_what_a_unit_entered_is_replaced_only_after_the_registrar_has_seen_both(
+async def test_value_set_by_a_unit_is_replaced_only_after_the_registrar_saw_the_conflict(
     office: Office,
 ) -> None:
     unit = await office.member()
 
     def names(name: str) -> bytes:
-        return written([{"identifier": unit.identifier, "legal_name_zh": name}])
+        return to_csv([{"identifier": unit.identifier, "legal_name_zh": name}])
 
-    await change_itself(office, unit, legal_name_zh="甲公司")
+    await update_as_unit(office, unit, legal_name_zh="甲公司")
     first = await office.import_file(names("丙公司"), has_changes=True)
     (row,) = await rows_of(office, first)
     assert row["problems"] == [f"legal_name_zh: {NEWER}"]
     assert row["changes"] == [{"column": "legal_name_zh", "old": "甲公司", "new": "丙公司"}]
 
-    await change_itself(office, unit, legal_name_zh="乙公司")
+    await update_as_unit(office, unit, legal_name_zh="乙公司")
     second = await office.import_file(
         names("丙公司"), has_changes=True, query=f"&seen={first['id']}"
     )
@@ -95,11 +99,11 @@ async def test_what_a_unit_entered_is_replaced_only_after_the_registrar_has_seen
     assert (await office.read(unit))["legal_name_zh"] == "丁公司"
 
 
-async def test_a_row_with_a_former_or_another_identifier_says_which_unit_is_meant(
+async def test_error_for_a_former_or_different_identifier_names_the_matching_member(
     office: Office,
 ) -> None:
     unit = await office.member()
-    (downloaded,) = await exported(office)
+    (downloaded,) = await export_members(office)
     body = {"identifier": office.unit().identifier, "evidence": "抄错了"}
     headers = if_match(await office.read(unit))
     await office.registrar.ask("POST", f"{unit.path}/correction", body, headers=headers, expect=200)
@@ -114,26 +118,26 @@ async def test_a_row_with_a_former_or_another_identifier_says_which_unit_is_mean
         (own, "done", former),
         (own | {"identifier": office.unit().identifier}, "refused", other),
     ):
-        job = await office.import_file(written([listed]), has_changes=True)
+        job = await office.import_file(to_csv([listed]), has_changes=True)
         (row,) = await rows_of(office, job)
         assert (job["status"], row["member_id"]) == (status, unit.member_id)
         assert row["problems"] == [problem]
 
 
-async def test_members_of_another_association_are_news_and_change_no_earlier_day(
+async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged(
     office: Office,
 ) -> None:
-    await office.import_file(a_list(office.unit(), office.unit()))
+    await office.import_file(member_list_csv(office.unit(), office.unit()))
     today = await advance_to_next_month(office)
     published, yesterday = await edition(office, 1), f"/v1/register?as_of={today - DAY}"
     digest = (await office.public.get(yesterday))["members_digest"]
     assert (published["members_count"], published["joined_count"]) == (2, 0)
 
-    file = a_list(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
+    file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
     job = await office.import_file(file, query="&joins_today=true")
     assert not any((await report(office, job)).values())
-    (told,) = await office.announced(ListJoined)
-    assert (told.data["joined_count"], told.data["joined_on"]) == (30, f"{today}")
+    (event,) = await office.announced(ListJoined)
+    assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
     assert (await office.public.get(yesterday))["members_digest"] == digest
     figures = await office.app.as_("authority", Role.AUTHORITY).get(
         f"/v1/membership-figures?from_day={today}&to_day={today}"
@@ -150,11 +154,11 @@ async def test_members_of_another_association_are_news_and_change_no_earlier_day
     assert await edition(office, 1) == published
 
 
-async def test_old_members_of_a_second_list_are_in_one_bulletin_with_their_own_day(
+async def test_members_of_a_second_import_appear_in_one_bulletin_with_their_join_date(
     office: Office,
 ) -> None:
-    await office.import_file(a_list(office.unit()))
-    await office.import_file(a_list(late := office.unit(), acceded_on="2016-05-04"))
+    await office.import_file(member_list_csv(office.unit()))
+    await office.import_file(member_list_csv(late := office.unit(), acceded_on="2016-05-04"))
     await advance_to_next_month(office)
     await advance_to_next_month(office)
     (movement,) = (await edition(office, 1))["movements"]

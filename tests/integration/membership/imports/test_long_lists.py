@@ -7,15 +7,15 @@ from contextlib import asynccontextmanager
 import pytest
 
 from deploy.demo.caller import if_match
-from services.membership.imports.usecases.imports import PIECE
+from services.membership.imports.usecases.imports import IMPORT_BATCH_SIZE
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberParticularsChanged
 from shared.kernel.chain import EMPTY_HEAD, next_head
-from tests.integration.membership.imports.test_change_lists import exported, written
-from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.imports.test_change_lists import export_members, to_csv
+from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import Json, Office, Unit
 from tests.support.eventually import eventually
-from tests.support.processes import kept
+from tests.support.processes import running_workers
 
 pytestmark = pytest.mark.slow
 
@@ -24,10 +24,10 @@ PIECES = 8
 
 def units_for(office: Office, pieces: int = PIECES) -> list[Unit]:
     """Generate enough new units to fill ``pieces`` batches, plus one row."""
-    return [office.unit() for _ in range(pieces * PIECE + 1)]
+    return [office.unit() for _ in range(pieces * IMPORT_BATCH_SIZE + 1)]
 
 
-async def uploaded(office: Office, file: bytes, query: str = "") -> Json:
+async def upload_list(office: Office, file: bytes, query: str = "") -> Json:
     """Upload a file and return the queued import job without running it."""
     headers = {"Content-Type": "text/csv"}
     job: Json = await office.registrar.post(
@@ -36,7 +36,7 @@ async def uploaded(office: Office, file: bytes, query: str = "") -> Json:
     return job
 
 
-async def read(office: Office, job: Json) -> Json:
+async def get_job(office: Office, job: Json) -> Json:
     """Fetch the current state of an import job."""
     now: Json = await office.registrar.get(f"/v1/imports/{job['id']}")
     return now
@@ -46,7 +46,7 @@ def has_written(office: Office, job: Json, rows: int = 1) -> Callable[[], Awaita
     """Return a probe that checks whether the import has written at least ``rows`` rows."""
 
     async def probe() -> bool:
-        return bool((await read(office, job))["rows_written"] >= rows)
+        return bool((await get_job(office, job))["rows_written"] >= rows)
 
     return probe
 
@@ -55,7 +55,7 @@ def is_finished(office: Office, job: Json) -> Callable[[], Awaitable[bool]]:
     """Return a probe that checks whether the import has finished."""
 
     async def probe() -> bool:
-        return (await read(office, job))["finished_at"] is not None
+        return (await get_job(office, job))["finished_at"] is not None
 
     return probe
 
@@ -68,7 +68,7 @@ async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
     async with office.register_held():
         dying.cancel()
         await asyncio.wait([dying])
-    seen = await read(office, job)
+    seen = await get_job(office, job)
     assert (seen["status"], seen["rows_written"] < seen["rows_total"]) == ("checking", True)
     yield
     await office.run_timer("run_imports")
@@ -89,11 +89,11 @@ async def check_register(office: Office, *types: type[RegisterChange]) -> list[s
     return [change["member_id"] for change in changes]
 
 
-async def test_a_long_list_is_written_whole_or_not_at_all(office: Office) -> None:
+async def test_multi_batch_import_is_all_or_nothing(office: Office) -> None:
     """The last row is valid in itself, but its unit is already a member."""
     *others, last = units_for(office, 2)
-    assert (await office.import_file(a_list(last)))["status"] == "done"
-    refused = await office.import_file(a_list(*others, last))
+    assert (await office.import_file(member_list_csv(last)))["status"] == "done"
+    refused = await office.import_file(member_list_csv(*others, last))
     assert (refused["status"], refused["rows_written"], refused["rows_refused"]) == (
         "refused",
         0,
@@ -101,37 +101,39 @@ async def test_a_long_list_is_written_whole_or_not_at_all(office: Office) -> Non
     )
     assert (await report(office, refused, "?only_refused=true")).popitem()[1] == ["already_member"]
     assert (await office.public.get("/v1/register"))["members_count"] == 1
-    done = await office.import_file(a_list(*others))
+    done = await office.import_file(member_list_csv(*others))
     assert (done["status"], done["rows_written"]) == ("done", len(others))
     rows = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
     assert (await check_register(office, MemberAcceded))[1:] == [row["member_id"] for row in rows]
 
 
-async def test_a_unit_that_joins_after_the_check_stops_the_whole_list(office: Office) -> None:
+async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing(
+    office: Office,
+) -> None:
     """The unit signs its accession while the import waits for the register lock."""
     *others, last = units_for(office, 2)
     application = await office.approved(last)
-    job = await uploaded(office, a_list(*others, last))
+    job = await upload_list(office, member_list_csv(*others, last))
     async with office.register_held():
         signing = asyncio.create_task(office.sign(last, application))
         await office.waits_for_lock()
         importing = asyncio.create_task(office.run_timer("run_imports"))
         await office.waits_for_lock(2)
-        assert (await read(office, job))["rows_checked"] == len(others) + 1
+        assert (await get_job(office, job))["rows_checked"] == len(others) + 1
     await asyncio.gather(signing, importing)
-    seen = await read(office, job)
+    seen = await get_job(office, job)
     assert (seen["status"], seen["rows_refused"]) == ("refused", 1)
     assert (await office.public.get("/v1/register"))["members_count"] == 1
 
 
 async def test_progress_moves_while_rows_are_written(office: Office) -> None:
     units = units_for(office)
-    job = await uploaded(office, a_list(*units))
+    job = await upload_list(office, member_list_csv(*units))
     running = asyncio.create_task(office.run_timer("run_imports"))
     seen = []
 
     async def looks() -> bool:
-        now = await read(office, job)
+        now = await get_job(office, job)
         seen.append((now["rows_checked"], now["rows_written"]))
         return now["finished_at"] is not None
 
@@ -143,53 +145,53 @@ async def test_progress_moves_while_rows_are_written(office: Office) -> None:
 
 
 async def test_results_are_shown_once_the_import_is_finished(office: Office) -> None:
-    job = await uploaded(office, a_list(*units_for(office)))
+    job = await upload_list(office, member_list_csv(*units_for(office)))
     async with interrupted(office, job):
         assert await report(office, job) == {}
-    assert len(await report(office, job)) == PIECES * PIECE + 1
+    assert len(await report(office, job)) == PIECES * IMPORT_BATCH_SIZE + 1
 
 
 async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Office) -> None:
     """The unit's row is reported as ``already_member``, and all other rows are written."""
     units = units_for(office)
     application = await office.approved(units[-1])
-    job = await uploaded(office, a_list(*units))
+    job = await upload_list(office, member_list_csv(*units))
     async with interrupted(office, job):
         await office.sign(units[-1], application)
-    seen = await read(office, job)
+    seen = await get_job(office, job)
     assert (seen["status"], seen["rows_refused"]) == ("done", 1)
     assert (await report(office, job, "?only_refused=true")) == {len(units) + 1: ["already_member"]}
     assert (await office.public.get("/v1/register"))["members_count"] == len(units)
 
 
-async def test_an_import_goes_on_where_a_killed_process_was(office: Office) -> None:
+async def test_import_resumes_after_its_process_is_killed(office: Office) -> None:
     units = units_for(office)
-    job = await uploaded(office, a_list(*units))
+    job = await upload_list(office, member_list_csv(*units))
     url = office.database.engine.url.render_as_string(hide_password=False)
-    async with kept(["importer", "--publisher", url]) as [worker]:
+    async with running_workers(["importer", "--publisher", url]) as [worker]:
         for rows in (1, len(units) // 2):
             await eventually(has_written(office, job, rows))
             await worker.kill()
         await eventually(is_finished(office, job))
         assert worker.starts > 2
-    assert (await read(office, job))["status"] == "done"
+    assert (await get_job(office, job))["status"] == "done"
     joined = await check_register(office, MemberAcceded)
     assert len(joined) == len(set(joined)) == len(units)
 
 
-async def test_a_long_list_of_changes_keeps_what_somebody_changed_meanwhile(office: Office) -> None:
+async def test_multi_batch_update_preserves_concurrent_changes(office: Office) -> None:
     units = units_for(office)
-    await office.import_file(a_list(*units))
-    rows = await exported(office)
+    await office.import_file(member_list_csv(*units))
+    rows = await export_members(office)
     for row in rows:
         row["contact_email"] = "new@unit.example"
-    job = await uploaded(office, written(rows), "?has_changes=true")
+    job = await upload_list(office, to_csv(rows), "?has_changes=true")
     path = f"/v1/members/{rows[-1]['id']}"
     async with interrupted(office, job):
         headers = if_match(await office.registrar.get(path))
         change = {"contact_email": "today@unit.example"}
         await office.registrar.ask("PATCH", path, change, headers=headers, expect=200)
-    seen = await read(office, job)
+    seen = await get_job(office, job)
     assert (seen["status"], seen["rows_refused"]) == ("done", 1)
     assert seen["rows_written"] == len(units) - 1
     assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"

@@ -10,9 +10,9 @@ from services.membership.service import membership
 from shared.kernel.actor import Role
 from shared.service import Service
 from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.imports.test_imports import COLUMNS, a_list, report
+from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
 from tests.integration.membership.mandates.test_claim_codes import claim, second_registrar
-from tests.integration.membership.mandates.test_successors import enter_successor
+from tests.integration.membership.mandates.test_successors import record_successor
 from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
@@ -26,9 +26,9 @@ async def service(service: Service) -> Service:
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 
 
-def naming(people: dict[Unit, str]) -> bytes:
+def list_with_representatives(people: dict[Unit, str]) -> bytes:
     """Build a member list in CSV with each unit's ``representative_email``."""
-    header, *rows = csv.reader(io.StringIO(a_list(*people).decode()))
+    header, *rows = csv.reader(io.StringIO(member_list_csv(*people).decode()))
     out = io.StringIO()
     csv.writer(out).writerows(
         [
@@ -52,19 +52,19 @@ async def release(office: Office) -> Json:
     return released
 
 
-async def can_act(office: Office, address: str) -> int:
+async def mandate_count(office: Office, address: str) -> int:
     """Return the number of mandates that the person with this e-mail address holds."""
     return len((await office.app.as_(address).get("/v1/mandates"))["items"])
 
 
-async def test_whom_a_list_names_can_act_after_the_release(office: Office) -> None:
+async def test_imported_representatives_can_act_after_approval(office: Office) -> None:
     units = {
         office.unit(): "Zhang@unit.example",
         office.unit(): "wang@unit.example",
         office.unit(): "",
     }
-    job = await office.import_file(naming(units))
-    assert (job["status"], await can_act(office, "zhang@unit.example")) == ("done", 0)
+    job = await office.import_file(list_with_representatives(units))
+    assert (job["status"], await mandate_count(office, "zhang@unit.example")) == ("done", 0)
     own = await office.registrar.get("/v1/claim-codes")
     assert own["items"][0]["allowed_actions"] == []
     (batch,) = await batches(office)
@@ -84,7 +84,7 @@ async def test_whom_a_list_names_can_act_after_the_release(office: Office) -> No
 
     released = await release(office)
     assert (released["addresses"], released["not_appointed"]) == (2, [])
-    assert await can_act(office, "zhang@unit.example") == 1
+    assert await mandate_count(office, "zhang@unit.example") == 1
     member_id = people[0]["member_id"]
     acting = office.app.as_("zhang@unit.example", member=member_id)
     (mandate,) = (await acting.get(f"/v1/members/{member_id}/representatives"))["items"]
@@ -94,17 +94,22 @@ async def test_whom_a_list_names_can_act_after_the_release(office: Office) -> No
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
-async def test_a_corrected_list_replaces_the_addresses_until_the_release(office: Office) -> None:
+async def test_corrected_list_replaces_addresses_only_before_approval(office: Office) -> None:
     one, other = office.unit(), office.unit()
-    await office.import_file(naming({one: "typo@unit.example", other: "wang@unit.example"}))
-    again = naming({one: "zhang@unit.example", other: ""})
+    await office.import_file(
+        list_with_representatives({one: "typo@unit.example", other: "wang@unit.example"})
+    )
+    again = list_with_representatives({one: "zhang@unit.example", other: ""})
     assert (await office.import_file(again, dry_run=True))["status"] == "checked"
     assert (await office.import_file(again))["status"] == "done"
     assert (await release(office))["addresses"] == 1
-    late = await office.import_file(naming({one: "late@unit.example", other: ""}))
+    late = await office.import_file(
+        list_with_representatives({one: "late@unit.example", other: ""})
+    )
     assert (late["status"], await batches(office)) == ("refused", [])
     found = [
-        await can_act(office, f"{who}@unit.example") for who in ("typo", "wang", "zhang", "late")
+        await mandate_count(office, f"{who}@unit.example")
+        for who in ("typo", "wang", "zhang", "late")
     ]
     assert found == [0, 0, 1, 0]
     assert (await office.public.get("/v1/register"))["members_count"] == 2
@@ -112,8 +117,8 @@ async def test_a_corrected_list_replaces_the_addresses_until_the_release(office:
 
 async def test_a_list_with_addresses_changes_nothing_else_about_members(office: Office) -> None:
     unit = office.unit()
-    await office.import_file(naming({unit: "zhang@unit.example"}))
-    renamed = naming({Unit(unit.number, "另一名称有限公司"): "li@unit.example"})
+    await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
+    renamed = list_with_representatives({Unit(unit.number, "另一名称有限公司"): "li@unit.example"})
     job = await office.import_file(renamed)
     assert await report(office, job) == {
         2: ["legal_name_zh: the unit is a member, and the register says something else"]
@@ -121,7 +126,7 @@ async def test_a_list_with_addresses_changes_nothing_else_about_members(office: 
     assert (await batches(office))[0]["addresses"] == 1
 
 
-async def test_the_answer_to_a_release_says_who_was_not_appointed_and_why(office: Office) -> None:
+async def test_approval_response_lists_skipped_appointments_with_reasons(office: Office) -> None:
     """Neither registrar can be appointed as a representative by their own batch."""
     units = [office.unit() for _ in range(5)]
     names = ("registrar", "Second Registrar", "gone", "claimed", "zhang")
@@ -129,7 +134,7 @@ async def test_the_answer_to_a_release_says_who_was_not_appointed_and_why(office
     by = office.app.as_(addresses[0], Role.REGISTRAR)
     job = await by.post(
         "/v1/imports",
-        content=naming(dict(zip(units, addresses, strict=True))),
+        content=list_with_representatives(dict(zip(units, addresses, strict=True))),
         headers={"Content-Type": "text/csv"},
         expect=202,
     )
@@ -155,47 +160,55 @@ async def test_the_answer_to_a_release_says_who_was_not_appointed_and_why(office
 
 
 async def test_addresses_expire_like_claim_codes(office: Office) -> None:
-    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     await office.advance(30 * DAY)
     assert (await release(office))["not_appointed"][0]["reason"] == "expired"
-    assert await can_act(office, "zhang@unit.example") == 0
+    assert await mandate_count(office, "zhang@unit.example") == 0
 
 
-async def test_where_one_registrar_is_enough_the_import_appoints(office: Office) -> None:
+async def test_import_appoints_representatives_at_once_if_one_registrar_is_enough(
+    office: Office,
+) -> None:
     await one_registrar_decides(office)
-    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
-    assert (await can_act(office, "zhang@unit.example"), await batches(office)) == (1, [])
+    await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
+    assert (await mandate_count(office, "zhang@unit.example"), await batches(office)) == (1, [])
 
 
-async def test_members_whose_representative_waits_need_no_code(office: Office) -> None:
-    job = await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+async def test_members_with_a_pending_representative_get_no_claim_code(office: Office) -> None:
+    job = await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     path = f"/v1/imports/{job['id']}/claim-codes"
     assert facts(await office.registrar.post(path, expect=409)) == ("all_represented",)
 
 
 async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
-    job = await office.import_file(naming({office.unit(): "zhang@unit.example"}), dry_run=True)
+    job = await office.import_file(
+        list_with_representatives({office.unit(): "zhang@unit.example"}), dry_run=True
+    )
     (row,) = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
     assert row["entry"]["representative_email"] == "zhang@unit.example"
-    assert (await office.import_file(a_list(office.unit()), dry_run=True))["status"] == "checked"
+    assert (await office.import_file(member_list_csv(office.unit()), dry_run=True))[
+        "status"
+    ] == "checked"
     assert "representative_email" not in COLUMNS
 
 
 async def test_the_address_of_a_former_legal_representative_is_not_appointed(
     office: Office,
 ) -> None:
-    await office.import_file(naming({office.unit(): "zhang@unit.example"}))
+    await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     (unit,) = await office.public.pages("/v1/members")
-    await enter_successor(office, unit["id"])
+    await record_successor(office, unit["id"])
     assert (await release(office))["not_appointed"][0]["reason"] == "representative_changed"
-    assert await can_act(office, "zhang@unit.example") == 0
+    assert await mandate_count(office, "zhang@unit.example") == 0
 
 
-async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: Office) -> None:
+async def test_reimport_reports_columns_that_conflict_with_an_existing_member(
+    office: Office,
+) -> None:
     unit = office.unit()
-    await office.import_file(naming({unit: "zhang@unit.example"}))
+    await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
     await release(office)
-    header, row = naming({unit: "zhang@unit.example"}).decode().splitlines()
+    header, row = list_with_representatives({unit: "zhang@unit.example"}).decode().splitlines()
     assert (await office.import_file(f"{header}\n{row}".encode()))["status"] == "done"
     job = await office.import_file(f"{header},group\n{row.replace('zhang', 'li')},甲集团".encode())
     assert await report(office, job) == {
@@ -206,14 +219,16 @@ async def test_a_second_list_names_what_it_cannot_change_about_a_member(office: 
     }
 
 
-async def test_a_list_with_addresses_replaces_representatives_that_were_invented(
+async def test_list_with_addresses_replaces_development_representatives(
     office: Office,
 ) -> None:
     """Released versions of ``gongyue up`` created development representatives even with e-mail sign-in."""
     unit, csv_file = office.unit(), {"Content-Type": "text/csv"}
-    await office.registrar.post("/v1/imports", content=a_list(unit), headers=csv_file, expect=202)
+    await office.registrar.post(
+        "/v1/imports", content=member_list_csv(unit), headers=csv_file, expect=202
+    )
     await run_imports(office.database, ISSUER)
     assert await office.registrar.pages("/v1/members?represented=false") == []
-    await office.import_file(naming({unit: "zhang@unit.example"}))
+    await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
     assert (await release(office))["not_appointed"] == []
-    assert await can_act(office, "zhang@unit.example") == 1
+    assert await mandate_count(office, "zhang@unit.example") == 1

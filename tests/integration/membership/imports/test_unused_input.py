@@ -4,8 +4,8 @@ from urllib.parse import urlencode
 
 import pytest
 
-from tests.integration.membership.imports.test_change_lists import exported, rows_of, written
-from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.imports.test_change_lists import export_members, rows_of, to_csv
+from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import Office
 
 pytestmark = pytest.mark.slow
@@ -13,14 +13,14 @@ pytestmark = pytest.mark.slow
 CORRECT = "a list cannot change this: correct the entry of the member"
 
 
-async def test_a_list_with_another_identifier_first_day_or_last_day_is_refused(
+async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
     office: Office,
 ) -> None:
-    await office.import_file(a_list(*(office.unit() for _ in range(3))))
-    rows = await exported(office)
+    await office.import_file(member_list_csv(*(office.unit() for _ in range(3))))
+    rows = await export_members(office)
     rows[0]["identifier"] = office.unit().identifier
     rows[1]["member_since"], rows[2]["ceased_on"] = "2014-08-22", f"{await office.today()}"
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("refused", 3)
     assert await report(office, job) == {
         2: [f"identifier: {CORRECT}"],
@@ -32,17 +32,15 @@ async def test_a_list_with_another_identifier_first_day_or_last_day_is_refused(
 
 
 @pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])
-async def test_a_day_that_a_spreadsheet_program_wrote_in_its_own_form_is_no_change(
-    office: Office, day: str
-) -> None:
-    await office.import_file(a_list(office.unit(), acceded_on="2014-03-09"))
-    (row,) = await exported(office)
-    job = await office.import_file(written([{**row, "member_since": day}]), has_changes=True)
+async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(office: Office, day: str) -> None:
+    await office.import_file(member_list_csv(office.unit(), acceded_on="2014-03-09"))
+    (row,) = await export_members(office)
+    job = await office.import_file(to_csv([{**row, "member_since": day}]), has_changes=True)
     assert job["status"] == "done"
 
 
-async def test_rows_that_are_no_units_are_left_out_with_their_words(office: Office) -> None:
-    header, row = a_list(office.unit()).decode().splitlines()
+async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(office: Office) -> None:
+    header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [
         f"序号,{header}",
         f"1,{row}",
@@ -62,14 +60,14 @@ async def test_rows_that_are_no_units_are_left_out_with_their_words(office: Offi
     ]
 
 
-async def test_a_row_that_might_be_a_unit_is_no_note(office: Office) -> None:
-    header, row = a_list(office.unit()).decode().splitlines()
+async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: Office) -> None:
+    header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [header, row, "注册会计师协会,,,,,,", f"注：,,{office.unit().identifier},,,,"]
     job = await office.import_file("\n".join(lines).encode())
     assert (job["rows_refused"], job["left_out"]) == (2, [])
 
 
-async def test_a_route_without_a_body_names_the_fields_that_it_would_drop(office: Office) -> None:
+async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office: Office) -> None:
     unit = await office.member()
     path = f"{unit.path}/certificates"
     problem = await office.chair(unit).post(path, {"as_of": "2020-01-01"}, expect=422)
@@ -79,9 +77,11 @@ async def test_a_route_without_a_body_names_the_fields_that_it_would_drop(office
     assert "Gongyue-Ignored" not in (await office.chair(unit).ask("POST", path, {})).headers
 
 
-async def test_a_copied_identifier_finds_its_member(office: Office) -> None:
+async def test_identifier_search_ignores_pasted_separators_and_invisible_characters(
+    office: Office,
+) -> None:
     unit = office.unit()
-    await office.import_file(a_list(unit))
+    await office.import_file(member_list_csv(unit))
     copied = f"\u2066{unit.identifier[:4]}\u2212{unit.identifier[4:8]}\t\u200e{unit.identifier[8:]}"
     found = await office.public.get(f"/v1/members?{urlencode({'q': copied})}")
     assert [one["identifier"] for one in found["items"]] == [unit.identifier]

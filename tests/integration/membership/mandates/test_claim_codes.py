@@ -183,7 +183,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
     )
 
 
-async def codes(office: Office, **body: bool) -> list[dict[str, str]]:
+async def issue_code_batch(office: Office, **body: bool) -> list[dict[str, str]]:
     """Issue and approve a batch of claim codes, and return the rows of its CSV file."""
     answer = await office.registrar.ask("POST", "/v1/claim-codes", body, expect=201)
     batch = httpx.URL(answer.headers["location"]).path
@@ -200,21 +200,21 @@ async def test_members_without_a_representative_are_found_and_get_codes(office: 
     assert len(listed) == 2
     assert (await office.public.ask("GET", "/v1/members?represented=false")).status_code == 403
 
-    first = await codes(office)
+    first = await issue_code_batch(office)
     assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}
     again = await office.registrar.post("/v1/claim-codes", {}, expect=409)
     assert again["code"] == "all_represented"
-    reminder = await codes(office, also_again=True)
+    reminder = await issue_code_batch(office, also_again=True)
     await claim(office, first[0]["code"])
     taken = await claim(office, reminder[0]["code"], "another", expect=409)
     assert facts(taken, "reason") == ("claim_code_not_valid", "represented")
     await claim(office, reminder[1]["code"], "another")
 
 
-async def test_a_file_of_codes_that_others_have_seen_is_worth_nothing(office: Office) -> None:
+async def test_new_batch_can_revoke_all_earlier_codes(office: Office) -> None:
     await office.import_file(invented_member_list(2))
-    seen = await codes(office)
-    new = await codes(office, ends_earlier=True)
+    seen = await issue_code_batch(office)
+    new = await issue_code_batch(office, ends_earlier=True)
     assert {unit["member_id"] for unit in new} == {unit["member_id"] for unit in seen}
     for unit in seen:
         refused = await claim(office, unit["code"], "thief", expect=409)

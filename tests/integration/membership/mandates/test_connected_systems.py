@@ -12,10 +12,10 @@ import pytest
 from pydantic import SecretStr
 from starlette.applications import Starlette
 
-from deploy.demo.caller import signed_in
+from deploy.demo.caller import auth_headers
 from services.notifications.settings import NotificationsSettings
 from services.signin.by_mail import create_provider
-from services.signin.protocol import SESSION
+from services.signin.protocol import SESSION_COOKIE
 from shared.contracts.membership import RepresentativeAppointed
 from tests.integration.membership.office import Office, Unit
 from tests.support.suite import SUITE, issuer
@@ -31,10 +31,10 @@ GRANT = {"grant_type": "client_credentials"}
 @pytest.fixture
 def provider(office: Office, tmp_path: Path) -> Starlette:
     """The sign-in provider, configured as in a deployment, with the key that the service trusts."""
-    return started(office, tmp_path)
+    return make_provider(office, tmp_path)
 
 
-def started(office: Office, folder: Path) -> Starlette:
+def make_provider(office: Office, folder: Path) -> Starlette:
     key = folder / "issuer.json"
     key.write_text(json.dumps(issuer._jwk))
     return create_provider(key, SUITE, MAIL, httpx.ASGITransport(office.app.app))
@@ -42,7 +42,7 @@ def started(office: Office, folder: Path) -> Starlette:
 
 def browser_of(provider: Starlette, person: str = "") -> httpx.AsyncClient:
     """Return an HTTP client in which ``person``, if given, is signed in at the provider."""
-    cookies = {SESSION: issuer.proof(person, 3600)} if person else {}
+    cookies = {SESSION_COOKIE: issuer.proof(person, 3600)} if person else {}
     return httpx.AsyncClient(
         transport=httpx.ASGITransport(provider), base_url=SUITE.public_url, cookies=cookies
     )
@@ -64,12 +64,12 @@ def credential_in(page: httpx.Response) -> tuple[str, str]:
     return id, secret
 
 
-def ends_in(page: httpx.Response) -> list[str]:
+def disconnect_values(page: httpx.Response) -> list[str]:
     """Return the values of the buttons that disconnect the listed systems."""
     return re.findall(r'name="end" value="([^"]+)"', page.text)
 
 
-async def test_a_system_works_from_its_connection_to_its_end(
+async def test_system_credential_works_until_the_system_is_disconnected(
     office: Office, provider: Starlette, tmp_path: Path
 ) -> None:
     unit = await office.member()
@@ -89,18 +89,18 @@ async def test_a_system_works_from_its_connection_to_its_end(
         assert credential[1] not in listed.text, "the secret is shown once"
 
         answer = await system.post("/issuer/token", data=GRANT, auth=credential)
-        headers = signed_in(answer.json()["access_token"])
+        headers = auth_headers(answer.json()["access_token"])
         (mandate,) = (await office.app.http.get("/v1/mandates", headers=headers)).json()["items"]
         assert (mandate["kind"], mandate["scopes"]) == ("machine", ["circulars"])
-        system.cookies.set(SESSION, credential[1])
+        system.cookies.set(SESSION_COOKIE, credential[1])
         page = await system.get(page_of(unit))
         assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
-        async with browser_of(started(office, tmp_path), unit.chair) as later:
+        async with browser_of(make_provider(office, tmp_path), unit.chair) as later:
             used = (await later.get(page_of(unit, "zh"))).text
         assert re.search(r"年\d+月\d+日</time> \d\d:\d\d", used), "also after a restart"
         assert used.count("尚未使用") == 1
 
-        _, end = ends_in(listed)
+        _, end = disconnect_values(listed)
         for _ in range(2):  # a second click
             assert (await chair.post(page_of(unit), data={"end": end})).status_code == 303
         assert credential[0] not in (await chair.get(page_of(unit))).text
@@ -111,7 +111,7 @@ async def test_a_system_works_from_its_connection_to_its_end(
         assert left.json()["items"] == [], "its last token is worth nothing, too"
 
 
-async def test_the_legal_representative_lets_a_system_read_with_the_same_credential(
+async def test_legal_representative_changes_a_systems_read_access_without_new_credential(
     office: Office, provider: Starlette
 ) -> None:
     unit = await office.member()
@@ -128,7 +128,7 @@ async def test_the_legal_representative_lets_a_system_read_with_the_same_credent
                 assert (await chair.post(page_of(unit), data={button: id})).status_code == 303
             answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
             me = await office.app.http.get(
-                "/v1/me", headers=signed_in(answer.json()["access_token"])
+                "/v1/me", headers=auth_headers(answer.json()["access_token"])
             )
             assert [one["may_read"] for one in me.json()["mandates"]] == [may_read]
     # An earlier release grants a system only its scopes, and hashes the fields that it receives.
@@ -149,18 +149,18 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
         for credential in (first, second):  # whichever page the browser shows
             answer = await chair.post("/issuer/token", data=GRANT, auth=credential)
             assert answer.status_code == 200
-        assert await machines(office) == 1
+        assert await count_systems(office) == 1
 
         listed = await chair.get(page_of(unit))
         await chair.post(page_of(unit), data=form_in(listed, "Office"))  # a second system
-        await chair.post(page_of(unit), data={"end": ends_in(listed)[0]})
+        await chair.post(page_of(unit), data={"end": disconnect_values(listed)[0]})
         again = await chair.post(page_of(unit), data=form)
         assert (again.status_code, "client_secret" in again.text) == (409, False)
         assert "This system was ended" in again.text
-        assert await machines(office) == 2
+        assert await count_systems(office) == 2
 
 
-async def test_only_who_may_appoint_representatives_connects_systems(
+async def test_connecting_a_system_requires_permission_to_appoint_representatives(
     office: Office, provider: Starlette
 ) -> None:
     unit, other = await office.member(), await office.member()
@@ -178,17 +178,17 @@ async def test_only_who_may_appoint_representatives_connects_systems(
                 assert page.status_code == status, person
                 assert 'role="alert"' in page.text
                 assert "client_secret" not in page.text
-    async with browser_of(provider) as nobody:
-        answer = await nobody.post(page_of(unit), data=form)
+    async with browser_of(provider) as anonymous:
+        answer = await anonymous.post(page_of(unit), data=form)
         assert answer.headers["location"].startswith("/sign-in?to=%2Fissuer%2Fen%2Fsystems")
     async with browser_of(provider, unit.chair) as chair:
         foreign = {"Sec-Fetch-Site": "cross-site"}
         answer = await chair.post(page_of(unit), data=form, headers=foreign)
         assert (answer.status_code, "client_secret" in answer.text) == (403, False)
-    assert await machines(office) == 0
+    assert await count_systems(office) == 0
 
 
-async def test_a_refused_appointment_says_why_and_leaves_no_credential(
+async def test_rejected_appointment_shows_an_error_and_issues_no_credential(
     office: Office, provider: Starlette
 ) -> None:
     unit = await office.member()
@@ -205,7 +205,7 @@ async def test_a_refused_appointment_says_why_and_leaves_no_credential(
         assert answer.status_code == 401
 
 
-async def test_a_credential_is_not_called_wrong_while_the_api_is_down(tmp_path: Path) -> None:
+async def test_token_endpoint_returns_503_while_the_api_is_down(tmp_path: Path) -> None:
     def network(_: httpx.Request) -> httpx.Response:
         raise httpx.ConnectError("no gateway")
 
@@ -217,7 +217,7 @@ async def test_a_credential_is_not_called_wrong_while_the_api_is_down(tmp_path: 
         assert answer.status_code == 503
 
 
-async def machines(office: Office) -> int:
+async def count_systems(office: Office) -> int:
     """Count all systems that were ever appointed as representatives."""
     appointed = await office.announced(RepresentativeAppointed)
     return sum(one.data["kind"] == "machine" for one in appointed)

@@ -12,9 +12,9 @@ pytestmark = pytest.mark.slow
 
 
 async def appoint(
-    office: Office, unit: Unit, name: str, term: timedelta, scope: str = "vote"
+    office: Office, unit: Unit, name: str, duration: timedelta, scope: str = "vote"
 ) -> Json:
-    until = (await office.now() + term).isoformat()
+    until = (await office.now() + duration).isoformat()
     body = {"kind": "entrusted", "name": name, "subject": {"sub": name}, "scopes": [scope]}
     given: Json = await office.chair(unit).post(
         f"{unit.path}/representatives", {**body, "valid_until": until}, expect=201
@@ -22,7 +22,7 @@ async def appoint(
     return given
 
 
-async def news(office: Office) -> list[tuple[str, bool]]:
+async def expiry_events(office: Office) -> list[tuple[str, bool]]:
     """Return the name and ``is_over`` flag of each expiry event, and assert that registrars got the same events."""
     to_unit = [event.data for event in await office.announced(MandateExpiring)]
     assert to_unit == [event.data for event in await office.announced(MandateExpiryReported)]
@@ -36,17 +36,17 @@ async def test_the_end_of_a_mandate_is_announced_before_and_after(office: Office
     removed = await appoint(office, unit, "removed", 30 * DAY)
     await office.chair(unit).post(f"{unit.path}/representatives/{removed['id']}/removal")
     await office.advance(DAY)
-    assert await news(office) == []
+    assert await expiry_events(office) == []
     await office.advance(14 * DAY)
-    assert await news(office) == [("short", False), ("short", True)]
+    assert await expiry_events(office) == [("short", False), ("short", True)]
     await office.advance(2 * DAY)
-    assert (await news(office))[2:] == [("long", False)]
+    assert (await expiry_events(office))[2:] == [("long", False)]
     await appoint(office, unit, "saves the member again", 300 * DAY)
     await office.advance(20 * DAY)
-    assert (await news(office))[2:] == [("long", False), ("long", True)]
+    assert (await expiry_events(office))[2:] == [("long", False), ("long", True)]
 
 
-async def test_what_ran_out_long_ago_or_after_the_unit_left_is_no_news(office: Office) -> None:
+async def test_old_expiries_and_those_of_former_members_are_not_announced(office: Office) -> None:
     unit, left = await office.member(), await office.member()
     await appoint(office, unit, "long ago", 2 * DAY)
     await appoint(office, unit, "lately", 39 * DAY)
@@ -54,10 +54,10 @@ async def test_what_ran_out_long_ago_or_after_the_unit_left_is_no_news(office: O
     await office.withdraw(left)
     await office.skip(40 * DAY)
     await office.run_timer("announce_expiries")
-    assert await news(office) == [("lately", True)]
+    assert await expiry_events(office) == [("lately", True)]
 
 
-async def test_a_unit_is_unreachable_from_the_end_of_its_last_full_mandate_to_a_new_one(
+async def test_unit_is_unreachable_while_it_has_no_mandate_with_all_scopes(
     office: Office,
 ) -> None:
     unit, second = await office.member(), office.app.as_("second", Role.REGISTRAR)

@@ -76,7 +76,7 @@ async def test_an_invitation_ends_with_the_mandate_of_the_inviter(office: Office
         ({"kind": "legal_representative", "scopes": ["all"]}, 403, "not_the_legal_representative"),
     ],
 )
-async def test_a_mandate_that_could_not_be_accepted_is_not_offered(
+async def test_invitation_for_an_invalid_mandate_is_rejected(
     office: Office, changes: Json, status: int, code: str
 ) -> None:
     unit = await office.member()
@@ -94,7 +94,7 @@ async def test_an_invitation_expires(office: Office) -> None:
     assert (await office.chair(unit).get(f"{unit.path}/invitations"))["items"] == []
 
 
-async def test_who_represents_several_members_must_name_one(office: Office) -> None:
+async def test_representative_of_several_members_can_act_for_each(office: Office) -> None:
     """Routes that have the member in their path work without selecting a member."""
     first, second = await office.member(), await office.member()
     for unit in (first, second):

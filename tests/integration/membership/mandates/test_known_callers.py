@@ -5,7 +5,9 @@ import pytest
 from services.membership.service import membership
 from shared.service import Service
 from tests.integration.membership.conftest import ALONE
-from tests.integration.membership.imports.test_named_representatives import naming
+from tests.integration.membership.imports.test_named_representatives import (
+    list_with_representatives,
+)
 from tests.integration.membership.office import Office, particulars_of
 
 
@@ -19,7 +21,9 @@ async def is_known(office: Office, sub: str) -> bool:
     return bool((await office.app.as_(sub).get("/v1/register/caller"))["is_known"])
 
 
-async def test_the_association_knows_whom_it_has_on_its_lists(office: Office) -> None:
+async def test_applicants_representatives_and_member_contacts_are_known_callers(
+    office: Office,
+) -> None:
     applying, member, listed = office.unit(), await office.member(), office.unit()
     mandate = {
         "name": "李敏",
@@ -28,7 +32,9 @@ async def test_the_association_knows_whom_it_has_on_its_lists(office: Office) ->
     }
     particulars = particulars_of(applying, contact_email="new@unit.example")
     await office.apply(applying, particulars=particulars, entrusted=[mandate])
-    await office.import_file(naming({listed: "Zhang@unit.example"}))  # not yet approved
+    await office.import_file(
+        list_with_representatives({listed: "Zhang@unit.example"})
+    )  # not yet approved
 
     known = {
         "an applicant": applying.liaison,
@@ -39,10 +45,10 @@ async def test_the_association_knows_whom_it_has_on_its_lists(office: Office) ->
         "the contact of a member, who gets claim codes": "liaison@unit.example",
     }
     assert [who for who, sub in known.items() if not await is_known(office, sub)] == []
-    for stranger in (
+    for unknown_sub in (
         "chair.99",
         "liaison@unit.example.cn",
         "aliaison@unit.example",
         "new@unit.example",
     ):
-        assert not await is_known(office, stranger)
+        assert not await is_known(office, unknown_sub)

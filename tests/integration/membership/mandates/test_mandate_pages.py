@@ -36,43 +36,45 @@ async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: 
     assert "单位自行声明的退出，见该单位的页面" in endings
 
 
-async def test_a_person_with_two_units_is_asked_for_which_she_acts(office: Office) -> None:
+async def test_representative_of_two_units_is_asked_to_select_one(office: Office) -> None:
     first, second = await office.member(), await office.member()
     for unit in (first, second):
         await appoint(office, unit)
-    async with office.on_pages("li") as she:
-        asked = await she.get("/zh/endings?limit=5", follow_redirects=True)
+    async with office.on_pages("li") as browser:
+        asked = await browser.get("/zh/endings?limit=5", follow_redirects=True)
         assert "请选择您要代表哪家单位办理" in asked.text
-        back = await she.post(asked.url, data=choice(second), follow_redirects=True)
+        back = await browser.post(asked.url, data=choice(second), follow_redirects=True)
         assert (back.status_code, back.url.raw_path) == (200, b"/zh/endings?limit=5")
-        away = await she.post("/zh/mandates?to=//other.example", data=choice(first))
+        away = await browser.post("/zh/mandates?to=//other.example", data=choice(first))
         assert away.headers["location"] == "/"
 
 
-async def test_a_person_who_loses_one_unit_keeps_the_other(office: Office) -> None:
+async def test_representative_removed_from_one_unit_can_switch_to_the_other(office: Office) -> None:
     first, second = await office.member(), await office.member()
     lost, kept = await appoint(office, first), await appoint(office, second)
-    async with office.on_pages("li") as she:
-        await she.post("/zh/mandates", data=choice(first))
+    async with office.on_pages("li") as browser:
+        await browser.post("/zh/mandates", data=choice(first))
         await office.chair(first).post(f"{path_of(lost)}/removal")
         for path in ("/zh/", "/zh/inbox", "/zh/agenda", "/zh/endings"):
-            asked = await she.get(path, follow_redirects=True)
+            asked = await browser.get(path, follow_redirects=True)
             assert "您已不再代表此前选择的单位" in asked.text
-        assert (await she.post(asked.url, data=choice(second), follow_redirects=True)).is_success
+        assert (
+            await browser.post(asked.url, data=choice(second), follow_redirects=True)
+        ).is_success
         await office.chair(second).post(f"{path_of(kept)}/removal")
-        await she.get("/zh/endings")
-        assert second.member_id not in she.cookies[MEMBER]
+        await browser.get("/zh/endings")
+        assert second.member_id not in browser.cookies[MEMBER]
 
 
-async def test_a_first_mandate_counts_without_another_sign_in(office: Office) -> None:
+async def test_first_mandate_takes_effect_without_signing_in_again(office: Office) -> None:
     unit = await office.member()
-    async with office.on_pages("li") as she:
+    async with office.on_pages("li") as browser:
         await appoint(office, unit)
-        assert (await she.get("/zh/endings")).is_success
-        assert she.cookies[MEMBER] == unit.member_id
+        assert (await browser.get("/zh/endings")).is_success
+        assert browser.cookies[MEMBER] == unit.member_id
 
 
-async def test_the_page_shows_when_a_mandate_ends_and_the_refusal_how_to_continue_it(
+async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(
     office: Office,
 ) -> None:
     unit, day = await office.member(), await office.today() + 10 * DAY

@@ -16,7 +16,7 @@ from deploy.demo.member_list import invented_member_list
 from services.notifications.settings import NotificationsSettings
 from services.signin import codes
 from services.signin.by_mail import create_provider
-from services.signin.codes import LIFE_SECONDS, MAILS
+from services.signin.codes import CODE_LIFETIME_SECONDS, MAX_EMAILS_TOTAL
 from tests.integration.http.sockets import listening
 from tests.integration.membership.office import Office
 from tests.support.eventually import eventually
@@ -58,7 +58,7 @@ class Network(httpx.AsyncBaseTransport):
         return answer
 
 
-class Morning:
+class SignInSite:
     """Test driver for the sign-in page behind a load balancer. ``now`` is the fake clock for sign-in codes."""
 
     def __init__(self, network: Network, mails: Mailbox) -> None:
@@ -101,7 +101,7 @@ class Morning:
 
     async def flood(self) -> None:
         """Request codes for unknown addresses until the rate limit is reached."""
-        for first in range(0, MAILS, AT_ONCE):
+        for first in range(0, MAX_EMAILS_TOTAL, AT_ONCE):
             browser = self.browser()
             await asyncio.gather(
                 *(
@@ -117,11 +117,11 @@ def behind_a_load_balancer(configuration: str) -> str:
 
 
 @pytest.fixture
-async def morning(office: Office, tmp_path: Path) -> AsyncIterator[Morning]:
+async def sign_in_site(office: Office, tmp_path: Path) -> AsyncIterator[SignInSite]:
     key = tmp_path / "issuer.json"
     key.write_text(json.dumps(issuer._jwk))
     async with mailbox() as mails:
-        morning = Morning(Network(office), mails)
+        morning = SignInSite(Network(office), mails)
         provider = create_provider(
             key,
             SUITE.model_copy(update={"officers": f"{SECRETARY} secretary"}),
@@ -149,60 +149,62 @@ async def members(office: Office, many: int) -> list[str]:
 
 @pytest.mark.timeout(1_800)
 @pytest.mark.parametrize("many", [50, pytest.param(3_000, marks=pytest.mark.soak)])
-async def test_all_members_sign_in_after_strangers_have_used_up_the_limit(
-    office: Office, morning: Morning, many: int
+async def test_all_members_can_sign_in_after_third_parties_exhaust_the_rate_limit(
+    office: Office, sign_in_site: SignInSite, many: int
 ) -> None:
     addresses = await members(office, many)
-    await morning.flood()
-    assert len(morning.mails.received) == MAILS
+    await sign_in_site.flood()
+    assert len(sign_in_site.mails.received) == MAX_EMAILS_TOTAL
     for first in range(0, many, AT_ONCE):
-        await asyncio.gather(*map(morning.sign_in, addresses[first : first + AT_ONCE]))
-    await morning.sign_in(SECRETARY)
-    assert morning.now < 1_000 + LIFE_SECONDS
+        await asyncio.gather(*map(sign_in_site.sign_in, addresses[first : first + AT_ONCE]))
+    await sign_in_site.sign_in(SECRETARY)
+    assert sign_in_site.now < 1_000 + CODE_LIFETIME_SECONDS
 
 
-async def test_nobody_learns_from_the_page_who_is_a_member(
-    office: Office, morning: Morning, monkeypatch: pytest.MonkeyPatch
+async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_member(
+    office: Office, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(codes, "MAILS", 1)
+    monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
     (member,) = await members(office, 1)
-    await morning.browser().post(FORM, data={"address": "1@other.example"})
+    await sign_in_site.browser().post(FORM, data={"address": "1@other.example"})
 
-    morning.network.open.clear()  # so the pages cannot depend on the API's response
+    sign_in_site.network.open.clear()  # so the pages cannot depend on the API's response
     asked = (member, "liaison0002@unit0001.example", SECRETARY)
-    pages = [await morning.browser().post(FORM, data={"address": who}) for who in asked]
+    pages = [await sign_in_site.browser().post(FORM, data={"address": who}) for who in asked]
     texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
     assert len(texts) == 1
     assert "If the association knows" in texts.pop()
     assert {page.status_code for page in pages} == {200}
     assert len({tuple(page.headers) for page in pages}) == 1
 
-    morning.network.open.set()
-    assert await morning.code_for(member)
-    assert await morning.code_for(SECRETARY)
+    sign_in_site.network.open.set()
+    assert await sign_in_site.code_for(member)
+    assert await sign_in_site.code_for(SECRETARY)
 
     async def is_decided() -> bool:
-        return morning.network.answered == 2  # officers need no API lookup
+        return sign_in_site.network.answered == 2  # officers need no API lookup
 
     await eventually(is_decided)
-    assert sorted(str(email["To"]) for email in morning.mails.received) == sorted(
+    assert sorted(str(email["To"]) for email in sign_in_site.mails.received) == sorted(
         ["1@other.example", member, SECRETARY]
     )
 
 
-async def test_a_stranger_cannot_lock_the_secretary_out_of_a_new_browser(morning: Morning) -> None:
-    stranger = morning.browser()
-    asked = [await stranger.post(FORM, data={"address": SECRETARY}) for _ in range(20)]
-    assert asked[-1].status_code == 429
-    await morning.code_for(SECRETARY)
-    await morning.sign_in(SECRETARY)
-
-
-async def test_members_get_their_codes_although_the_api_was_away_for_a_moment(
-    office: Office, morning: Morning, monkeypatch: pytest.MonkeyPatch
+async def test_third_party_cannot_lock_the_secretary_out_of_a_new_browser(
+    sign_in_site: SignInSite,
 ) -> None:
-    monkeypatch.setattr(codes, "MAILS", 1)
+    attacker = sign_in_site.browser()
+    asked = [await attacker.post(FORM, data={"address": SECRETARY}) for _ in range(20)]
+    assert asked[-1].status_code == 429
+    await sign_in_site.code_for(SECRETARY)
+    await sign_in_site.sign_in(SECRETARY)
+
+
+async def test_members_get_sign_in_codes_despite_a_brief_api_outage(
+    office: Office, sign_in_site: SignInSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(codes, "MAX_EMAILS_TOTAL", 1)
     (member,) = await members(office, 1)
-    await morning.browser().post(FORM, data={"address": "1@other.example"})
-    morning.network.faults = 1
-    await morning.sign_in(member)
+    await sign_in_site.browser().post(FORM, data={"address": "1@other.example"})
+    sign_in_site.network.faults = 1
+    await sign_in_site.sign_in(member)

@@ -200,7 +200,7 @@ async def test_person_can_have_only_one_mandate_of_a_member(office: Office) -> N
     assert problem["code"] == "subject_has_mandate"
 
 
-async def test_mandate_does_not_allow_acts_for_another_member(office: Office) -> None:
+async def test_mandate_does_not_allow_acting_for_another_member(office: Office) -> None:
     unit, other = await office.member(), await office.member()
     for claimed in (None, unit.member_id, other.member_id):
         impostor = office.app.as_(unit.chair, member=claimed)
@@ -220,7 +220,7 @@ async def test_mandate_of_another_member_is_not_found(office: Office) -> None:
     assert problem["code"] == "mandate_unknown"
 
 
-async def test_list_of_representatives_has_pages_and_is_not_public(office: Office) -> None:
+async def test_list_of_representatives_is_paginated_and_not_public(office: Office) -> None:
     unit = await office.member()
     for n in range(4):
         await appoint(office, unit, f"deputy {n}")
@@ -255,7 +255,7 @@ async def test_the_register_names_the_new_legal_representative(office: Office) -
     assert len(history["names"]) == 1, "the public sees no change"
 
 
-async def test_other_mandates_leave_the_name_of_the_legal_representative(office: Office) -> None:
+async def test_other_mandates_do_not_change_the_legal_representatives_name(office: Office) -> None:
     unit = await office.member()
     shown, body = await office.read(unit), {"legal_representative": "张垒"}
     await office.registrar.ask("PATCH", unit.path, body, headers=if_match(shown), expect=200)

@@ -8,8 +8,8 @@ from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationWaits
 from shared.db.migrations import downgrade, upgrade
 from shared.service import Service
-from tests.integration.membership.imports.test_imports import a_list
-from tests.integration.membership.mandates.test_claim_codes import claim, codes
+from tests.integration.membership.imports.test_imports import member_list_csv
+from tests.integration.membership.mandates.test_claim_codes import claim, issue_code_batch
 from tests.integration.membership.office import DAY, Office, facts
 
 pytestmark = pytest.mark.slow
@@ -18,7 +18,7 @@ SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
 CHANGED = ("claim_code_not_valid", "representative_changed")
 
 
-async def test_a_successor_after_the_approval_gets_the_company_after_another_review(
+async def test_naming_a_successor_after_approval_requires_another_review(
     office: Office,
 ) -> None:
     unit = office.unit()
@@ -49,14 +49,14 @@ async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office
     assert problem["code"] == "handled_by_representative"
 
 
-async def letter(office: Office) -> dict[str, str]:
+async def imported_member_code(office: Office) -> dict[str, str]:
     """Import a member and return the CSV row of its approved claim code."""
-    await office.import_file(a_list(office.unit()))
-    (sent,) = await codes(office)
+    await office.import_file(member_list_csv(office.unit()))
+    (sent,) = await issue_code_batch(office)
     return sent
 
 
-async def enter_successor(office: Office, member_id: str, days: int = 0) -> None:
+async def record_successor(office: Office, member_id: str, days: int = 0) -> None:
     """Record a new legal representative as the registrar, effective in ``days`` days."""
     path = f"/v1/members/{member_id}"
     body = {"legal_representative": "王强", "valid_from": f"{await office.today() + days * DAY}"}
@@ -64,22 +64,22 @@ async def enter_successor(office: Office, member_id: str, days: int = 0) -> None
     await office.registrar.ask("PATCH", path, body, headers=headers, expect=200)
 
 
-async def test_a_letter_to_the_former_legal_representative_does_not_work(office: Office) -> None:
-    old = await letter(office)
-    await enter_successor(office, old["member_id"], days=2)
+async def test_claim_code_of_the_former_legal_representative_is_rejected(office: Office) -> None:
+    old = await imported_member_code(office)
+    await record_successor(office, old["member_id"], days=2)
     await office.registrar.post("/v1/claim-codes", {}, expect=409)
     await office.skip(2 * DAY)
     assert facts(await claim(office, old["code"], "zhang", expect=409), "reason") == CHANGED
-    (new,) = await codes(office)
+    (new,) = await issue_code_batch(office)
     assert new["legal_representative"] == "王强"
     await claim(office, new["code"], "wang")
 
 
-async def test_the_upgrade_knows_to_whom_the_letters_in_the_post_went(
+async def test_migration_backfills_the_addressees_of_unused_claim_codes(
     office: Office, service: Service
 ) -> None:
-    old, unchanged = await letter(office), await letter(office)
-    await enter_successor(office, old["member_id"])
+    old, unchanged = await imported_member_code(office), await imported_member_code(office)
+    await record_successor(office, old["member_id"])
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0020")
     await asyncio.to_thread(upgrade, url, service.migrations)

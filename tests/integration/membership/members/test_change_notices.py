@@ -16,7 +16,7 @@ from tests.integration.membership.office import DAY, Office, Unit
 AGENT = "agent"
 
 
-async def told(office: Office) -> list[dict[str, Any]]:
+async def record_changes(office: Office) -> list[dict[str, Any]]:
     """Return the payloads of all ``MemberRecordChanged`` events."""
     return [event.data for event in await office.announced(MemberRecordChanged)]
 
@@ -29,18 +29,20 @@ async def with_agent(office: Office) -> Unit:
     return unit
 
 
-async def test_a_colleague_hears_what_the_legal_representative_changed(office: Office) -> None:
+async def test_other_representatives_are_notified_of_the_legal_representatives_changes(
+    office: Office,
+) -> None:
     unit = await with_agent(office)
     headers = if_match(await office.read(unit))
     body = {"legal_name_zh": "新名公司"}
     await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
     await office.withdraw(unit)
-    assert await told(office) == []
-    news = await office.announced(LegalRepresentativeActed)
-    assert [one.data["changes"] for one in news] == [["names"], ["withdrawal"]]
+    assert await record_changes(office) == []
+    published = await office.announced(LegalRepresentativeActed)
+    assert [one.data["changes"] for one in published] == [["names"], ["withdrawal"]]
 
 
-async def test_the_successor_and_the_registrars_hear_of_a_handover(office: Office) -> None:
+async def test_successor_and_registrars_are_notified_of_a_handover(office: Office) -> None:
     unit, today = await office.member(), await office.today()
     body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
     headers = if_match(await office.read(unit))
@@ -49,14 +51,16 @@ async def test_the_successor_and_the_registrars_hear_of_a_handover(office: Offic
     await office.withdraw(unit, today + 30 * DAY)
     await accept(office, invited, "wang")
     assert await office.announced(LegalRepresentativeActed) == [], "nobody else would read it"
-    (news,) = await office.announced(OfficeHandedOver)
-    text = [news.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")]
+    (published,) = await office.announced(OfficeHandedOver)
+    text = [
+        published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
+    ]
     assert text == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
     *_, last = await office.announced(MemberChangeDeclared)
     assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
 
 
-async def test_the_unit_hears_what_a_registrar_changed(office: Office) -> None:
+async def test_unit_is_notified_of_changes_by_a_registrar(office: Office) -> None:
     unit = await office.member()
     shown = await office.read(unit)
     body = {
@@ -65,7 +69,7 @@ async def test_the_unit_hears_what_a_registrar_changed(office: Office) -> None:
         "sectors": shown["sectors"],
     }
     await office.registrar.ask("PATCH", unit.path, body, headers=if_match(shown), expect=200)
-    (change,) = await told(office)
+    (change,) = await record_changes(office)
     assert change["changes"] == ["names", "contact"], "the sectors are the same"
     assert (change["by_registrar"], change["effective_on"]) == (
         True,
@@ -73,40 +77,44 @@ async def test_the_unit_hears_what_a_registrar_changed(office: Office) -> None:
     )
 
 
-async def test_the_unit_hears_that_an_agent_declared_its_withdrawal(office: Office) -> None:
+async def test_unit_is_notified_when_an_agent_declares_its_withdrawal(office: Office) -> None:
     unit = await with_agent(office)
     shown = await office.acting_for(unit, AGENT).post(f"{unit.path}/withdrawal", {})
     assert shown["status"] == "ceased"
-    (change,) = await told(office)
+    (change,) = await record_changes(office)
     assert (change["changes"], change["by_registrar"]) == (["withdrawal"], False)
     ids = [event.type for event in await office.announced()]
     ended = "membership.member.ended.v1"
     assert ids.index(MemberRecordChanged.type) < ids.index(ended), "or no e-mail would arrive"
 
 
-async def test_the_unit_hears_that_an_agent_appoints_others(office: Office) -> None:
+async def test_unit_is_notified_when_an_agent_appoints_or_removes_a_representative(
+    office: Office,
+) -> None:
     unit = await with_agent(office)
     agent, path = office.acting_for(unit, AGENT), f"{unit.path}/representatives"
     body = {"kind": "entrusted", "name": "王伟", "subject": {"sub": "w"}, "scopes": ["vote"]}
     given = await agent.post(path, body, expect=201)
     await agent.post(f"{path}/{given['id']}/removal")
-    assert [change["changes"] for change in await told(office)] == [
+    assert [change["changes"] for change in await record_changes(office)] == [
         ["representative_appointed"],
         ["representative_removed"],
     ]
 
 
-async def test_the_unit_hears_that_somebody_accepted_the_invitation_of_an_agent(
+async def test_unit_is_notified_when_an_agents_invitation_is_accepted(
     office: Office,
 ) -> None:
     unit = await with_agent(office)
     await accept(office, await invite(office, unit), "invited by the chair")
-    assert await told(office) == []
+    assert await record_changes(office) == []
     await accept(office, await invite(office, unit, office.acting_for(unit, AGENT)))
-    assert [change["changes"] for change in await told(office)] == [["representative_appointed"]]
+    assert [change["changes"] for change in await record_changes(office)] == [
+        ["representative_appointed"]
+    ]
 
 
-async def test_who_has_left_the_firm_loses_the_mandate_once_two_registrars_agree(
+async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
     office: Office,
 ) -> None:
     unit, second = await office.member(), second_registrar(office)
@@ -116,8 +124,10 @@ async def test_who_has_left_the_firm_loses_the_mandate_once_two_registrars_agree
     assert (asked["status"], asked["allowed_actions"]) == ("valid", [])
     assert asked["revocation"]["evidence"] == body["evidence"]
     assert (await office.chair(unit).get(path_of(held)))["revocation"] is None
-    assert await told(office) == []
+    assert await record_changes(office) == []
     ended = await second.post(path, body)
     assert ended["status"] == "ended"
-    assert [change["changes"] for change in await told(office)] == [["representative_removed"]]
+    assert [change["changes"] for change in await record_changes(office)] == [
+        ["representative_removed"]
+    ]
     await office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}, expect=403)

@@ -7,8 +7,8 @@ import pytest
 from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberChangeDeclared
 from shared.kernel.actor import Role
-from tests.integration.membership.imports.test_change_lists import exported, rows_of, written
-from tests.integration.membership.imports.test_imports import a_list, report
+from tests.integration.membership.imports.test_change_lists import export_members, rows_of, to_csv
+from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office, an_application, facts
 
@@ -18,7 +18,7 @@ NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技
 CONFIRMED = {"name_confirmed": True}
 
 
-async def test_a_second_identifier_with_the_name_of_a_member_is_approved_only_if_confirmed(
+async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
     office: Office,
 ) -> None:
     first, second = await office.member(office.unit(NAME)), office.unit(RESPELLED)
@@ -37,7 +37,9 @@ async def test_a_reason_in_an_approval_is_ignored(office: Office) -> None:
     assert approved["status"] == "approved"
 
 
-async def test_the_page_offers_the_confirmation_once_it_has_asked(office: Office) -> None:
+async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
+    office: Office,
+) -> None:
     first = await office.member(office.unit(NAME))
     application = await office.apply(office.unit(NAME))
     path, box = f"applications/{application['id']}", 'name="name_confirmed"'
@@ -51,7 +53,7 @@ async def test_the_page_offers_the_confirmation_once_it_has_asked(office: Office
         assert (await registrar.post(page, data=form | CONFIRMED)).status_code == 303
 
 
-async def test_an_approved_applicant_has_its_name_and_a_former_member_does_not(
+async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_member(
     office: Office,
 ) -> None:
     await office.withdraw(await office.member(office.unit(NAME)))
@@ -59,7 +61,7 @@ async def test_an_approved_applicant_has_its_name_and_a_former_member_does_not(
     await office.handle(await office.apply(office.unit(NAME)), "approval", expect=409)
 
 
-async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_registrars_hear_it(
+async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_registrars(
     office: Office,
 ) -> None:
     famous, unit = await office.member(office.unit(NAME)), await office.member()
@@ -67,9 +69,12 @@ async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_regi
     assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
     assert await office.announced(MemberChangeDeclared) == []
     await change(office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED)
-    (news,) = await office.announced(MemberChangeDeclared)
-    assert (news.data["legal_name_zh"], news.data["namesake"]) == (unit.name, famous.identifier)
-    assert news.data["changes"] == [
+    (published,) = await office.announced(MemberChangeDeclared)
+    assert (published.data["legal_name_zh"], published.data["namesake"]) == (
+        unit.name,
+        famous.identifier,
+    )
+    assert published.data["changes"] == [
         {"field": "legal_name_zh", "old": unit.name, "new": NAME},
         {"field": "legal_representative", "old": "张磊", "new": "王强"},
     ]
@@ -79,7 +84,7 @@ async def test_a_member_takes_the_name_of_another_only_if_confirmed_and_the_regi
 async def test_different_companies_can_have_the_same_english_name(
     office: Office, english: str
 ) -> None:
-    listed = a_list(office.unit("华兴公司"), office.unit("华星公司")).decode()
+    listed = member_list_csv(office.unit("华兴公司"), office.unit("华星公司")).decode()
     file, count = re.subn(r"Unit \d+ Ltd\.", english, listed)
     assert count == 2
     assert (await office.import_file(file.encode()))["status"] == "done"
@@ -101,15 +106,17 @@ async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: O
         "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
     )
     assert (await change(office, unit, legal_name_zh=NAME)).status_code == 200
-    *_, news = await office.announced(MemberChangeDeclared)
-    assert news.data["namesake"] == planning.identifier
+    *_, published = await office.announced(MemberChangeDeclared)
+    assert published.data["namesake"] == planning.identifier
     assert (await change(office, third, legal_name_zh=unit.name)).status_code == 200, "given up"
 
 
-async def test_a_list_repeats_the_name_that_a_member_or_a_row_above_has(office: Office) -> None:
+async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_row(
+    office: Office,
+) -> None:
     await office.member(office.unit(NAME))
     units = [office.unit(RESPELLED), office.unit("甲公司"), office.unit("甲 公司")]
-    job = await office.import_file(a_list(*units))
+    job = await office.import_file(member_list_csv(*units))
     assert await report(office, job) == {
         2: ["legal_name_zh: another unit has this name"],
         3: [],
@@ -117,26 +124,30 @@ async def test_a_list_repeats_the_name_that_a_member_or_a_row_above_has(office: 
     }
     assert "第 3 行" in (await rows_of(office, job))[2]["reasons"][0]["zh"]
     lines = zip(
-        a_list(*units).decode().splitlines(), ("确认名称", RESPELLED, "", "甲公司"), strict=True
+        member_list_csv(*units).decode().splitlines(),
+        ("确认名称", RESPELLED, "", "甲公司"),
+        strict=True,
     )
     job = await office.import_file("\n".join(map(",".join, lines)).encode())
     assert (job["status"], job["left_out"]) == ("done", [])
 
 
-async def test_a_list_with_changes_asks_only_about_new_names(office: Office) -> None:
+async def test_bulk_update_checks_only_changed_names_for_duplicates(office: Office) -> None:
     await office.member(office.unit(NAME))
     await office.member()
-    rows = await exported(office)
+    rows = await export_members(office)
     rows[1]["legal_name_zh"] = NAME
-    job = await office.import_file(written(rows), has_changes=True)
+    job = await office.import_file(to_csv(rows), has_changes=True)
     assert await report(office, job) == {3: ["legal_name_zh: another unit has this name"]}
     rows[0]["name_confirmed"], rows[1]["name_confirmed"] = "", NAME
-    assert (await office.import_file(written(rows), has_changes=True))["status"] == "done"
-    again = await office.import_file(written(await exported(office)), has_changes=True)
+    assert (await office.import_file(to_csv(rows), has_changes=True))["status"] == "done"
+    again = await office.import_file(to_csv(await export_members(office)), has_changes=True)
     assert again["status"] == "done"
 
 
-async def test_the_registrars_hear_what_a_member_does_by_itself(office: Office) -> None:
+async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
+    office: Office,
+) -> None:
     unit = await office.member()
     today, headers = await office.today(), if_match(await office.read(unit))
     body = {"legal_name_zh": NAME}
@@ -152,8 +163,8 @@ async def test_the_registrars_hear_what_a_member_does_by_itself(office: Office) 
         "scopes": ["all"],
     }
     await office.chair(unit).post(f"{unit.path}/representatives", heir, expect=201)
-    news = [event.data for event in await office.announced(MemberChangeDeclared)]
-    assert [(one["act"], one["effective_on"], one["changes"]) for one in news] == [
+    published = [event.data for event in await office.announced(MemberChangeDeclared)]
+    assert [(one["act"], one["effective_on"], one["changes"]) for one in published] == [
         ("withdrawal", f"{today + 9 * DAY}", []),
         ("withdrawal_retraction", f"{today}", []),
         (

@@ -42,7 +42,7 @@ async def units_with_all_endings(office: Office) -> list[Unit]:
     return [staying, withdrawn, cancelled, restored, readmitted, moot, leaving]
 
 
-async def public_answers(
+async def public_responses(
     office: Office, units: list[Unit]
 ) -> AsyncIterator[tuple[str, httpx.Response]]:
     """Yield the path template and the response of every public request about the register."""
@@ -73,11 +73,11 @@ async def public_answers(
         )
 
 
-async def test_public_answers_never_say_why_a_unit_ceased(office: Office) -> None:
+async def test_public_responses_never_reveal_why_a_membership_ended(office: Office) -> None:
     """The test also fails if a public route is not covered."""
     units = await units_with_all_endings(office)
     seen = set()
-    async for template, answer in public_answers(office, units):
+    async for template, answer in public_responses(office, units):
         seen.add(template)
         assert not REASONS.search(answer.text), f"{template}: {REASONS.findall(answer.text)}"
     document = document_of(office.app.app)
@@ -109,7 +109,7 @@ async def test_returned_unit_and_registrar_see_how_earlier_periods_ended(office:
     assert [p["ending"] for p in for_the_unit["periods"]] == ["cancelled", None]
 
 
-async def test_public_answers_have_the_same_fields_for_every_kind_of_ending(
+async def test_public_responses_have_the_same_fields_for_every_kind_of_termination(
     office: Office,
 ) -> None:
     withdrawn, cancelled = await office.member(), await office.member()

@@ -44,7 +44,7 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office)
     ]
 
 
-async def test_a_name_can_be_corrected_behind_a_later_change_of_the_telephone_number(
+async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     office: Office,
 ) -> None:
     unit = await office.member(office.unit("错名有限公司"))
@@ -105,7 +105,7 @@ async def test_new_contact_addresses_are_announced(office: Office) -> None:
     ]
 
 
-async def test_later_of_two_changes_on_one_day_counts(office: Office) -> None:
+async def test_last_of_two_changes_on_the_same_day_wins(office: Office) -> None:
     unit = await office.member(office.unit("甲公司"))
     for name in ("乙公司", "丙公司"):
         assert (await change(office, unit, legal_name_zh=name)).status_code == 200

@@ -35,7 +35,9 @@ async def test_a_certificate_does_not_change_with_the_register(office: Office) -
     assert await office.registrar.get(path_of(made)) == made
 
 
-async def test_nobody_else_gets_or_reads_one(office: Office) -> None:
+async def test_other_members_and_the_public_cannot_request_or_read_a_certificate(
+    office: Office,
+) -> None:
     unit, other = await office.member(), await office.member()
     made = await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
     for caller, status in ((office.chair(other), 403), (office.public, 401)):
@@ -46,7 +48,7 @@ async def test_nobody_else_gets_or_reads_one(office: Office) -> None:
     await office.registrar.get(elsewhere, expect=404)
 
 
-async def test_a_former_member_gets_none(office: Office) -> None:
+async def test_former_member_cannot_get_a_certificate(office: Office) -> None:
     unit = await office.member()
     await office.withdraw(unit)
     problem = await office.registrar.post(f"{unit.path}/certificates", expect=409)

@@ -22,14 +22,14 @@ async def test_of_two_simultaneous_requests_one_is_accepted(office: Office) -> N
     assert sorted(one.result().status_code for one in both) == [201, 409]
 
 
-async def test_the_answer_does_not_name_the_unit_of_another_address(office: Office) -> None:
-    unit, stranger = await office.member(), office.app.as_("stranger")
+async def test_response_does_not_reveal_the_unit_of_someone_elses_address(office: Office) -> None:
+    unit, requester = await office.member(), office.app.as_("stranger")
     address = "liaison@unit.example"
-    request = await stranger.post(REQUESTS, {"person_email": address}, 201)
+    request = await requester.post(REQUESTS, {"person_email": address}, 201)
     assert unit.member_id in str(await office.registrar.get(path_of(request)))
     waits = await office.registrar.ask("POST", f"{path_of(request)}/deletion")
     if waits.status_code == 202:
         await office.app.as_("second", Role.REGISTRAR).agree(waits.json())
-    answer = await stranger.get(path_of(request))
+    answer = await requester.get(path_of(request))
     assert "contact" in {one["place"] for one in answer["places"]}
     assert [word for word in (unit.member_id, unit.name, "app_") if word in str(answer)] == []

@@ -7,7 +7,7 @@ from shared.kernel.ids import new_id
 from tests.integration.membership.office import DAY, Json, Office
 
 
-async def certified(office: Office) -> Json:
+async def request_roll(office: Office) -> Json:
     """Request the roll of a new ballot. Returns the data of the certified roll."""
     request = RollRequested(request_id=new_id("rrq"), proposal_id=new_id("prp"))
     await office.tell(office.amendments, request)
@@ -19,7 +19,7 @@ async def certified(office: Office) -> Json:
 async def test_roll_has_all_members_and_the_register_version(office: Office) -> None:
     units = [await office.member() for _ in range(3)]
     await office.withdraw(units.pop())
-    roll = await certified(office)
+    roll = await request_roll(office)
     assert (roll["count"], roll["digest"]) == (2, roll_digest(unit.member_id for unit in units))
     listed = await office.public.pages("/v1/members")
     assert roll["digest"] == roll_digest(member["id"] for member in listed)
@@ -31,12 +31,12 @@ async def test_roll_has_all_members_and_the_register_version(office: Office) -> 
 async def test_unit_is_not_on_the_roll_after_its_withdrawal_took_effect(office: Office) -> None:
     leaving, staying = await office.member(), await office.member()
     await office.withdraw(leaving, await office.today() + 2 * DAY)
-    assert (await certified(office))["count"] == 2
+    assert (await request_roll(office))["count"] == 2
     await office.advance(3 * DAY)
-    assert (await certified(office))["digest"] == roll_digest([staying.member_id])
+    assert (await request_roll(office))["digest"] == roll_digest([staying.member_id])
 
 
 async def test_roll_is_empty_if_there_are_no_members(office: Office) -> None:
-    roll = await certified(office)
+    roll = await request_roll(office)
     assert (roll["count"], roll["register_version"]) == (0, 0)
     assert roll["digest"] == roll_digest([])

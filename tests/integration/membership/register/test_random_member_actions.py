@@ -43,7 +43,7 @@ from shared.contracts.membership import MemberAcceded, MemberEnded, RegisterDige
 from shared.db.database import Database
 from shared.db.migrations import upgrade
 from shared.db.roster import members_at, watermark
-from shared.db.roster_changes import ROSTER_EVENTS, enter_changes
+from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.roster_check import check_roster
 from shared.db.rulebooks import save_rulebook_copy
 from shared.db.transaction import Transaction
@@ -53,7 +53,7 @@ from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.kernel.versions import ANY_VERSION
 from tests.integration.membership.office import Unit, particulars_of
-from tests.integration.membership.test_event_handlers import one_is_enough
+from tests.integration.membership.test_event_handlers import single_registrar_rulebook
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import ISSUER
 
@@ -107,7 +107,7 @@ class Membership(RuleBasedStateMachine):
     @initialize()
     def all_units_are_members(self) -> None:
         """Make all units members, under a rulebook that lets a single registrar readmit former members."""
-        self.run(self.attempt(lambda tx: save_rulebook_copy(tx, one_is_enough(tx.now))))
+        self.run(self.attempt(lambda tx: save_rulebook_copy(tx, single_registrar_rulebook(tx.now))))
         for unit in UNITS:
             self.becomes_a_member(unit)
 
@@ -170,7 +170,7 @@ class Membership(RuleBasedStateMachine):
 
     @rule(unit=units)
     def has_its_ending_reversed(self, unit: Unit) -> None:
-        self.on_member(unit, reversed_by_two)
+        self.on_member(unit, reverse_last_ending)
 
     @rule(unit=units, successor=units, day=days)
     def merges(self, unit: Unit, successor: Unit, day: int | None) -> None:
@@ -327,8 +327,8 @@ class Membership(RuleBasedStateMachine):
             assert int(event.sequence) == self.counted[event.partitionkey]
             if event.type in CHANGES:
                 self.check_change(CHANGES[event.type].model_validate(event.data))
-        kept = self.run(self.sql("SELECT version, head FROM register_head"))
-        assert [tuple(row) for row in kept] == [(len(self.changes), self.head)]
+        stored = self.run(self.sql("SELECT version, head FROM register_head"))
+        assert [tuple(row) for row in stored] == [(len(self.changes), self.head)]
 
     def check_change(self, change: RegisterChange) -> None:
         """Check the version and the head of the next register change, and that it fits the current members."""
@@ -357,8 +357,8 @@ class Membership(RuleBasedStateMachine):
     @invariant()
     def published_events_match_the_open_periods(self) -> None:
         self.register_versions_have_no_gap_and_an_unbroken_chain()  # reads the new events
-        kept = self.run(self.sql("SELECT id, member_id FROM periods WHERE ending_id IS NULL"))
-        assert dict(map(tuple, kept)) == self.running
+        stored = self.run(self.sql("SELECT id, member_id FROM periods WHERE ending_id IS NULL"))
+        assert dict(map(tuple, stored)) == self.running
         assert len(set(self.running.values())) == len(self.running)
 
     def teardown(self) -> None:
@@ -375,10 +375,10 @@ class Membership(RuleBasedStateMachine):
 
     async def check_roster_of(self, listener: Database) -> None:
         async with listener.begin() as tx:
-            await enter_changes(tx, self.changes[::-1])
+            await apply_register_changes(tx, self.changes[::-1])
             assert (await watermark(tx)).version == len(self.changes)
-            heard = {row.member_id for row in await tx.rows(members_at(len(self.changes)))}
-        assert heard == set(self.running.values())
+            roster_ids = {row.member_id for row in await tx.rows(members_at(len(self.changes)))}
+        assert roster_ids == set(self.running.values())
         assert await self.attempt(register.publish_digest) == 1
         (body,) = (await self.sql("SELECT body FROM outgoing_events ORDER BY position DESC"))[0]
         digest = RegisterDigested.model_validate(Envelope.model_validate_json(body).data)
@@ -391,7 +391,7 @@ def _migrate(url: str) -> None:
     upgrade(url, membership().migrations)
 
 
-def test_register_stays_consistent_under_random_acts(postgres: TestPostgres) -> None:
+def test_register_stays_consistent_under_random_actions(postgres: TestPostgres) -> None:
     server = postgres
 
     class OnThisServer(Membership):
@@ -425,7 +425,7 @@ async def cancel(tx: Transaction, member_id: str, case_id: str, day: int | None)
     await endings.cancel_membership(tx, member_id, decision)
 
 
-async def reversed_by_two(tx: Transaction, member_id: str) -> None:
+async def reverse_last_ending(tx: Transaction, member_id: str) -> None:
     if ended := (await get_member(tx, member_id)).periods[-1].ended:
         await endings.reverse_ending(tx, ended.id, Reversal("2026-119", Subject(ISSUER, "first")))
         if not (await get_member(tx, member_id)).is_member:  # otherwise one registrar was enough

@@ -11,7 +11,7 @@ from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Office, particulars_of
-from tests.support.register_rules import DatedValue, UnitRules, on, renamings
+from tests.support.register_rules import DatedValue, UnitHistory, renamings, value_on
 
 pytestmark = pytest.mark.slow
 
@@ -26,7 +26,7 @@ class Walk:
         self.office = office
         self.random = Random(seed)
         self.units = [office.unit() for _ in range(UNITS)]
-        self.rules = [UnitRules() for _ in self.units]
+        self.rules = [UnitHistory() for _ in self.units]
         self.chairs = [unit.chair for unit in self.units]
         self.told: list[tuple[str, list[str]]] = []
         self.today = date.min
@@ -175,7 +175,7 @@ class Walk:
         acts += [self.leaves, self.leaves_by_mistake, self.merges, self.are_changed_by_a_list]
         await self.random.choice(acts)()
 
-    def by_id(self) -> dict[str, UnitRules]:
+    def by_id(self) -> dict[str, UnitHistory]:
         """Return the expected state of each current or former member, by member ID."""
         pairs = zip(self.units, self.rules, strict=True)
         return {unit.member_id: rules for unit, rules in pairs if unit.member_id}
@@ -187,7 +187,7 @@ async def check_days(walk: Walk, first: date) -> None:
         day = walk.today - timedelta(days=back)
         listed = await walk.office.registrar.pages(f"/v1/members?as_of={day}")
         expected = {
-            id: (on(day, rules.names), on(day, rules.chairs))
+            id: (value_on(day, rules.names), value_on(day, rules.chairs))
             for id, rules in walk.by_id().items()
             if rules.was_member_on(day)
         }
@@ -215,7 +215,9 @@ async def check_bulletins(walk: Walk) -> None:
 
 
 @pytest.mark.parametrize("seed", [1, 5])
-async def test_register_bulletins_and_notices_follow_the_rules(office: Office, seed: int) -> None:
+async def test_register_bulletins_and_notices_match_the_reference_model(
+    office: Office, seed: int
+) -> None:
     walk = Walk(office, seed)
     first = await office.today()
     walk.today = first

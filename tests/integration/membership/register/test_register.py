@@ -16,7 +16,7 @@ from shared.contracts.membership import (
 )
 from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
 from shared.kernel.terms import start_of
-from tests.integration.membership.imports.test_imports import a_list
+from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.office import DAY, Office, facts, particulars_of
 from tests.support.postgres import ZONE
 
@@ -127,7 +127,7 @@ async def test_members_can_be_searched_by_name_identifier_and_sector(office: Off
         assert (await office.public.get(f"/v1/members?{query}", expect=422))["errors"]
 
 
-async def test_a_search_finds_what_people_mean(office: Office) -> None:
+async def test_search_tolerates_spelling_variants_and_partial_identifiers(office: Office) -> None:
     """Search ignores character width, brackets and traditional characters, and matches the end of an identifier."""
     unit = await office.member(office.unit("北京澄岚（网络）科技有限公司"))
     await office.member()
@@ -184,7 +184,7 @@ async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
     assert (await office.public.get("/v1/members"))["items"][0]["contact"] is None
 
 
-async def test_growth_has_the_number_of_members_after_each_change(office: Office) -> None:
+async def test_growth_lists_the_member_count_after_each_change(office: Office) -> None:
     joined_on = await office.today()
     leaving = await office.member()
     await office.member()
@@ -198,10 +198,12 @@ async def test_growth_has_the_number_of_members_after_each_change(office: Office
     assert [movement["kind"] for movement in latest] == ["ceased", "joined", "joined"]
 
 
-async def test_movements_by_day_follow_the_days_and_not_the_imports(office: Office) -> None:
+async def test_movements_by_day_are_sorted_by_effective_date_not_import_order(
+    office: Office,
+) -> None:
     days = ["2014-08-21", "2020-01-02", "2005-06-07"]
     for day in days:
-        await office.import_file(a_list(office.unit(), acceded_on=day))
+        await office.import_file(member_list_csv(office.unit(), acceded_on=day))
     for latest_first in (False, True):
         path = f"/v1/register/movements?by_day=true&latest_first={latest_first}&limit=2"
         first = await office.public.get(path)
@@ -210,7 +212,7 @@ async def test_movements_by_day_follow_the_days_and_not_the_imports(office: Offi
         assert found == sorted(days, reverse=latest_first)
 
 
-async def test_member_list_has_pages(office: Office) -> None:
+async def test_member_list_is_paginated(office: Office) -> None:
     units = [await office.member() for _ in range(3)]
     first = await office.public.get("/v1/members?limit=2")
     rest = await office.public.get(f"/v1/members?limit=2&cursor={first['next_cursor']}")
@@ -273,7 +275,9 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Office) 
     assert len({change["salt"] for change in changes}) == 10
 
 
-async def test_the_original_of_every_change_has_the_hash_in_the_public_log(office: Office) -> None:
+async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
+    office: Office,
+) -> None:
     unit, other = await office.member(), await office.member()
     await office.withdraw(other)
     for event in await office.announced(*REGISTER_CHANGES):

@@ -5,24 +5,26 @@ import hashlib
 
 from shared.kernel.actor import Role
 from shared.service import Service
-from tests.integration.membership.test_event_handlers import one_is_enough
+from tests.integration.membership.test_event_handlers import single_registrar_rulebook
 from tests.integration.notifications.conftest import Office
-from tests.support.public_log import deliver, monitor, office_with_log, publish
+from tests.support.public_log import deliver, monitor, office_with_log, sign_checkpoint_now
 
 WHY = {"reasons": "误发。"}
 
 
-async def test_the_public_log_verifies_after_a_block_and_has_its_hash(service: Service) -> None:
+async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circular(
+    service: Service,
+) -> None:
     async with office_with_log(service) as office:
         unit, wrong = await office.member(), await office.issue()
         (notice,) = await office.inbox(unit)
-        await publish(office)
+        await sign_checkpoint_now(office)
         watching = monitor(office)
         before = await watching.look()
         waits = await office.act(wrong, "/blocking", WHY, expect=202)
         await office.app.as_("registrar", Role.REGISTRAR).agree(waits)
         await office.issue()
-        await publish(office)
+        await sign_checkpoint_now(office)
         after = await watching.look()
         assert len(after) > len(before)
         assert after[: len(before)] == before
@@ -40,11 +42,11 @@ async def test_a_reason_in_a_correction_is_ignored(office: Office) -> None:
     assert draft["status"] == "draft"
 
 
-async def test_where_one_officer_is_enough_a_whole_correction_is_blocked_at_once(
+async def test_in_single_officer_mode_blocking_a_correction_also_blocks_the_original(
     office: Office,
 ) -> None:
     unit = await office.member()
-    await deliver(office, one_is_enough(office.register.now))
+    await deliver(office, single_registrar_rulebook(office.register.now))
     wrong = await office.issue(body={"zh": "工资表"})
     draft = await office.act(wrong, "/correction", {"mistake": "工资表有误。"}, expect=201)
     right = await office.act(draft, "/issue")

@@ -5,7 +5,7 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from shared.kernel.actor import Role, Scope
 from tests.integration.notifications.conftest import Office, a_circular, to_members, to_sector
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 
 
 async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves(
@@ -20,7 +20,7 @@ async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves
     listed = (await office.as_member(unit).get("/v1/circulars"))["items"]
     assert [item["id"] for item in listed] == [mine["id"], sector["id"], to_all["id"]]
     hidden = await office.as_member(unit).ask("GET", path_of(theirs))
-    assert code_of(hidden) == (404, "not_found")
+    assert status_and_code(hidden) == (404, "not_found")
 
 
 async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office) -> None:
@@ -97,7 +97,7 @@ async def test_other_organ_roles_have_no_access_to_circulars(office: Office, rol
         ("POST", f"{path_of(issued)}/correction"),
     ):
         answer = await officer.ask(method, path, headers=if_match(issued))
-        assert code_of(answer) == (404, "not_found"), (method, path)
+        assert status_and_code(answer) == (404, "not_found"), (method, path)
 
 
 async def test_callers_without_a_mandate_cannot_read_circulars(office: Office) -> None:
@@ -117,14 +117,14 @@ async def test_representatives_cannot_write_circulars(office: Office) -> None:
     draft = await office.draft()
     caller = office.as_member(unit)
     refused = await caller.ask("POST", "/v1/circulars", a_circular())
-    assert code_of(refused) == (403, "role_missing")
+    assert status_and_code(refused) == (403, "role_missing")
     for method, path in (
         ("GET", f"{path_of(draft)}/preview"),
         ("POST", f"{path_of(draft)}/issue"),
         ("POST", f"{path_of(draft)}/discarding"),
     ):
         answer = await caller.ask(method, path, headers=if_match(draft))
-        assert code_of(answer) == (404, "not_found")
+        assert status_and_code(answer) == (404, "not_found")
     assert await office.secretary.get(path_of(draft)) == draft
 
 

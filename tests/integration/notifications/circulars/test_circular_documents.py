@@ -3,9 +3,9 @@
 from typing import Any
 
 from deploy.demo.caller import if_match, path_of
-from services.notifications.circulars.domain.circular import MOST_DOCUMENTS
+from services.notifications.circulars.domain.circular import MAX_CIRCULAR_DOCUMENTS
 from tests.integration.notifications.conftest import Office, to_members
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 
 PDF = b"%PDF-1.7 " + bytes(600_000)
 
@@ -27,7 +27,9 @@ async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
     return issued
 
 
-async def test_readers_download_the_files_that_the_notice_names(office: Office) -> None:
+async def test_only_addressees_can_download_the_attachments_listed_in_the_notice(
+    office: Office,
+) -> None:
     reader, other = await office.member(), await office.member()
     draft = await office.draft(audience=to_members(reader))
     made = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
@@ -48,7 +50,7 @@ async def test_readers_download_the_files_that_the_notice_names(office: Office) 
         assert (await office.as_member(other).ask("GET", path)).status_code == 404
 
 
-async def test_the_files_of_an_issued_circular_never_change_but_a_correction_has_its_own(
+async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
     office: Office,
 ) -> None:
     await office.member()
@@ -56,9 +58,12 @@ async def test_the_files_of_an_issued_circular_never_change_but_a_correction_has
     made = (await attach(office, draft, "rules.pdf", PDF)).json()
     issued = await issue(office, draft)
     documents = f"{path_of(draft)}/documents"
-    assert code_of(await attach(office, draft, "late.pdf", b"x")) == (409, "not_allowed_now")
+    assert status_and_code(await attach(office, draft, "late.pdf", b"x")) == (
+        409,
+        "not_allowed_now",
+    )
     refused = await office.secretary.ask("DELETE", f"{documents}/{made['id']}")
-    assert code_of(refused) == (409, "not_allowed_now")
+    assert status_and_code(refused) == (409, "not_allowed_now")
     correction = await office.secretary.post(
         f"{path_of(issued)}/correction", headers=if_match(issued), expect=201
     )
@@ -72,6 +77,9 @@ async def test_the_files_of_an_issued_circular_never_change_but_a_correction_has
 
 async def test_a_circular_has_a_limited_number_of_files(office: Office) -> None:
     draft = await office.draft()
-    for number in range(MOST_DOCUMENTS):
+    for number in range(MAX_CIRCULAR_DOCUMENTS):
         assert (await attach(office, draft, f"{number}.pdf", b"x")).status_code == 201
-    assert code_of(await attach(office, draft, "more.pdf", b"x")) == (409, "too_many_documents")
+    assert status_and_code(await attach(office, draft, "more.pdf", b"x")) == (
+        409,
+        "too_many_documents",
+    )

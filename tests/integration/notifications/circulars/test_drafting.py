@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from tests.integration.notifications.conftest import Office, a_circular, to_members, to_sector
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 
 UNKNOWN_UNIT = "mem_" + "0" * 32
 
@@ -60,9 +60,9 @@ async def test_every_action_needs_the_current_etag(office: Office, method: str, 
     draft = await office.draft()
     body = {"/draft": a_circular(), "/scheduling": {"issue_at": "2100-01-01T00:00:00Z"}}.get(act)
     path = path_of(draft) + act
-    assert code_of(await office.secretary.ask(method, path, body))[0] == 428
+    assert status_and_code(await office.secretary.ask(method, path, body))[0] == 428
     stale = {"If-Match": '"7-writer"'}
-    assert code_of(await office.secretary.ask(method, path, body, headers=stale))[0] == 412
+    assert status_and_code(await office.secretary.ask(method, path, body, headers=stale))[0] == 412
     assert await office.secretary.get(path_of(draft)) == draft
 
 
@@ -114,7 +114,7 @@ async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(offi
     refused = await office.secretary.ask(
         "PUT", f"{path_of(draft)}/draft", a_circular(), headers=if_match(scheduled)
     )
-    assert code_of(refused) == (409, "not_allowed_now")
+    assert status_and_code(refused) == (409, "not_allowed_now")
     assert refused.json()["allowed_actions"] == ["scheduling", "unscheduling", "issue"]
     again = await office.act(scheduled, "/unscheduling")
     assert (again["status"], again["issue_at"], again["ordered_by"]) == ("draft", None, None)
@@ -127,7 +127,7 @@ async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
         {"issue_at": "2020-01-01T00:00:00Z"},
         headers=if_match(draft),
     )
-    assert code_of(answer) == (422, "issue_time_not_ahead")
+    assert status_and_code(answer) == (422, "issue_time_not_ahead")
 
 
 async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Office) -> None:
@@ -138,7 +138,7 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Off
         refused = await office.secretary.ask(
             "POST", path_of(issued) + act, headers=if_match(issued)
         )
-        assert code_of(refused) == (409, "not_allowed_now")
+        assert status_and_code(refused) == (409, "not_allowed_now")
     assert await office.secretary.get(path_of(issued)) == issued
 
 
@@ -169,7 +169,7 @@ async def test_a_circular_has_at_most_one_open_correction(office: Office) -> Non
     refused = await office.secretary.ask(
         "POST", f"{path_of(issued)}/correction", headers=if_match(issued)
     )
-    assert code_of(refused) == (409, "correction_open")
+    assert status_and_code(refused) == (409, "correction_open")
     assert refused.json()["correction_id"] == first["id"]
     discarded = await office.act(first, "/discarding")
     assert (discarded["status"], discarded["allowed_actions"]) == ("discarded", [])
@@ -186,7 +186,7 @@ async def test_only_the_latest_correction_can_be_corrected_again(office: Office)
     refused = await office.secretary.ask(
         "POST", f"{path_of(issued)}/correction", headers=if_match(corrected)
     )
-    assert code_of(refused) == (409, "already_corrected")
+    assert status_and_code(refused) == (409, "already_corrected")
     assert refused.json()["corrected_by"] == successor["id"]
     assert (await office.act(successor, "/correction", expect=201))["corrects"] == successor["id"]
 
@@ -200,13 +200,13 @@ async def test_a_correction_cannot_change_the_kind_of_audience(office: Office) -
         a_circular(audience=to_sector("product_maker")),
         headers=if_match(correction),
     )
-    assert code_of(refused) == (409, "audience_kind_fixed")
+    assert status_and_code(refused) == (409, "audience_kind_fixed")
 
 
 async def test_a_sector_missing_from_the_rulebook_is_refused(office: Office) -> None:
     draft = a_circular(audience=to_sector("fishing"))
     refused = await office.secretary.ask("POST", "/v1/circulars", draft)
-    assert code_of(refused) == (422, "sector_unknown")
+    assert status_and_code(refused) == (422, "sector_unknown")
     assert "access_service" in refused.json()["sectors"]
 
 

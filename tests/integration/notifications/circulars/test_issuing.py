@@ -10,13 +10,13 @@ from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.usecases.circulars import issue_circular
 from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store.notices import lock_number
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.versions import ANY_VERSION
 from tests.integration.notifications.conftest import Office, to_members
 from tests.support.register import tampered
 from tests.support.statements import recorded_statements
-from tests.support.suite import ISSUER, code_of
+from tests.support.suite import ISSUER, status_and_code
 
 SECRETARY = Actor(Subject(ISSUER, "secretary"), frozenset({Role.SECRETARY}))
 UNKNOWN_UNIT = "mem_" + "0" * 32
@@ -90,7 +90,7 @@ async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
 async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> None:
     draft = await office.draft()
     answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
-    assert code_of(answer) == (409, "roster_not_ready")
+    assert status_and_code(answer) == (409, "roster_not_ready")
     assert await office.secretary.get(path_of(draft)) == draft
     assert await office.scalar("SELECT count(*) FROM notices") == 0
 
@@ -102,13 +102,13 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
     draft = await office.draft()
     office.register.accede()
     async with office.database.begin() as tx:
-        await enter_changes(tx, [tampered(office.register.changes[-1])])
-        await enter_changes(tx, office.register.changes[:2])
+        await apply_register_changes(tx, [tampered(office.register.changes[-1])])
+        await apply_register_changes(tx, office.register.changes[:2])
     path = f"{path_of(draft)}/issue"
     refused = await office.secretary.ask("POST", path, headers=if_match(draft))
-    assert code_of(refused) == (409, "roster_not_ready")
+    assert status_and_code(refused) == (409, "roster_not_ready")
     async with office.database.begin() as tx:
-        await enter_changes(tx, office.register.changes)
+        await apply_register_changes(tx, office.register.changes)
     issued = await office.act(draft, "/issue")
     for unit in (first, second):
         assert (await office.inbox(unit))[0]["number"] == issued["number"]
@@ -120,7 +120,7 @@ async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) 
     draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
     await office.end(leaves)
     answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
-    assert code_of(answer) == (409, "named_units_not_members")
+    assert status_and_code(answer) == (409, "named_units_not_members")
     assert [error["pointer"] for error in answer.json()["errors"]] == [
         "/audience/members/0",
         "/audience/members/2",

@@ -10,7 +10,7 @@ from sqlalchemy import text
 from deploy.demo.caller import path_of
 from services.notifications.circulars.usecases.circulars import issue_due_circular
 from shared.contracts.notifications import CircularNotSentToAll
-from shared.db.roster_changes import enter_changes, start_over
+from shared.db.roster_changes import apply_register_changes, rebuild_roster
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office, to_members
 
@@ -48,7 +48,9 @@ async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> 
     assert await office.run_timer(TIMER) == 0
 
 
-async def test_a_scheduled_circular_reaches_the_members_at_issue(office: Office) -> None:
+async def test_addressees_of_a_scheduled_circular_are_determined_when_it_is_issued(
+    office: Office,
+) -> None:
     leaves = await office.member()
     await _schedule(office, timedelta(hours=2))
     await office.end(leaves)
@@ -95,7 +97,9 @@ async def test_circulars_locked_by_another_process_are_skipped(office: Office) -
         assert await issue_due_circular(second) == 0
 
 
-async def test_a_scheduled_circular_goes_to_those_who_are_left(office: Office) -> None:
+async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
+    office: Office,
+) -> None:
     """The secretary is notified of the skipped addressees."""
     stays, leaves = await office.member(), await office.member()
     await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
@@ -111,7 +115,7 @@ async def test_a_scheduled_circular_goes_to_those_who_are_left(office: Office) -
     assert [unit["member_id"] for unit in units] == [leaves]
 
 
-async def test_a_wrong_id_among_the_addressees_stops_no_scheduled_circular(office: Office) -> None:
+async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(office: Office) -> None:
     """The unknown id is reported to the secretary in the same way as a former member."""
     unit, unknown = await office.member(), new_id("mem")
     await _schedule(office, timedelta(hours=1), audience=to_members(unknown, unit))
@@ -125,7 +129,7 @@ async def test_a_wrong_id_among_the_addressees_stops_no_scheduled_circular(offic
     assert json.loads(body)["data"]["units"][0]["legal_name_zh"] == unknown
 
 
-async def test_a_scheduled_circular_that_is_refused_keeps_all_its_addressees(
+async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
     office: Office,
 ) -> None:
     """The service was down until after the acknowledgement deadline, and one addressee left in the meantime."""
@@ -170,20 +174,20 @@ async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> N
     assert len(await office.inbox(unit)) == 1
 
 
-async def test_circulars_and_reminders_wait_for_a_rebuilt_roster_while_members_read(
+async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads(
     office: Office,
 ) -> None:
     unit = await office.member()
     first = await office.issue(acknowledgement_required=True)
     scheduled = await _schedule(office, timedelta(hours=1))
     async with office.database.begin() as tx:
-        await start_over(tx)
+        await rebuild_roster(tx)
     await office.advance(timedelta(days=60))
     assert await office.run_timer(TIMER) == 0
     assert await office.run_timer("remind_to_acknowledge") == 0
     assert await office.numbers_in(unit) == [first["number"]]
     async with office.database.begin() as tx:
-        await enter_changes(tx, office.register.changes)
+        await apply_register_changes(tx, office.register.changes)
     assert await office.run_timer(TIMER) == 1
     assert await office.run_timer("remind_to_acknowledge") == 1
     assert (await _reload(office, scheduled))["status"] == "issued"

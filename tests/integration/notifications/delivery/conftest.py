@@ -12,14 +12,14 @@ from sqlalchemy import text
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.delivery.outbound.webhooks import Webhooks
-from services.notifications.notices.domain.attempt import DEADLINE
+from services.notifications.notices.domain.attempt import ATTEMPT_TIMEOUT
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.notifications.workers import Deliverer
 from shared.db.database import Database
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.support.endpoints import many_endpoints
+from tests.support.endpoints import create_endpoints
 from tests.support.receiving import Receiver
 from tests.support.suite import SUITE
 
@@ -46,7 +46,9 @@ def settings_of(office: Office) -> NotificationsSettings:
     return office.service.settings
 
 
-async def members_with_systems(office: Office, count: int, receiver: Receiver) -> dict[str, bytes]:
+async def members_with_endpoints(
+    office: Office, count: int, receiver: Receiver
+) -> dict[str, bytes]:
     """Add ``count`` members, each with an active endpoint whose path is the member's id.
 
     Returns the endpoints' secrets by member id.
@@ -54,11 +56,11 @@ async def members_with_systems(office: Office, count: int, receiver: Receiver) -
     units = [office.register.accede() for _ in range(count)]
     await office.tell()
     urls = {unit: receiver.url(unit) for unit in units}
-    return await many_endpoints(office.database, settings_of(office).keyring, urls)
+    return await create_endpoints(office.database, settings_of(office).keyring, urls)
 
 
 def deliverer(
-    office: Office, *, deadline_seconds: float = DEADLINE.total_seconds(), **options: Any
+    office: Office, *, deadline_seconds: float = ATTEMPT_TIMEOUT.total_seconds(), **options: Any
 ) -> Deliverer:
     """A webhook deliverer that runs in the test's process."""
     settings = settings_of(office)

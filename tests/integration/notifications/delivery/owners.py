@@ -16,8 +16,8 @@ from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import deliverer
 from tests.support.eventually import eventually
-from tests.support.parts import hear
-from tests.support.receiving import Received, Receiver, Reply, confirming, receiving
+from tests.support.parts import consume_events
+from tests.support.receiving import Received, Receiver, Reply, echo_challenge, running_receiver
 
 VERIFICATION = "notifications.endpoint.verification_requested.v1"
 CIRCULAR = "notifications.circular.issued.v1"
@@ -33,16 +33,18 @@ DUE_NOW = (
 )
 
 
-def said(request: Received) -> dict[str, Any]:
+def webhook_body(request: Received) -> dict[str, Any]:
     """The JSON body of a webhook."""
     body: dict[str, Any] = json.loads(request.body)
     return body
 
 
-def as_json(request: Received) -> Reply:
+def confirming_as_json(request: Received) -> Reply:
     """Like ``confirming``, but return the challenge in a JSON object."""
-    if said(request)["type"] == VERIFICATION:
-        return Reply(200, json.dumps({"challenge": said(request)["data"]["challenge"]}).encode())
+    if webhook_body(request)["type"] == VERIFICATION:
+        return Reply(
+            200, json.dumps({"challenge": webhook_body(request)["data"]["challenge"]}).encode()
+        )
     return Reply()
 
 
@@ -50,7 +52,11 @@ def answering(status: int) -> Callable[[Received], Reply]:
     """Return a receiver behavior that confirms ownership checks and responds to other requests with ``status``."""
 
     def behave(request: Received) -> Reply:
-        return confirming(request) if said(request)["type"] == VERIFICATION else Reply(status)
+        return (
+            echo_challenge(request)
+            if webhook_body(request)["type"] == VERIFICATION
+            else Reply(status)
+        )
 
     return behave
 
@@ -113,19 +119,19 @@ class Owners:
         return [
             request
             for request in self.receiver.by_path()[path]
-            if said(request)["type"] != VERIFICATION
+            if webhook_body(request)["type"] != VERIFICATION
         ]
 
     def told(self, path: str = "hook") -> list[str]:
         """The event types of the requests received at a path, without ownership checks."""
-        return [said(request)["type"] for request in self.requests(path)]
+        return [webhook_body(request)["type"] for request in self.requests(path)]
 
     def checks(self, path: str = "hook") -> list[Received]:
         """The ownership checks received at a path."""
         return [
             request
             for request in self.receiver.by_path()[path]
-            if said(request)["type"] == VERIFICATION
+            if webhook_body(request)["type"] == VERIFICATION
         ]
 
     async def idle(self) -> None:
@@ -152,7 +158,7 @@ class Owners:
     async def announce(self, *events: Event) -> None:
         """Publish events with the next sequence numbers of their publishers and aggregates, and handle them."""
         envelopes = [self._next(event) for event in events]
-        await hear(self.office.database, self.office.service.handlers, envelopes)
+        await consume_events(self.office.database, self.office.service.handlers, envelopes)
 
     def _next(self, event: Event) -> Envelope:
         series = event.type.partition(".")[0], event.aggregate_id
@@ -163,10 +169,10 @@ class Owners:
 
 @asynccontextmanager
 async def owners_of(
-    office: Office, behave: Callable[[Received], Reply] = confirming, *, with_mail: bool = False
+    office: Office, behave: Callable[[Received], Reply] = echo_challenge, *, with_mail: bool = False
 ) -> AsyncIterator[Owners]:
     """Run a deliverer and a receiver until the block ends. ``behave`` produces the receiver's responses."""
-    async with receiving(behave) as receiver, delivering(office, with_mail=with_mail):
+    async with running_receiver(behave) as receiver, delivering(office, with_mail=with_mail):
         yield Owners(office, receiver)
 
 

@@ -17,8 +17,8 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     path_of,
 )
-from tests.support.receiving import Reply, confirming
-from tests.support.suite import code_of
+from tests.support.receiving import Reply, echo_challenge
+from tests.support.suite import status_and_code
 
 pytestmark = pytest.mark.slow
 
@@ -51,7 +51,7 @@ async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> N
         await owners.make_due()
         owners.receiver.behave = lambda _: Reply(cut=True)
         await owners.make_due()
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.make_due()
         whole = await owners.of(unit).get(path_of(entry))
         assert [(a["number"], a["outcome"], a["status_code"]) for a in whole["attempts"]] == [
@@ -94,7 +94,7 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> N
         owners.receiver.behave = answering(500)
         await office.issue()
         await owners.idle()
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         change = {"target_url": owners.receiver.url("new")}
         await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
         await owners.until(unit, made, status="active")
@@ -106,7 +106,7 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> N
         ]
 
 
-async def test_old_settled_deliveries_are_deleted_and_pending_ones_kept(office: Office) -> None:
+async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(office: Office) -> None:
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -156,7 +156,7 @@ async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(offic
         assert last["next_cursor"] is None
 
 
-async def test_only_the_owner_sees_an_answer_and_invisible_characters_are_escaped(
+async def test_only_the_owner_sees_a_response_and_invisible_characters_are_escaped(
     office: Office,
 ) -> None:
     unit, other = await office.member(), await office.member()
@@ -169,10 +169,10 @@ async def test_only_the_owner_sees_an_answer_and_invisible_characters_are_escape
         listed = await owners.of(unit).ask("GET", f"{path_of(made)}/deliveries")
         assert "维护中" not in listed.text
         hidden = await owners.of(other).ask("GET", path_of(entry))
-        assert code_of(hidden) == (404, "not_found")
+        assert status_and_code(hidden) == (404, "not_found")
 
 
-async def test_an_answer_from_a_private_network_is_not_shown(office: Office) -> None:
+async def test_a_response_body_from_a_private_network_is_hidden(office: Office) -> None:
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -185,7 +185,9 @@ async def test_an_answer_from_a_private_network_is_not_shown(office: Office) -> 
 
 
 @pytest.mark.parametrize("broken", ["excerpt || '\\x00'", "'\\x00'"])
-async def test_an_answer_that_cannot_be_decrypted_is_left_out(office: Office, broken: str) -> None:
+async def test_a_response_body_that_cannot_be_decrypted_is_omitted(
+    office: Office, broken: str
+) -> None:
     unit = await office.member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)

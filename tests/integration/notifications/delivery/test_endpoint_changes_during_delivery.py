@@ -16,11 +16,11 @@ from tests.integration.notifications.delivery.owners import (
     delivering,
     owners_of,
     path_of,
-    said,
+    webhook_body,
 )
-from tests.integration.notifications.endpoints.test_secrets import opens, rotate
+from tests.integration.notifications.endpoints.test_secrets import rotate, verifies
 from tests.support.eventually import eventually
-from tests.support.receiving import Received, Reply, confirming, receiving
+from tests.support.receiving import Received, Reply, echo_challenge, running_receiver
 
 pytestmark = pytest.mark.slow
 
@@ -35,14 +35,16 @@ A deliverer reloads an endpoint's settings more often, so at most one request af
 def slow(request: Received) -> Reply:
     """Confirm ownership checks at once, and delay the response to all other requests."""
     return (
-        confirming(request) if said(request)["type"] == VERIFICATION else Reply(after=ANSWERS_AFTER)
+        echo_challenge(request)
+        if webhook_body(request)["type"] == VERIFICATION
+        else Reply(after=ANSWERS_AFTER)
     )
 
 
 @asynccontextmanager
 async def slow_run(office: Office, unit: str) -> AsyncIterator[tuple[Owners, dict[str, Any]]]:
     """Start a run of deliveries, and enter the block while the second request is open."""
-    async with receiving(slow) as receiver:
+    async with running_receiver(slow) as receiver:
         owners = Owners(office, receiver)
         async with delivering(office):
             made = await owners.endpoint(unit)
@@ -76,8 +78,8 @@ async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromis
         later = since(owners, rotated_at)
         assert len(owners.requests()) == CIRCULARS
         assert len(later) >= CIRCULARS // 2
-        assert sum(not opens(new, request) for request in later) <= 1
-        assert sum(opens(made["secret"], request) for request in later) <= (
+        assert sum(not verifies(new, request) for request in later) <= 1
+        assert sum(verifies(made["secret"], request) for request in later) <= (
             1 if compromised else len(later)
         )
 
@@ -116,7 +118,7 @@ async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) ->
     unit = await office.member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
-    async with receiving(slow) as receiver:
+    async with running_receiver(slow) as receiver:
         async with office.database.begin() as tx:
             await tx.run(text("UPDATE webhook_endpoints SET url = :url"), url=receiver.url("hook"))
         for _ in range(CIRCULARS):

@@ -13,12 +13,12 @@ from shared.contracts.membership import (
     MemberEndingRetracted,
 )
 from shared.contracts.pending import PendingActAdvanced
-from shared.db.roster_changes import start_over
+from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import owners_of, said
-from tests.support.announcements import ANNOUNCED, announced
+from tests.integration.notifications.delivery.owners import owners_of, webhook_body
+from tests.support.announcements import NOTICE_EVENTS, example_event
 
 
 async def types_of(office: Office) -> dict[str, dict[str, Any]]:
@@ -53,14 +53,21 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
             _bulletin(office),
             MemberEndingAnnounced.model_validate(ending),
             MemberEndingRetracted.model_validate(ending),
-            *(announced(type_, unit) for type_ in ANNOUNCED),
-            *(announced(t, role=None) for t in ANNOUNCED if issubclass(t, PendingActAdvanced)),
-            announced(DaysAnnounced, role=None),
+            *(example_event(type_, unit) for type_ in NOTICE_EVENTS),
+            *(
+                example_event(t, role=None)
+                for t in NOTICE_EVENTS
+                if issubclass(t, PendingActAdvanced)
+            ),
+            example_event(DaysAnnounced, role=None),
         )
         register.end(unit)
         await owners.register_says()
         await owners.idle()
-        sent = {said(request)["type"]: said(request) for request in owners.receiver.received}
+        sent = {
+            webhook_body(request)["type"]: webhook_body(request)
+            for request in owners.receiver.received
+        }
         schemas = await types_of(office)
         assert sent.keys() == schemas.keys()
         for name, body in sent.items():
@@ -77,7 +84,7 @@ async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> N
         sent = len(owners.receiver.received)
         assert sent > 1
         async with office.database.begin() as tx:
-            await start_over(tx)
+            await rebuild_roster(tx)
         await owners.announce(*office.register.changes)
         await owners.idle()
         assert len(owners.receiver.received) == sent

@@ -4,8 +4,8 @@ import pytest
 
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import CIRCULAR, answering, owners_of, path_of
-from tests.support.receiving import Reply, confirming
-from tests.support.suite import code_of
+from tests.support.receiving import Reply, echo_challenge
+from tests.support.suite import status_and_code
 
 pytestmark = pytest.mark.slow
 
@@ -28,12 +28,12 @@ async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(office:
         api = owners.of(unit)
         assert len(await office.inbox(unit)) == 1
         for path in ("/v1/webhook-endpoints", path_of(made)):
-            assert code_of(await api.ask("GET", path)) == (404, "not_found")
+            assert status_and_code(await api.ask("GET", path)) == (404, "not_found")
         await office.member(former=unit)
         seen = await owners.see(unit, made)
         assert (seen["status"], seen["allowed_actions"]) == ("retired", [])
         refused = await api.ask("POST", f"{path_of(made)}/enabling")
-        assert code_of(refused) == (409, "not_allowed_now")
+        assert status_and_code(refused) == (409, "not_allowed_now")
         await office.issue()
         await owners.idle()
         assert owners.told("leaves") == [CIRCULAR, ENDED]
@@ -56,7 +56,7 @@ async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batc
         assert owners.told() == ["membership.member.particulars_changed.v1", ENDED]
 
 
-async def test_endpoints_go_on_if_the_exit_was_a_mistake_but_not_those_of_an_earlier_membership(
+async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_membership(
     office: Office,
 ) -> None:
     unit = await office.member()
@@ -85,7 +85,7 @@ async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> 
         office.register.end(unit)
         await owners.register_says()
         await owners.idle()
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.make_due()
         delivered = "SELECT count(*) FROM webhook_deliveries WHERE status = 'delivered'"
         assert await office.scalar(delivered) == 3
@@ -119,7 +119,7 @@ async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Offic
         owners.receiver.behave = answering(410)
         await office.issue()
         await owners.until(unit, made, status="disabled")
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         office.register.end(unit)
         await owners.register_says()
         await owners.make_due()

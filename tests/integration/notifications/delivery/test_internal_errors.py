@@ -4,10 +4,10 @@ from sqlalchemy import text
 
 from services.notifications.delivery.store.messages import expand_messages
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.conftest import delivering, members_with_systems
-from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, said
+from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
+from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, webhook_body
 from tests.support.eventually import eventually
-from tests.support.receiving import confirming, receiving
+from tests.support.receiving import echo_challenge, running_receiver
 
 BREAK_CHECK = "UPDATE webhook_messages SET data = '{}'"
 BREAK_NOTICE = """
@@ -19,7 +19,7 @@ WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
 async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> None:
     """The stored ownership check has lost its challenge, so processing the response fails."""
     unit = await office.member()
-    async with receiving(confirming) as receiver:
+    async with running_receiver(echo_challenge) as receiver:
         owners = Owners(office, receiver)
         made = await owners.register(unit)
         async with office.database.begin() as tx:
@@ -42,8 +42,8 @@ async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> N
 async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveries(
     office: Office,
 ) -> None:
-    async with receiving() as receiver:
-        await members_with_systems(office, 1, receiver)
+    async with running_receiver() as receiver:
+        await members_with_endpoints(office, 1, receiver)
         await office.issue()
         async with office.database.begin() as tx:
             await expand_messages(tx)
@@ -56,4 +56,4 @@ async def test_a_message_that_cannot_be_expanded_does_not_stop_existing_deliveri
 
         async with delivering(office):
             await eventually(has_arrived, within=5)
-    assert [said(request)["type"] for request in receiver.received] == [CIRCULAR]
+    assert [webhook_body(request)["type"] for request in receiver.received] == [CIRCULAR]

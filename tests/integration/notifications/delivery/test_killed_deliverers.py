@@ -22,12 +22,12 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import (
     KEYS,
     count_pending,
-    members_with_systems,
+    members_with_endpoints,
 )
-from tests.support.endpoints import bring_forward, end_leases
+from tests.support.endpoints import expire_leases, make_retries_due
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
-from tests.support.receiving import Received, Reply, receiving
+from tests.support.receiving import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 
@@ -140,17 +140,17 @@ async def deliver_while_killed(
     smtp_url: str = "",
 ) -> None:
     """Deliver with two processes. ``kills`` times, kill one of them while it works and start it again."""
-    draw = random.Random(8)
+    rng = random.Random(8)
     async with delivering_processes(office, 2, module, smtp_url) as processes:
         for _ in range(kills):
             await _wait_for_hundred(office, received)
-            victim = draw.choice(processes)
+            victim = rng.choice(processes)
             await victim.kill()
             await victim.start()
 
         async def is_done() -> bool:
-            await end_leases(office.database, older_than=LONGEST_RUN)
-            await bring_forward(office.database)
+            await expire_leases(office.database, older_than=LONGEST_RUN)
+            await make_retries_due(office.database)
             return await count_pending(office.database) == 0
 
         await eventually(is_done, within=300)
@@ -160,7 +160,7 @@ async def _wait_for_hundred(office: Office, received: Sequence[object]) -> None:
     enough = len(received) + 100
 
     async def has_come() -> bool:
-        await end_leases(office.database, older_than=LONGEST_RUN)
+        await expire_leases(office.database, older_than=LONGEST_RUN)
         return len(received) >= enough
 
     await eventually(has_come, within=60)
@@ -168,8 +168,8 @@ async def _wait_for_hundred(office: Office, received: Sequence[object]) -> None:
 
 async def check_every_endpoint_gets_its_webhook(office: Office, count: int, *, kills: int) -> None:
     systems = Unreliable()
-    async with receiving(systems) as receiver:
-        keys = await members_with_systems(office, count, receiver)
+    async with running_receiver(systems) as receiver:
+        keys = await members_with_endpoints(office, count, receiver)
         circular = await office.issue()
         await deliver_while_killed(office, receiver.received, kills=kills)
 
@@ -242,8 +242,8 @@ async def test_every_address_gets_its_email_although_deliverers_are_killed(offic
 async def test_recording_deliveries_before_sending_them_loses_webhooks(office: Office) -> None:
     """Negative control: a broken build marks deliveries as delivered first, and never retries those that fail."""
     systems = Unreliable()
-    async with receiving(systems) as receiver:
-        keys = await members_with_systems(office, 300, receiver)
+    async with running_receiver(systems) as receiver:
+        keys = await members_with_endpoints(office, 300, receiver)
         await office.issue()
         await deliver_while_killed(
             office, receiver.received, kills=1, module="tests.support.hasty_deliverers"
@@ -276,8 +276,8 @@ async def test_missed_messages_arrive_in_order_although_the_recovery_is_killed(
 ) -> None:
     """The endpoint missed 2,000 messages while it was disabled. Each chunk of 1,000 is one transaction."""
     # The delay keeps the recovery running until the kills.
-    async with receiving(lambda _: Reply(after=0.01)) as receiver:
-        (unit,) = await members_with_systems(office, 1, receiver)
+    async with running_receiver(lambda _: Reply(after=0.01)) as receiver:
+        (unit,) = await members_with_endpoints(office, 1, receiver)
         async with office.database.begin() as tx:
             await tx.run(MISSED, member_id=unit, count=2_000)
         await deliver_while_killed(office, receiver.received, kills=5)

@@ -7,19 +7,19 @@ import pytest
 
 from services.notifications.delivery.store.deliveries import (
     AttemptResult,
-    Report,
-    Run,
-    Taken,
-    take_runs,
+    DeliveryRun,
+    LeasedDelivery,
+    RunReport,
+    lease_runs,
 )
 from services.notifications.delivery.store.messages import expand_messages
-from services.notifications.delivery.usecases.deliveries import conclude, record_reports
-from services.notifications.notices.domain.attempt import Answer
+from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
+from services.notifications.notices.domain.attempt import AttemptResponse
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of, path_of
-from tests.support.endpoints import end_leases
-from tests.support.wrong_clock import written_ahead
+from tests.support.endpoints import expire_leases
+from tests.support.wrong_clock import shift_timestamps
 
 pytestmark = pytest.mark.slow
 
@@ -38,16 +38,18 @@ async def endpoint_with_pending_deliveries(office: Office, unit: str) -> dict[st
     return made
 
 
-async def lease(office: Office) -> Run:
+async def lease(office: Office) -> DeliveryRun:
     """Lease the only endpoint and return its run."""
     async with office.database.begin() as tx:
-        (run,) = await take_runs(tx, settings_of(office).keyring, limit=10, slow=False)
+        (run,) = await lease_runs(tx, settings_of(office).keyring, limit=10, slow=False)
     return run
 
 
-def attempt(office: Office, run: Run, taken: Taken, answer: Answer) -> AttemptResult:
+def attempt(
+    office: Office, run: DeliveryRun, taken: LeasedDelivery, answer: AttemptResponse
+) -> AttemptResult:
     """Build the result of an attempt that got ``answer`` with no delay."""
-    return conclude(
+    return evaluate_attempt(
         taken,
         answer,
         settings_of(office).keyring,
@@ -57,7 +59,7 @@ def attempt(office: Office, run: Run, taken: Taken, answer: Answer) -> AttemptRe
     )
 
 
-async def report(office: Office, *reports: Report) -> None:
+async def report(office: Office, *reports: RunReport) -> None:
     """Record reports about runs."""
     async with office.database.begin() as tx:
         await record_reports(tx, reports)
@@ -72,16 +74,16 @@ async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list
 
 
 @pytest.mark.parametrize("is_killed", [False, True])
-async def test_webhooks_do_not_wait_for_the_time_of_a_clock_that_was_ahead(
+async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
     office: Office, is_killed: bool
 ) -> None:
     """The same applies to the lease of a killed deliverer."""
     await endpoint_with_pending_deliveries(office, await office.member())
     if is_killed:
         await lease(office)
-    await written_ahead(office.database)
+    await shift_timestamps(office.database)
     async with office.database.begin() as tx:
-        assert not await take_runs(tx, settings_of(office).keyring, limit=10, slow=False)
+        assert not await lease_runs(tx, settings_of(office).keyring, limit=10, slow=False)
     assert await office.run_timer("hurry_webhooks") == 1
     assert len((await lease(office)).deliveries) == CIRCULARS
     assert await office.run_timer("hurry_webhooks") == 0, "the new lease is valid"
@@ -94,11 +96,11 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
     made = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     first, second = (
-        attempt(office, run, taken, Answer.of(status))
+        attempt(office, run, taken, AttemptResponse.of(status))
         for taken, status in zip(run.deliveries, (204, 500), strict=False)
     )
-    await report(office, Report(run, [first]), Report(run, [second]))
-    await end_leases(office.database)
+    await report(office, RunReport(run, [first]), RunReport(run, [second]))
+    await expire_leases(office.database)
     again = await lease(office)
     assert await attempts(office, unit, made) == [
         [(1, "delivered")],
@@ -121,9 +123,9 @@ async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
     unit = await office.member()
     made = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
-    refused = attempt(office, run, run.deliveries[0], Answer.of(500))
+    refused = attempt(office, run, run.deliveries[0], AttemptResponse.of(500))
     for _ in range(2):
-        await report(office, Report(run, [refused]))
+        await report(office, RunReport(run, [refused]))
     assert (await attempts(office, unit, made))[0] == [(1, "refused")]
     failures = "SELECT failures FROM webhook_deliveries WHERE id = :id"
     assert await office.scalar(failures, id=run.deliveries[0].id) == 1
@@ -133,10 +135,10 @@ async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
     unit = await office.member()
     made = await endpoint_with_pending_deliveries(office, unit)
     lost = await lease(office)
-    await end_leases(office.database)
+    await expire_leases(office.database)
     await lease(office)
-    gone = attempt(office, lost, lost.deliveries[0], Answer.of(410))
-    await report(office, Report(lost, [gone], is_over=True))
+    gone = attempt(office, lost, lost.deliveries[0], AttemptResponse.of(410))
+    await report(office, RunReport(lost, [gone], is_over=True))
     assert (await attempts(office, unit, made))[:2] == [[(1, "interrupted")], []]
     assert (await office.as_member(unit).get(path_of(made)))["status"] == "active"
     assert await office.scalar("SELECT running <> '{}' FROM webhook_queues")
@@ -150,8 +152,8 @@ async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(office: O
     async with owners_of(office) as owners:
         change = {"target_url": owners.receiver.url("new")}
         await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
-        gone = attempt(office, run, run.deliveries[0], Answer.of(410))
-        await report(office, Report(run, [gone], is_over=True))
+        gone = attempt(office, run, run.deliveries[0], AttemptResponse.of(410))
+        await report(office, RunReport(run, [gone], is_over=True))
         seen = await owners.until(unit, made, status="active")
         assert (seen["target_url"], seen["disabled_reason"]) == (change["target_url"], None)
         await owners.idle()

@@ -3,14 +3,14 @@
 from shared.contracts import amendments
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.delivery.owners import owners_of, said
-from tests.support.announcements import announced
+from tests.integration.notifications.delivery.owners import owners_of, webhook_body
+from tests.support.announcements import example_event
 from tests.support.events import a_numbered_event
 
 
 async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> None:
     unit, other = await office.member(), await office.member()
-    promulgated = announced(amendments.ConventionPromulgated)
+    promulgated = example_event(amendments.ConventionPromulgated)
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two", "amendments.convention.*")
@@ -19,8 +19,8 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> 
         (notice,) = await office.inbox(unit)
         for path in ("one", "two"):
             (request,) = owners.requests(path)
-            assert said(request)["type"] == "amendments.convention.promulgated.v1"
-            assert said(request)["data"] == {
+            assert webhook_body(request)["type"] == "amendments.convention.promulgated.v1"
+            assert webhook_body(request)["data"] == {
                 "notice_id": notice["id"],
                 "about_id": promulgated.convention_id,
                 "number": f"P-{office.register.now.year}-001",
@@ -46,8 +46,8 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) ->
         (notice,) = await office.inbox(unit)
         for path in ("one", "two"):
             (request,) = owners.requests(path)
-            assert said(request)["type"] == "membership.bulletin.published.v1"
-            assert said(request)["data"] == {
+            assert webhook_body(request)["type"] == "membership.bulletin.published.v1"
+            assert webhook_body(request)["data"] == {
                 "notice_id": notice["id"],
                 "about_id": edition.bulletin_id,
                 "number": notice["number"],
@@ -67,8 +67,8 @@ async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) ->
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two")
         await owners.announce(
-            announced(amendments.ProposalReminderDue, unit),
-            announced(amendments.ProposalVotesCast, unit),
+            example_event(amendments.ProposalReminderDue, unit),
+            example_event(amendments.ProposalVotesCast, unit),
         )
         await owners.idle()
         assert sorted(owners.told("one")) == [
@@ -77,5 +77,5 @@ async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) ->
         ]
         assert owners.told("two") == []
         for request in owners.requests("one"):
-            assert said(request)["data"]["number"] is None
-            assert unit not in str(said(request)["data"])
+            assert webhook_body(request)["data"]["number"] is None
+            assert unit not in str(webhook_body(request)["data"])

@@ -12,10 +12,10 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import (
     CIRCULAR,
     answering,
-    as_json,
+    confirming_as_json,
     owners_of,
     path_of,
-    said,
+    webhook_body,
 )
 from tests.support.eventually import eventually
 from tests.support.receiving import Reply
@@ -48,7 +48,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
         await owners.of(other).post(path, expect=404)
 
 
-async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetched(
+async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled(
     office: Office,
 ) -> None:
     """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
@@ -62,7 +62,7 @@ async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetch
         await office.issue()
         await owners.until(unit, made, status="disabled")
         missed = await office.issue()
-        owners.receiver.behave = as_json
+        owners.receiver.behave = confirming_as_json
         await owners.of(unit).post(f"{path_of(made)}/enabling")
         await owners.until(unit, made, status="active")
         body = {"since": (since - timedelta(seconds=1)).isoformat()}
@@ -72,7 +72,7 @@ async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetch
         log = [d for d in await owners.log(unit, made) if d["type"] == CIRCULAR]
         assert [delivery["status"] for delivery in log] == ["delivered"] * 3
         assert len({delivery["webhook_id"] for delivery in log}) == 3
-        numbers = [said(request)["data"]["number"] for request in owners.requests()]
+        numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
         assert numbers.count(received["number"]) == 2
         assert numbers.count(missed["number"]) == 1
         last, before = log[0]["id"], len(owners.requests())
@@ -85,7 +85,9 @@ async def test_webhooks_from_the_time_when_an_endpoint_was_disabled_can_be_fetch
 
 
 @pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
-async def test_webhooks_that_wait_after_a_weekend_are_sent_now(office: Office, way: str) -> None:
+async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
+    office: Office, way: str
+) -> None:
     unit = await office.member()
     async with owners_of(office) as owners:
         made, owner = await owners.endpoint(unit), owners.of(unit)
@@ -95,7 +97,7 @@ async def test_webhooks_that_wait_after_a_weekend_are_sent_now(office: Office, w
         await owners.idle()
         for statement in AFTER_A_WEEKEND:
             await office.execute(statement)
-        owners.receiver.behave = as_json
+        owners.receiver.behave = confirming_as_json
         (waiting,) = await owners.log(unit, made, "?status=pending")
         if way == "recovery":
             await owner.post(f"{path_of(made)}/recovery", {"since": since.isoformat()}, expect=202)
@@ -112,7 +114,7 @@ async def test_webhooks_that_wait_after_a_weekend_are_sent_now(office: Office, w
         assert len((await owner.get(path_of(waiting)))["attempts"]) == 2
 
 
-async def test_an_ownership_check_that_waits_cannot_be_hurried(office: Office) -> None:
+async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office: Office) -> None:
     unit = await office.member()
     async with owners_of(office, lambda _: Reply(500)) as owners:
         made = await owners.register(unit)
@@ -137,7 +139,7 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -
     assert {item["id"] for item in theirs}.isdisjoint(item["id"] for item in page["items"])
 
 
-async def test_endpoints_are_not_disabled_while_no_receiver_answers(office: Office) -> None:
+async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office: Office) -> None:
     """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
     units = [await office.member() for _ in range(2)]
     async with owners_of(office) as owners:

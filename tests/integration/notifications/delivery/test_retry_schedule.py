@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-from services.notifications.delivery.store.deliveries import Report, take_runs
+from services.notifications.delivery.store.deliveries import RunReport, lease_runs
 from services.notifications.delivery.store.messages import expand_messages
-from services.notifications.delivery.usecases.deliveries import conclude, record_reports
-from services.notifications.notices.domain.attempt import JITTER, SCHEDULE, Answer
+from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
+from services.notifications.notices.domain.attempt import JITTER, RETRY_SCHEDULE, AttemptResponse
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import (
@@ -18,7 +18,7 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     path_of,
 )
-from tests.support.receiving import Received, Reply, confirming
+from tests.support.receiving import Received, Reply, echo_challenge
 
 pytestmark = pytest.mark.slow
 
@@ -52,7 +52,7 @@ async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
         owners.receiver.behave = answering(500)
         await office.issue()
         await owners.idle()
-        for tried, pause in enumerate(SCHEDULE, start=1):
+        for tried, pause in enumerate(RETRY_SCHEDULE, start=1):
             (entry, _) = await owners.log(unit, made)
             assert (entry["status"], entry["tried"]) == ("pending", tried)
             due = datetime.fromisoformat(entry["next_attempt_at"])
@@ -62,8 +62,8 @@ async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
             assert await instant(office, DUE) == due
             await owners.make_due()
         (entry, _) = await owners.log(unit, made)
-        assert (entry["status"], entry["tried"]) == ("failed", len(SCHEDULE) + 1)
-        assert (await office.scalar(DUE), len(owners.requests())) == (None, len(SCHEDULE) + 1)
+        assert (entry["status"], entry["tried"]) == ("failed", len(RETRY_SCHEDULE) + 1)
+        assert (await office.scalar(DUE), len(owners.requests())) == (None, len(RETRY_SCHEDULE) + 1)
 
 
 @pytest.mark.parametrize("status", [429, 503])
@@ -80,7 +80,7 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
         owners.receiver.behave = lambda _: asking_to_wait(status)
         asked = await instant(office, NOW)
         await owners.make_due()
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         for _ in range(2):
             await office.issue()
             await owners.idle()
@@ -94,7 +94,7 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office
     unit = await office.member()
 
     def behave(request: Received) -> Reply:
-        return asking_to_wait(503) if request.path == "old" else confirming(request)
+        return asking_to_wait(503) if request.path == "old" else echo_challenge(request)
 
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
@@ -119,18 +119,18 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office)
     keyring = settings_of(office).keyring
     async with office.database.begin() as tx:
         await expand_messages(tx)
-        (run,) = await take_runs(tx, keyring, limit=10, slow=False)
+        (run,) = await lease_runs(tx, keyring, limit=10, slow=False)
     change = {"target_url": owners.receiver.url("new")}
     await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
-    attempted = conclude(
+    attempted = evaluate_attempt(
         run.deliveries[0],
-        Answer.of(503, "3600"),
+        AttemptResponse.of(503, "3600"),
         keyring,
         started_at=run.taken_at,
         duration=timedelta(0),
         lot=0,
     )
     async with office.database.begin() as tx:
-        await record_reports(tx, [Report(run, [attempted], is_over=True, hold=attempted.hold)])
+        await record_reports(tx, [RunReport(run, [attempted], is_over=True, hold=attempted.hold)])
     assert attempted.hold == HOUR
     assert await office.scalar("SELECT held_until FROM webhook_queues") is None

@@ -7,9 +7,9 @@ import pytest
 
 from services.notifications import workers
 from tests.integration.notifications.conftest import Office, to_members
-from tests.integration.notifications.delivery.conftest import delivering, members_with_systems
+from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
 from tests.support.eventually import eventually
-from tests.support.receiving import Received, Receiver, Reply, receiving
+from tests.support.receiving import Received, Receiver, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 
@@ -21,13 +21,13 @@ HEALTHY = Reply()
 HANG_SECONDS = 60
 """The deadline of hanging requests. Healthy endpoints must get their webhooks sooner."""
 
-PLACES = 100
+SLOTS = 100
 """The number of delivery slots in the negative control. The hanging endpoints outnumber them and occupy them all."""
 
 NEVER = 3600.0
 
 
-class Mixed:
+class MixedReceivers:
     """Receivers that return 204, except for the paths in ``bad``, which always get the reply configured there."""
 
     def __init__(self) -> None:
@@ -82,9 +82,12 @@ async def issue_and_wait(
 async def test_hanging_endpoints_do_not_delay_healthy_ones(
     office: Office, share: int, bad: list[Reply]
 ) -> None:
-    systems = Mixed()
-    async with receiving(systems) as receiver, delivering(office, deadline_seconds=HANG_SECONDS):
-        units = list(await members_with_systems(office, 1_000, receiver))
+    systems = MixedReceivers()
+    async with (
+        running_receiver(systems) as receiver,
+        delivering(office, deadline_seconds=HANG_SECONDS),
+    ):
+        units = list(await members_with_endpoints(office, 1_000, receiver))
         healthy = systems.spoil(units, share, *bad)
         await issue_and_wait(office, receiver, units, healthy, within=HANG_SECONDS - 5)
         assert systems.did_all_hang_on(receiver)
@@ -94,23 +97,23 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
 @pytest.mark.soak
 async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
     """Negative control: hanging requests occupy all slots until their deadline."""
-    systems = Mixed()
-    one_lane = {"fast_places": PLACES, "slow_places": 0, "deadline_seconds": 5}
-    async with receiving(systems) as receiver, delivering(office, **one_lane):
-        units = list(await members_with_systems(office, 1_000, receiver))
+    systems = MixedReceivers()
+    one_lane = {"fast_places": SLOTS, "slow_places": 0, "deadline_seconds": 5}
+    async with running_receiver(systems) as receiver, delivering(office, **one_lane):
+        units = list(await members_with_endpoints(office, 1_000, receiver))
         await issue_and_wait(office, receiver, units, systems.spoil(units, 5, HANGS))
         assert not systems.did_all_hang_on(receiver)
 
 
-async def test_a_place_freed_by_a_silent_endpoint_is_used_at_once(
+async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The deliverer does not poll in this test, so the freed slot must wake it."""
     monkeypatch.setattr(workers, "CALM_SECONDS", NEVER)
-    systems = Mixed()
+    systems = MixedReceivers()
     options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}
-    async with receiving(systems) as receiver, delivering(office, **options):
-        silent = list(await members_with_systems(office, 5, receiver))
+    async with running_receiver(systems) as receiver, delivering(office, **options):
+        silent = list(await members_with_endpoints(office, 5, receiver))
         systems.spoil(silent, 1, HANGS)
         await office.issue(audience=to_members(*silent))
 
@@ -124,11 +127,11 @@ async def test_a_place_freed_by_a_silent_endpoint_is_used_at_once(
 @pytest.mark.soak
 @pytest.mark.timeout(1800)
 async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(office: Office) -> None:
-    systems = Mixed()
-    async with receiving(systems) as receiver, delivering(office):
+    systems = MixedReceivers()
+    async with running_receiver(systems) as receiver, delivering(office):
 
         async def p99(count: int, share: int, *bad: Reply) -> float:
-            units = list(await members_with_systems(office, count, receiver))
+            units = list(await members_with_endpoints(office, count, receiver))
             took = await issue_and_wait(office, receiver, units, systems.spoil(units, share, *bad))
             return quantiles(took, n=100)[98]
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from services.notifications.endpoints.domain.endpoint import ENDPOINTS_A_MEMBER
+from services.notifications.endpoints.domain.endpoint import MAX_ENDPOINTS_PER_MEMBER
 from shared.kernel.actor import Scope
 from tests.integration.notifications.conftest import Office, to_members
 from tests.integration.notifications.delivery.owners import (
@@ -14,16 +14,16 @@ from tests.integration.notifications.delivery.owners import (
     answering,
     owners_of,
     path_of,
-    said,
+    webhook_body,
 )
-from tests.support.receiving import confirming
-from tests.support.suite import code_of
+from tests.support.receiving import echo_challenge
+from tests.support.suite import status_and_code
 
 HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"
 
 
-async def test_only_the_answer_to_the_creation_shows_the_secret(office: Office) -> None:
+async def test_only_the_create_response_contains_the_secret(office: Office) -> None:
     unit = await office.member()
     api = office.as_member(unit)
     body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
@@ -73,7 +73,7 @@ async def test_a_forbidden_url_is_refused_with_the_reason(
 ) -> None:
     api = office.as_member(await office.member())
     answer = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": url})
-    assert code_of(answer) == (422, "target_refused")
+    assert status_and_code(answer) == (422, "target_refused")
     assert answer.json()["reason"] == reason
     assert url not in answer.text
 
@@ -89,7 +89,7 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> 
         ("PATCH", path_of(made), wanted),
     ):
         answer = await api.ask(method, path, body)
-        assert code_of(answer) == (422, "event_type_unknown")
+        assert status_and_code(answer) == (422, "event_type_unknown")
         assert [error["pointer"] for error in answer.json()["errors"]] == [
             "/event_types/1",
             "/event_types/2",
@@ -115,7 +115,7 @@ async def test_an_invalid_change_is_refused(office: Office, body: dict[str, Any]
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
-    assert code_of(await api.ask("PATCH", path_of(made), body)) == (422, "invalid_request")
+    assert status_and_code(await api.ask("PATCH", path_of(made), body)) == (422, "invalid_request")
 
 
 async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
@@ -139,13 +139,13 @@ async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
 async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
     unit = await office.member()
     api, body = office.as_member(unit), {"target_url": "http://hooks.unit.example/"}
-    for count in range(ENDPOINTS_A_MEMBER):
+    for count in range(MAX_ENDPOINTS_PER_MEMBER):
         await office.advance(HOUR * (count // 4))
         made = await api.post("/v1/webhook-endpoints", body, expect=201)
     await office.advance(HOUR * 5)
     answer = await api.ask("POST", "/v1/webhook-endpoints", body)
-    assert code_of(answer) == (409, "too_many_endpoints")
-    assert answer.json()["most"] == ENDPOINTS_A_MEMBER
+    assert status_and_code(answer) == (409, "too_many_endpoints")
+    assert answer.json()["most"] == MAX_ENDPOINTS_PER_MEMBER
     await api.ask("DELETE", path_of(made), expect=204)
     await api.post("/v1/webhook-endpoints", body, expect=201)
 
@@ -186,7 +186,7 @@ async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
         assert owners.told("own") == []
         assert owners.told("other") == [CIRCULAR, CHANGED]
         (notice,) = await office.inbox(other)
-        assert said(owners.requests("other")[0])["data"]["url"] == notice["url"]
+        assert webhook_body(owners.requests("other")[0])["data"]["url"] == notice["url"]
 
 
 async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Office) -> None:
@@ -208,7 +208,7 @@ async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Off
         await owners.make_due()
         assert len(owners.requests()) == 2
         assert len(await office.inbox(unit)) == 3
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.of(unit).post(f"{path_of(made)}/enabling")
         await owners.until(unit, made, status="active")
         await owners.make_due()
@@ -238,7 +238,7 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) 
         await owners.idle()
         (request,) = owners.requests()
         assert request.webhook_id == sent
-        body = said(request)
+        body = webhook_body(request)
         assert (body["type"], body["test"]) == (CIRCULAR, True)
         text = json.dumps(body["data"])
         for real in (unit, made["id"], made["secret"]):
@@ -247,7 +247,7 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) 
         assert (entry["test"], entry["status"], entry["webhook_id"]) == (True, "delivered", sent)
         check = {"type": "notifications.endpoint.verification_requested.v1"}
         refused = await owners.of(unit).ask("POST", f"{path_of(made)}/test-event", check)
-        assert code_of(refused) == (422, "event_type_unknown")
+        assert status_and_code(refused) == (422, "event_type_unknown")
 
 
 async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -> None:
@@ -256,7 +256,7 @@ async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
     answer = await api.ask("POST", f"{path_of(made)}/test-event", {"type": CIRCULAR})
-    assert code_of(answer) == (409, "not_allowed_now")
+    assert status_and_code(answer) == (409, "not_allowed_now")
 
 
 async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_deliveries(
@@ -271,13 +271,13 @@ async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_delive
         (entry, _) = await owners.log(unit, made)
         stale = {"If-Match": '"1-owner"'}
         answer = await owners.of(unit).ask("DELETE", path_of(made), headers=stale)
-        assert code_of(answer) == (412, "outdated")
+        assert status_and_code(answer) == (412, "outdated")
         await owners.of(unit).ask("DELETE", path_of(made), expect=204)
         await office.issue()
         await owners.make_due()
         assert len(owners.requests()) == 1
         for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):
-            assert code_of(await owners.of(unit).ask("GET", path)) == (404, "not_found")
+            assert status_and_code(await owners.of(unit).ask("GET", path)) == (404, "not_found")
         for table in ("secrets", "deliveries", "attempts", "queues"):
             assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
 
@@ -301,6 +301,6 @@ async def test_another_members_endpoint_is_not_found(office: Office) -> None:
                 ("GET", path_of(entry), None),
             ):
                 answer = await caller.ask(method, there, body)
-                assert code_of(answer) == (404, "not_found"), (method, there)
+                assert status_and_code(answer) == (404, "not_found"), (method, there)
         assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
         assert (await owners.see(unit, made))["version"] == 2

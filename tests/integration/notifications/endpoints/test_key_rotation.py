@@ -13,7 +13,7 @@ from tests.support.timers import run_timer
 NEW = "1a" * 32
 
 
-async def test_all_secrets_are_encrypted_again_so_that_the_former_key_can_go(
+async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
     office: Office,
 ) -> None:
     unit = await office.member()
@@ -32,7 +32,7 @@ async def test_all_secrets_are_encrypted_again_so_that_the_former_key_can_go(
         assert await read_secrets(db, Keyring.parse(NEW), made["id"]) == before
 
 
-def test_a_deployment_with_one_key_reads_no_secrets() -> None:
+def test_the_reencryption_timer_is_not_registered_without_a_second_key() -> None:
     for keys in ("", NEW, f"{NEW},{NEW}"):
         service = notifications(NotificationsSettings.model_validate({"webhook_keys": keys}), SUITE)
         assert "seal_again" not in {timer.name for timer in service.all_timers()}

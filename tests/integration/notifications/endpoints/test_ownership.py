@@ -10,13 +10,13 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import (
     CIRCULAR,
     VERIFICATION,
-    as_json,
+    confirming_as_json,
     owners_of,
     path_of,
-    said,
+    webhook_body,
 )
-from tests.support.receiving import Received, Reply, confirming
-from tests.support.suite import code_of
+from tests.support.receiving import Received, Reply, echo_challenge
+from tests.support.suite import status_and_code
 
 pytestmark = pytest.mark.slow
 
@@ -30,12 +30,12 @@ def silent(_: Received) -> Reply:
     return Reply(204)
 
 
-def parrot(request: Received) -> Reply:
+def echoing(request: Received) -> Reply:
     """A receiver that returns every request body unchanged, as debugging services do."""
     return Reply(200, request.body)
 
 
-@pytest.mark.parametrize("behave", [confirming, as_json])
+@pytest.mark.parametrize("behave", [echo_challenge, confirming_as_json])
 async def test_returning_the_challenge_activates_the_endpoint(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
@@ -47,11 +47,11 @@ async def test_returning_the_challenge_activates_the_endpoint(
         assert (seen["ownership_check"], seen["version"]) == (None, 2)
         assert seen["verified_at"] is not None
         (check,) = owners.checks()
-        assert said(check)["data"]["url"] == made["url"]
+        assert webhook_body(check)["data"]["url"] == made["url"]
         assert [entry["status"] for entry in await owners.log(unit, made)] == ["delivered"]
 
 
-@pytest.mark.parametrize("behave", [silent, parrot])
+@pytest.mark.parametrize("behave", [silent, echoing])
 async def test_an_unconfirmed_check_fails_after_three_attempts(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
@@ -82,7 +82,7 @@ async def test_an_endpoint_never_gets_messages_from_before_its_verification(offi
         await owners.idle()
         await owners.make_due()
         assert owners.told() == []
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.idle()
@@ -100,11 +100,11 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Offi
             await owners.idle()
             await owners.make_due()
         await owners.until(unit, made, ownership_check="failed")
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         enabled = await owners.of(unit).post(f"{path_of(made)}/enabling")
         assert (enabled["status"], enabled["ownership_check"]) == ("unverified", "running")
         await owners.until(unit, made, status="active")
-        challenges = {said(check)["data"]["challenge"] for check in owners.checks()}
+        challenges = {webhook_body(check)["data"]["challenge"] for check in owners.checks()}
         assert len(challenges) == 2
 
 
@@ -120,7 +120,7 @@ async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office
         assert (moved["status"], moved["verified_at"]) == ("unverified", None)
         await owners.make_due()
         assert owners.told("new") == []
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.make_due()
@@ -142,7 +142,7 @@ async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(offic
         await owners.register_says()
         await owners.idle()
         assert (owners.told("old"), owners.told("new")) == ([], [])
-        owners.receiver.behave = confirming
+        owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.idle()
@@ -178,7 +178,7 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
             ("POST", f"{path}/enabling", None),
         ):
             answer = await owners.of(unit).ask(method, there, body)
-            assert code_of(answer) == (429, "checks_too_often")
+            assert status_and_code(answer) == (429, "checks_too_often")
             assert 3500 < int(answer.headers["retry-after"]) <= 3600
         assert await office.scalar(CHECKED) == before == 5
         assert len((await owners.of(unit).get("/v1/webhook-endpoints"))["items"]) == 2
@@ -203,7 +203,7 @@ async def test_the_api_does_not_show_the_challenge(office: Office) -> None:
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
         await owners.idle()
-        challenge = said(owners.checks()[0])["data"]["challenge"]
+        challenge = webhook_body(owners.checks()[0])["data"]["challenge"]
         (entry,) = await owners.log(unit, made)
         api = owners.of(unit)
         for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):

@@ -10,17 +10,17 @@ import pytest
 from sqlalchemy import text
 from standardwebhooks import Webhook, WebhookVerificationError
 
-from services.notifications.delivery.store.deliveries import Report, take_runs
+from services.notifications.delivery.store.deliveries import RunReport, lease_runs
 from services.notifications.delivery.store.messages import expand_messages
-from services.notifications.delivery.usecases.deliveries import conclude, record_reports
-from services.notifications.notices.domain.attempt import Answer
-from services.notifications.workers import SEEN_SECONDS
+from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
+from services.notifications.notices.domain.attempt import AttemptResponse
+from services.notifications.workers import MAX_ENDPOINT_AGE_SECONDS
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import Owners, owners_of, path_of
 from tests.support.eventually import eventually
 from tests.support.receiving import Received, Reply
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 
 pytestmark = pytest.mark.slow
 
@@ -34,7 +34,7 @@ END_OVERLAPS = "UPDATE webhook_secrets SET until = clock_timestamp() WHERE until
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"
 
 
-def opens(secret: str, request: Received) -> bool:
+def verifies(secret: str, request: Received) -> bool:
     """True if a receiver that knows only ``secret`` accepts the request."""
     try:
         Webhook(secret).verify(request.body, dict(request.headers))
@@ -63,7 +63,7 @@ async def next_requests(owners: Owners, unit: str, made: dict[str, Any]) -> list
     return requests
 
 
-async def requested(owners: Owners, office: Office, count: int) -> None:
+async def issue_and_await_requests(owners: Owners, office: Office, count: int) -> None:
     """Send ``count`` more notices, and wait for as many requests."""
     enough = len(owners.requests()) + count
     for _ in range(count):
@@ -90,12 +90,12 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office)
             rotated = await rotate(owners, unit, made)
             new = rotated["secret"]
             for request in await next_requests(owners, unit, made):
-                assert opens(old, request)
-                assert opens(new, request)
+                assert verifies(old, request)
+                assert verifies(new, request)
             old = new
         await end_overlaps(office)
         for request in await next_requests(owners, unit, made):
-            assert opens(new, request)
+            assert verifies(new, request)
             assert len(request.headers["webhook-signature"].split(" ")) == 1
 
 
@@ -111,16 +111,20 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office:
             await office.issue()
         changes = [(clock.time(), made["secret"])]
         for _ in range(ROTATIONS):
-            await requested(owners, office, BETWEEN_ROTATIONS)
+            await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
             secret = (await rotate(owners, unit, made))["secret"]
             changes.append((clock.time(), secret))
-        await requested(owners, office, BETWEEN_ROTATIONS)
+        await issue_and_await_requests(owners, office, BETWEEN_ROTATIONS)
         ends = [at for at, _ in changes[1:]] + [clock.time()]
         for ((_, old), (at, new)), end in zip(pairwise(changes), ends[1:], strict=True):
             meanwhile = [r for r in owners.requests() if at < r.at <= end]
             assert len(meanwhile) >= BETWEEN_ROTATIONS
-            assert all(opens(old, r) for r in meanwhile)
-            assert all(opens(new, r) for r in meanwhile if r.at > at + SEEN_SECONDS + LATE_SECONDS)
+            assert all(verifies(old, r) for r in meanwhile)
+            assert all(
+                verifies(new, r)
+                for r in meanwhile
+                if r.at > at + MAX_ENDPOINT_AGE_SECONDS + LATE_SECONDS
+            )
 
 
 async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> None:
@@ -133,8 +137,8 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
             assert timedelta(hours=23) < until - tx.now <= timedelta(hours=24)
         await end_overlaps(office)
         for request in await next_requests(owners, unit, made):
-            assert opens(rotated["secret"], request)
-            assert not opens(made["secret"], request)
+            assert verifies(rotated["secret"], request)
+            assert not verifies(made["secret"], request)
 
 
 async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> None:
@@ -145,9 +149,9 @@ async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> Non
         third = await rotate(owners, unit, made, compromised=True)
         assert third["former_secrets_until"] is None
         for request in await next_requests(owners, unit, made):
-            assert opens(third["secret"], request)
-            assert not opens(second["secret"], request)
-            assert not opens(made["secret"], request)
+            assert verifies(third["secret"], request)
+            assert not verifies(second["secret"], request)
+            assert not verifies(made["secret"], request)
 
 
 async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
@@ -157,7 +161,7 @@ async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
         rotations = [await rotate(owners, unit, made) for _ in range(ROTATIONS)]
         secrets = [shown["secret"] for shown in (made, *rotations)]
         for request in await next_requests(owners, unit, made):
-            assert [opens(secret, request) for secret in secrets] == [False] * 3 + [True] * 3
+            assert [verifies(secret, request) for secret in secrets] == [False] * 3 + [True] * 3
         assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
 
 
@@ -174,7 +178,7 @@ async def test_repeating_an_idempotency_key_rotates_the_secret_again(office: Off
             assert "idempotency-replayed" not in answer.headers
         assert first.json()["secret"] != second.json()["secret"]
         stale = await owners.of(unit).ask("POST", path, {}, headers={"If-Match": '"1-owner"'})
-        assert code_of(stale) == (412, "outdated")
+        assert status_and_code(stale) == (412, "outdated")
 
 
 async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Office) -> None:
@@ -187,7 +191,7 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Off
         rotated = await rotate(owners, unit, made)
         assert rotated["former_secrets_until"] is None
         for request in await next_requests(owners, unit, made):
-            assert opens(rotated["secret"], request)
+            assert verifies(rotated["secret"], request)
 
 
 async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
@@ -254,7 +258,9 @@ async def test_the_search_finds_plaintext_secrets(
         assert await tables_with_plaintext(office, shown) == [kept.split(" ", maxsplit=1)[0]]
 
 
-async def test_an_answer_that_repeats_our_headers_is_stored_encrypted(office: Office) -> None:
+async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
+    office: Office,
+) -> None:
     unit = await office.member()
     api, keyring = office.as_member(unit), settings_of(office).keyring
     body = {"target_url": "http://hooks.unit.example/"}
@@ -262,16 +268,16 @@ async def test_an_answer_that_repeats_our_headers_is_stored_encrypted(office: Of
     echoed = b"webhook-signature: v1,K5oZfzN95Z9UVu1EsfQmfVNQhnkZ2pj9o9NDN/H/pI4="
     async with office.database.begin() as tx:
         await expand_messages(tx)
-        (run,) = await take_runs(tx, keyring, limit=10, slow=False)
-        attempted = conclude(
+        (run,) = await lease_runs(tx, keyring, limit=10, slow=False)
+        attempted = evaluate_attempt(
             run.deliveries[0],
-            Answer.of(500, body=echoed),
+            AttemptResponse.of(500, body=echoed),
             keyring,
             started_at=run.taken_at,
             duration=timedelta(milliseconds=12),
             lot=0,
         )
-        await record_reports(tx, [Report(run, [attempted], is_over=True)])
+        await record_reports(tx, [RunReport(run, [attempted], is_over=True)])
     (entry,) = (await api.get(f"{path_of(made)}/deliveries"))["items"]
     (attempt,) = (await api.get(path_of(entry)))["attempts"]
     assert attempt["response_excerpt"] == echoed.decode()

@@ -6,13 +6,13 @@ from typing import Any
 
 from deploy.demo.caller import if_match, path_of
 from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
-from services.notifications.notices.wording import announcement_of
+from services.notifications.notices.wording import render_announcement
 from shared.contracts.notifications import AcknowledgementDue
-from shared.db.roster_changes import enter_changes
+from shared.db.roster_changes import apply_register_changes
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office, to_members, to_sector
 from tests.support.register import tampered
-from tests.support.suite import code_of
+from tests.support.suite import status_and_code
 
 DUE = "notifications.circular.acknowledgement_due.v1"
 
@@ -58,7 +58,9 @@ async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> N
     assert _ids(await _listed(office, circular, "?status=acknowledged")) == [done]
 
 
-async def test_a_unit_that_left_owes_nothing_also_after_it_has_returned(office: Office) -> None:
+async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmission(
+    office: Office,
+) -> None:
     unit = await office.member()
     circular = await office.issue(acknowledgement_required=True)
     inbox = office.as_member(unit)
@@ -74,7 +76,7 @@ async def test_a_unit_that_left_owes_nothing_also_after_it_has_returned(office: 
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
 
 
-async def test_the_secretary_sets_the_last_day(office: Office) -> None:
+async def test_the_secretary_can_set_the_acknowledgement_deadline(office: Office) -> None:
     await office.member()
     async with office.database.begin() as tx:
         today = tx.today
@@ -83,7 +85,7 @@ async def test_the_secretary_sets_the_last_day(office: Office) -> None:
     assert (await _listed(office, circular))["acknowledge_by"]["on"] == f"{day}"
     late = await office.draft(acknowledge_by=f"{today}")
     answer = await office.secretary.ask("POST", f"{path_of(late)}/issue", headers=if_match(late))
-    assert code_of(answer) == (422, "acknowledge_by_too_early")
+    assert status_and_code(answer) == (422, "acknowledge_by_too_early")
 
 
 async def test_the_counts_cover_all_pages(office: Office) -> None:
@@ -115,7 +117,9 @@ async def test_the_list_contains_only_the_addressed_members(office: Office) -> N
     assert _ids(await _listed(office, to_venue)) == [venue]
 
 
-async def test_the_list_shows_who_read_a_circular_without_acknowledgement(office: Office) -> None:
+async def test_the_list_shows_read_status_when_no_acknowledgement_is_required(
+    office: Office,
+) -> None:
     unit = await office.member()
     circular = await office.issue()
     (notice,) = await office.inbox(unit)
@@ -130,14 +134,14 @@ async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Offic
     circular = await office.issue(acknowledgement_required=True)
     office.register.accede()
     async with office.database.begin() as tx:
-        await enter_changes(tx, [tampered(office.register.changes[-1])])
+        await apply_register_changes(tx, [tampered(office.register.changes[-1])])
     assert (await _listed(office, circular))["addressed"] == 1
     async with office.database.begin() as tx:
-        await enter_changes(tx, office.register.changes)
+        await apply_register_changes(tx, office.register.changes)
     assert (await _listed(office, circular))["addressed"] == 1
 
 
-async def test_members_are_reminded_three_days_before_the_last_day_and_the_day_after(
+async def test_members_are_reminded_three_days_before_and_one_day_after_the_deadline(
     office: Office,
 ) -> None:
     """Only current members that have not acknowledged the circular are reminded."""
@@ -160,7 +164,7 @@ async def test_members_are_reminded_three_days_before_the_last_day_and_the_day_a
     assert [json.loads(body)["data"]["members"] for body in bodies] == [[{"member_id": silent}]] * 2
 
 
-async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) -> None:
+async def test_manual_reminders_are_limited_to_one_per_day(office: Office) -> None:
     silent, done = await office.member(), await office.member()
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)
@@ -174,11 +178,11 @@ async def test_the_secretary_reminds_by_hand_at_most_once_a_day(office: Office) 
     event = AcknowledgementDue.model_validate(json.loads(body)["data"])
     assert [member.member_id for member in event.members] == [silent]
     async with office.database.begin() as tx:
-        announcement = announcement_of(event, tx.zone)
+        announcement = render_announcement(event, tx.zone)
         await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
     path = f"{path_of(reminded)}/reminder"
     again = await office.secretary.ask("POST", path, headers=if_match(reminded))
-    assert (code_of(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (
+    assert (status_and_code(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (
         (429, "reminded_today"),
         True,
     )

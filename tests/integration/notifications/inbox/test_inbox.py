@@ -6,7 +6,7 @@ from typing import Any
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Scope, Subject
 from tests.integration.notifications.conftest import Office, to_members, to_sector
-from tests.support.suite import ISSUER, code_of
+from tests.support.suite import ISSUER, status_and_code
 
 
 async def test_every_member_gets_a_circular_exactly_once(office: Office) -> None:
@@ -89,7 +89,7 @@ async def test_another_units_notice_is_not_found(office: Office) -> None:
         answer = await office.as_member(other).ask(
             "POST" if path else "GET", f"/v1/inbox/{notice['id']}{path}"
         )
-        assert code_of(answer) == (404, "not_found")
+        assert status_and_code(answer) == (404, "not_found")
 
 
 async def test_a_notice_shows_its_circular_and_the_register_version(office: Office) -> None:
@@ -150,7 +150,7 @@ async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(office: O
     await office.issue()
     (item,) = await office.inbox(unit)
     answer = await office.as_member(unit).ask("POST", f"/v1/inbox/{item['id']}/acknowledgement")
-    assert code_of(answer) == (409, "no_acknowledgement_asked")
+    assert status_and_code(answer) == (409, "no_acknowledgement_asked")
     assert await office.scalar("SELECT count(*) FROM notice_readings") == 0
 
 
@@ -181,7 +181,7 @@ async def test_notices_can_be_found_by_category_and_title(office: Office) -> Non
     assert await office.numbers_in(unit, "?q=节日&category=regulation") == []
 
 
-async def test_a_late_acknowledgement_is_shown_as_overdue(office: Office) -> None:
+async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: Office) -> None:
     unit = await office.member()
     await office.member()
     await office.issue(acknowledgement_required=True)
@@ -217,13 +217,13 @@ async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office)
     (item,) = await office.inbox(unit)
     assert item["allowed_actions"] == ["read"]
     refused = await caller.ask("POST", f"/v1/inbox/{item['id']}/acknowledgement")
-    assert code_of(refused) == (403, "no_mandate")
+    assert status_and_code(refused) == (403, "no_mandate")
     assert (await caller.post(f"/v1/inbox/{item['id']}/read"))["allowed_actions"] == []
     await office.advance(timedelta(days=733))
-    assert code_of(await caller.ask("GET", "/v1/inbox")) == (404, "not_found")
+    assert status_and_code(await caller.ask("GET", "/v1/inbox")) == (404, "not_found")
 
 
-async def test_the_representative_of_an_earlier_membership_reads_what_it_could_read(
+async def test_a_former_representative_reads_only_notices_of_the_earlier_membership(
     office: Office,
 ) -> None:
     """The unit rejoins with a new representative. The former representative cannot read notices issued after the
@@ -286,7 +286,9 @@ async def test_a_removed_representative_has_no_access_after_the_unit_left(office
     assert (await office.as_member(unit).ask("GET", "/v1/inbox")).status_code == 404
 
 
-async def test_a_mandate_for_cases_opens_the_inbox_but_no_circular(office: Office) -> None:
+async def test_a_mandate_for_cases_grants_access_to_the_inbox_but_not_to_circulars(
+    office: Office,
+) -> None:
     with_all = await office.member(scope=Scope.ALL)
     unit = await office.member(scope=Scope.CASES)
     await office.issue()

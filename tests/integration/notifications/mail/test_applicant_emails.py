@@ -11,13 +11,13 @@ from services.notifications.settings import NotificationsSettings
 from shared.contracts.base import Envelope, envelope
 from shared.contracts.membership import ApplicationAdvanced, Contact, ContactsAnnounced
 from shared.contracts.notifications import ApplicantUnreachable
-from shared.kernel.ids import least_id, new_id
+from shared.kernel.ids import min_id_at, new_id
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_invalid_contact_addresses import come_back
-from tests.support.announcements import announced
+from tests.integration.notifications.mail.test_invalid_contact_addresses import report_bounce
+from tests.support.announcements import example_event
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.suite import SUITE
 
 pytestmark = pytest.mark.slow
@@ -26,128 +26,130 @@ ADDRESS = "liaison@unit.example"
 
 
 @pytest.fixture
-async def box() -> AsyncIterator[Mailbox]:
+async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
 
 
 @pytest.fixture
-def service(service: Service, box: Mailbox) -> Service:
+def service(service: Service, mail_server: Mailbox) -> Service:
     """The notifications service with a mail server."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
-        smtp_url=SecretStr(box.url),
+        smtp_url=SecretStr(mail_server.url),
         mail_from="Association <office@association.example>",
     )
     return notifications(settings, SUITE)
 
 
-async def news(office: Office, id: str | None = None, **changes: str) -> Envelope:
+async def deliver_application_event(
+    office: Office, id: str | None = None, **changes: str
+) -> Envelope:
     """Deliver an ``ApplicationAdvanced`` event during office hours and return its envelope. ``id`` is the event's
     id.
     """
     await office.go_to_office_hours()
     async with office.database.begin() as tx:
         now = tx.now
-    event = announced(ApplicationAdvanced, email=ADDRESS, **changes)
+    event = example_event(ApplicationAdvanced, email=ADDRESS, **changes)
     made = envelope(event, id=id or new_id("evt"), sequence=1, time=now)
-    await hear(office.database, office.service.handlers, [made])
+    await consume_events(office.database, office.service.handlers, [made])
     return made
 
 
 async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
-    office: Office, box: Mailbox
+    office: Office, mail_server: Mailbox
 ) -> None:
-    event = await news(office, stage="returned")
-    await hear(office.database, office.service.handlers, [event])
+    event = await deliver_application_event(office, stage="returned")
+    await consume_events(office.database, office.service.handlers, [event])
     assert await office.run_timer("send_letters") == 1
-    (email,) = box.to(ADDRESS)
+    (email,) = mail_server.to(ADDRESS)
     assert str(email["Subject"]).startswith("加入申请：")
     text, _ = (part.get_content() for part in email.iter_parts())
     assert "Your application was returned" in text
     assert f"{SUITE.public_url}/zh/applications/{event.data['application_id']}" in text
 
 
-async def test_a_letter_has_the_name_and_the_signature_of_the_association(
-    office: Office, box: Mailbox
+async def test_an_email_has_the_name_and_signature_of_the_association(
+    office: Office, mail_server: Mailbox
 ) -> None:
     await office.secretary.put("/v1/association", {"name_zh": "云川协会", "telephone": "123"})
-    await news(office, stage="approved")
+    await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
-    (email,) = box.to(ADDRESS)
+    (email,) = mail_server.to(ADDRESS)
     assert email["From"] == "云川协会 <office@association.example>"
     assert all("Telephone: 123" in part.get_content() for part in email.iter_parts())
 
 
-async def test_a_refused_letter_is_sent_again(office: Office, box: Mailbox) -> None:
-    box.refusals[ADDRESS] = "452 4.2.2 Mailbox full"
-    await news(office, stage="approved")
+async def test_a_rejected_email_is_retried(office: Office, mail_server: Mailbox) -> None:
+    mail_server.refusals[ADDRESS] = "452 4.2.2 Mailbox full"
+    await deliver_application_event(office, stage="approved")
     assert await office.run_timer("send_letters") == 1
     assert await office.scalar("SELECT due_at > procedure_now() FROM letters")
     assert "full" in await office.scalar("SELECT refusal FROM letters")
-    box.refusals.clear()
+    mail_server.refusals.clear()
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
-    assert len(box.to(ADDRESS)) == 1
+    assert len(mail_server.to(ADDRESS)) == 1
     assert await office.scalar("SELECT due_at IS NULL AND refusal IS NULL FROM letters")
 
 
-async def test_a_letter_outlasts_a_mailbox_that_refuses_and_the_alarm_ends_by_itself(
-    office: Office, box: Mailbox
+async def test_email_is_retried_during_an_smtp_auth_failure_and_the_alert_clears(
+    office: Office, mail_server: Mailbox
 ) -> None:
-    box.refusals["office@association.example"] = "530 5.7.0 Authentication required"
-    await news(office, stage="approved")
+    mail_server.refusals["office@association.example"] = "530 5.7.0 Authentication required"
+    await deliver_application_event(office, stage="approved")
     for _ in range(12):
         assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
         await office.run_timer("send_letters")
         assert await office.scalar("SELECT due_at < procedure_now() + '3 hours' FROM letters")
     await office.run_timer("watch_mailbox")
     assert await office.scalar("SELECT fault FROM mailbox_faults") == "password"
-    box.refusals = {ADDRESS: "450 Greylisted"}
+    mail_server.refusals = {ADDRESS: "450 Greylisted"}
     await office.run_timer("watch_mailbox")
     for _ in range(2):
         assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
         assert await office.scalar("UPDATE letters SET due_at = procedure_now() RETURNING true")
         await office.run_timer("send_letters")
-        box.refusals = {}
-    assert len(box.to(ADDRESS)) == 1
+        mail_server.refusals = {}
+    assert len(mail_server.to(ADDRESS)) == 1
 
 
-async def test_registrars_hear_that_the_address_of_an_applicant_does_not_exist(
-    office: Office, box: Mailbox
+async def test_registrars_are_notified_if_an_applicants_address_does_not_exist(
+    office: Office, mail_server: Mailbox
 ) -> None:
-    box.refusals[ADDRESS] = "550 5.1.1 No such mailbox"
-    event = await news(office, stage="approved")
+    mail_server.refusals[ADDRESS] = "550 5.1.1 No such mailbox"
+    event = await deliver_application_event(office, stage="approved")
     assert await office.run_timer("send_letters") == 1
-    assert await unreached(office) == [event.data["application_id"]]
+    assert await unreachable_applications(office) == [event.data["application_id"]]
     assert await office.run_timer("send_letters") == 0
 
 
-async def test_registrars_hear_that_a_server_refused_a_letter_for_three_days(
-    office: Office, box: Mailbox
+async def test_registrars_are_notified_if_an_email_is_rejected_for_three_days(
+    office: Office, mail_server: Mailbox
 ) -> None:
-    box.refusals[ADDRESS] = "550 User not found"
-    event = await news(office, stage="approved")
+    mail_server.refusals[ADDRESS] = "550 User not found"
+    event = await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
-    assert await unreached(office) == []
+    assert await unreachable_applications(office) == []
     await office.scalar("UPDATE letters SET attempts = 9 RETURNING 1")
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
-    assert await unreached(office) == [event.data["application_id"]]
+    assert await unreachable_applications(office) == [event.data["application_id"]]
 
 
 @pytest.mark.parametrize("answer", ["550 5.1.1 Unknown", "550 User not found"])
-async def test_registrars_hear_that_a_letter_came_back(
-    office: Office, box: Mailbox, answer: str
+async def test_registrars_are_notified_once_if_an_email_bounces(
+    office: Office, mail_server: Mailbox, answer: str
 ) -> None:
-    event = await news(office, stage="approved")
+    event = await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
     for _ in range(2):
-        await come_back(office, ADDRESS.upper(), answer)
-    assert await unreached(office) == [event.data["application_id"]]
+        await report_bounce(office, ADDRESS.upper(), answer)
+    assert await unreachable_applications(office) == [event.data["application_id"]]
 
 
-async def unreached(office: Office) -> list[str]:
+async def unreachable_applications(office: Office) -> list[str]:
     """Return the ids of the applications that were reported to the registrars as unreachable by e-mail."""
     found = await office.scalar(
         "SELECT json_agg(aggregate_id ORDER BY position) FROM outgoing_events WHERE type = :type",
@@ -156,8 +158,8 @@ async def unreached(office: Office) -> list[str]:
     return list(found or [])
 
 
-async def test_old_letters_are_deleted(office: Office) -> None:
-    await news(office, stage="approved")
+async def test_old_emails_are_deleted(office: Office) -> None:
+    await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
     assert await office.run_timer("delete_old_letters") == 0
     await office.advance(timedelta(days=100))
@@ -165,22 +167,24 @@ async def test_old_letters_are_deleted(office: Office) -> None:
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
-async def test_nobody_gets_a_letter_about_old_news(office: Office) -> None:
+async def test_an_old_event_sends_no_email(office: Office) -> None:
     """After an upgrade, the previous release's events are handled again, and their e-mail records may already be
     deleted.
     """
-    await news(office, least_id("evt", datetime(2020, 1, 1, tzinfo=UTC)), stage="approved")
+    await deliver_application_event(
+        office, min_id_at("evt", datetime(2020, 1, 1, tzinfo=UTC)), stage="approved"
+    )
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
 async def test_members_get_no_notice_of_an_application(office: Office) -> None:
     unit = await office.member()
-    await news(office, stage="refused")
+    await deliver_application_event(office, stage="refused")
     assert await office.inbox(unit) == []
 
 
-async def test_the_former_contact_address_hears_that_another_one_took_its_place(
-    office: Office, box: Mailbox
+async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
+    office: Office, mail_server: Mailbox
 ) -> None:
     await office.go_to_office_hours()
     unit = await office.member()
@@ -189,9 +193,9 @@ async def test_the_former_contact_address_hears_that_another_one_took_its_place(
         event = ContactsAnnounced(contacts_id="con_1", contacts=[contact])
         async with office.database.begin() as tx:
             made = envelope(event, id=new_id("evt"), sequence=number + 1, time=tx.now)
-        await hear(office.database, office.service.handlers, [made])
+        await consume_events(office.database, office.service.handlers, [made])
     assert await office.run_timer("send_letters") == 1
-    (email,) = box.received
+    (email,) = mail_server.received
     assert email["To"] == "old@unit.example"
     text, _ = (part.get_content() for part in email.iter_parts())
     assert "no longer come to this address" in text

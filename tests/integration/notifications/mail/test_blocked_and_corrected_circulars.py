@@ -14,10 +14,14 @@ from shared.kernel.actor import Role, Subject
 from shared.service import Service
 from tests.integration.notifications.conftest import Office, to_members, to_sector
 from tests.integration.notifications.delivery.owners import Owners
-from tests.integration.notifications.mail.test_contact_emails import SENDER, at, mailing
-from tests.support.announcements import announced
+from tests.integration.notifications.mail.test_contact_emails import (
+    SENDER,
+    mailing,
+    set_contact_address,
+)
+from tests.support.announcements import example_event
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.register import SECTORS
 from tests.support.suite import ISSUER, SUITE
 
@@ -27,15 +31,15 @@ WRONG = "The day was wrong."
 
 
 @pytest.fixture
-async def letters() -> AsyncIterator[Mailbox]:
+async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
 
 
 @pytest.fixture
-def service(service: Service, letters: Mailbox) -> Service:
+def service(service: Service, mail_server: Mailbox) -> Service:
     """The notifications service with a mail server for e-mails that go to no endpoint."""
-    mail = {"smtp_url": SecretStr(letters.url), "mail_from": SENDER}
+    mail = {"smtp_url": SecretStr(mail_server.url), "mail_from": SENDER}
     settings: Any = service.settings.model_copy(update=mail)
     return notifications(settings, SUITE)
 
@@ -44,12 +48,12 @@ def text_of(email: EmailMessage) -> str:
     return str(next(email.iter_parts()).get_content())
 
 
-async def told(office: Office) -> None:
+async def handle_own_events(office: Office) -> None:
     """Handle the service's own events, and send the queued e-mails."""
     async with office.database.begin() as tx:
         rows = await tx.rows("SELECT body FROM outgoing_events ORDER BY sequence")
     own = [Envelope.model_validate_json(row.body) for row in rows]
-    await hear(office.database, office.service.handlers, own)
+    await consume_events(office.database, office.service.handlers, own)
     await office.run_timer("send_letters")
 
 
@@ -62,12 +66,12 @@ async def correct(office: Office, wrong: dict[str, Any]) -> None:
     await office.act(
         await office.act(wrong, "/correction", {"mistake": WRONG}, expect=201), "/issue"
     )
-    await told(office)
+    await handle_own_events(office)
 
 
-async def test_an_email_that_waits_for_another_attempt_loses_a_blocked_text(office: Office) -> None:
+async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(office: Office) -> None:
     async with mailing(office) as (owners, box):
-        await at(owners, "a@unit.example")
+        await set_contact_address(owners, "a@unit.example")
         box.refusals["a@unit.example"] = "452 4.2.2 Mailbox full"
         wrong = await office.issue(body={"zh": "工资表"})
         await owners.idle()
@@ -80,8 +84,8 @@ async def test_an_email_that_waits_for_another_attempt_loses_a_blocked_text(offi
         assert "工资表" not in text_of(email)
 
 
-async def test_a_correction_reaches_who_changed_sector_or_left(
-    office: Office, letters: Mailbox
+async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
+    office: Office, mail_server: Mailbox
 ) -> None:
     async with mailing(office) as (owners, _):
         stays, moves, leaves = [office.register.accede(None, SECTORS[0]) for _ in range(3)]
@@ -89,16 +93,16 @@ async def test_a_correction_reaches_who_changed_sector_or_left(
         office.register.appoint(moves, Subject(ISSUER, f"rep of {moves}"))
         await owners.register_says()
         for unit in (stays, moves, leaves, other):
-            await at(owners, f"{unit}@unit.example", unit)
+            await set_contact_address(owners, f"{unit}@unit.example", unit)
         wrong = await office.issue(audience=to_sector(SECTORS[0]))
         office.register.change_particulars(moves, SECTORS[1])
         await leave(owners, leaves)
         await leave(owners, other)
         await correct(office, wrong)
 
-        (letter,) = letters.received
-        assert letter["To"] == f"{leaves}@unit.example"
-        assert WRONG in text_of(letter)
+        (email,) = mail_server.received
+        assert email["To"] == f"{leaves}@unit.example"
+        assert WRONG in text_of(email)
         news, _ = await office.inbox(moves)
         assert WRONG in (await office.as_member(moves).get(f"/v1/inbox/{news['id']}"))["body"]["en"]
         got = (await office.secretary.get(f"/v1/notices/{news['id']}/addressees"))["items"]
@@ -106,28 +110,28 @@ async def test_a_correction_reaches_who_changed_sector_or_left(
 
 
 async def test_a_circular_to_one_unit_is_corrected_after_it_has_left(
-    office: Office, letters: Mailbox
+    office: Office, mail_server: Mailbox
 ) -> None:
     async with mailing(office) as (owners, _):
-        unit = await at(owners, "a@unit.example")
+        unit = await set_contact_address(owners, "a@unit.example")
         wrong = await office.issue(audience=to_members(unit))
         await leave(owners, unit)
         await correct(office, wrong)
-        assert [WRONG in text_of(email) for email in letters.to("a@unit.example")] == [True]
+        assert [WRONG in text_of(email) for email in mail_server.to("a@unit.example")] == [True]
 
 
-async def test_an_erratum_to_a_bulletin_reaches_who_has_left(
-    office: Office, letters: Mailbox
+async def test_a_bulletin_erratum_reaches_former_members_that_got_the_original(
+    office: Office, mail_server: Mailbox
 ) -> None:
     async with mailing(office) as (owners, _):
-        await at(owners, "stays@unit.example")
-        unit = await at(owners, "left@unit.example")
-        await owners.announce(announced(BulletinPublished, number=1, erratum_of=None))
+        await set_contact_address(owners, "stays@unit.example")
+        unit = await set_contact_address(owners, "left@unit.example")
+        await owners.announce(example_event(BulletinPublished, number=1, erratum_of=None))
         await leave(owners, unit)
-        await owners.announce(announced(BulletinPublished, number=2, erratum_of=None))
+        await owners.announce(example_event(BulletinPublished, number=2, erratum_of=None))
         for number, wrong in ((3, 2), (4, 1)):
-            await owners.announce(announced(BulletinPublished, number=number, erratum_of=wrong))
+            await owners.announce(example_event(BulletinPublished, number=number, erratum_of=wrong))
         await office.run_timer("send_letters")
-        (letter,) = letters.received
-        assert letter["To"] == "left@unit.example"
-        assert "/zh/bulletins/4" in text_of(letter)
+        (email,) = mail_server.received
+        assert email["To"] == "left@unit.example"
+        assert "/zh/bulletins/4" in text_of(email)

@@ -21,8 +21,13 @@ from shared.kernel.terms import morning_of
 from shared.mail_pool import MailPool
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
-from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, owners_of, said
-from tests.support.announcements import announced
+from tests.integration.notifications.delivery.owners import (
+    CIRCULAR,
+    Owners,
+    owners_of,
+    webhook_body,
+)
+from tests.support.announcements import example_event
 from tests.support.mailbox import Mailbox, mailbox
 from tests.support.suite import SUITE
 
@@ -47,7 +52,7 @@ async def mailing(office: Office) -> AsyncIterator[tuple[Owners, Mailbox]]:
             mailer.close()
 
 
-async def at(owners: Owners, address: str, unit: str | None = None) -> str:
+async def set_contact_address(owners: Owners, address: str, unit: str | None = None) -> str:
     """Publish the contact address of ``unit``, by default a new member. Return the member's id."""
     unit = unit or await owners.office.member()
     contact = Contact(member_id=unit, email=address)
@@ -55,9 +60,11 @@ async def at(owners: Owners, address: str, unit: str | None = None) -> str:
     return unit
 
 
-async def test_email_of_the_night_waits_for_the_morning_and_webhooks_do_not(office: Office) -> None:
+async def test_at_night_email_is_deferred_until_morning_but_webhooks_are_not(
+    office: Office,
+) -> None:
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "a@unit.example")
+        unit = await set_contact_address(owners, "a@unit.example")
         await owners.endpoint(unit)
         async with office.database.begin() as tx:
             two = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
@@ -65,7 +72,9 @@ async def test_email_of_the_night_waits_for_the_morning_and_webhooks_do_not(offi
         await office.advance(span)
         await office.issue()
         await owners.idle()
-        assert [said(request)["type"] for request in owners.receiver.received][-1] == CIRCULAR
+        assert [webhook_body(request)["type"] for request in owners.receiver.received][
+            -1
+        ] == CIRCULAR
         assert box.received == []
         waits = await office.scalar(
             "SELECT max(next_attempt_at) - clock_timestamp() FROM webhook_deliveries"
@@ -75,7 +84,7 @@ async def test_email_of_the_night_waits_for_the_morning_and_webhooks_do_not(offi
 
 async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
     async with mailing(office) as (owners, box):
-        await at(owners, "a@unit.example")
+        await set_contact_address(owners, "a@unit.example")
         circular = await office.issue()
         await owners.idle()
         (email,) = box.to("a@unit.example")
@@ -96,11 +105,11 @@ async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
             assert wording in html
 
 
-async def test_email_has_the_name_that_the_association_had_when_it_issued_the_notice(
+async def test_the_sender_name_is_the_associations_name_at_the_time_of_issue(
     office: Office,
 ) -> None:
     async with mailing(office) as (owners, box):
-        await at(owners, "a@unit.example")
+        await set_contact_address(owners, "a@unit.example")
         for name in ("旧协会", "新协会"):
             await office.secretary.put("/v1/association", {"name_zh": name})
             await office.issue()
@@ -111,10 +120,10 @@ async def test_email_has_the_name_that_the_association_had_when_it_issued_the_no
         }
 
 
-async def test_email_to_an_address_of_two_units_says_for_which_it_is(office: Office) -> None:
+async def test_the_subject_names_the_unit_if_two_units_share_an_address(office: Office) -> None:
     async with mailing(office) as (owners, box):
-        units = [await at(owners, "group@unit.example") for _ in range(2)]
-        await at(owners, "alone@unit.example")
+        units = [await set_contact_address(owners, "group@unit.example") for _ in range(2)]
+        await set_contact_address(owners, "alone@unit.example")
         circular = await office.issue()
         await owners.idle()
         title = f"{circular['number']} {circular['title']['zh']}"
@@ -133,7 +142,7 @@ async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
     """
     async with mailing(office) as (owners, box):
         box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
-        unit = await at(owners, "gone@unit.example")
+        unit = await set_contact_address(owners, "gone@unit.example")
         await office.issue()
         (address,) = (await owners.of(unit).get("/v1/webhook-endpoints"))["items"]
         seen = await owners.until(unit, address, status="disabled")
@@ -166,7 +175,7 @@ async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
         await secretary.post(f"{receiver}/enabling", expect=409)
         await office.scalar(DISABLE)
         assert (await owners.of(unit).post(f"{path}/enabling"))["status"] == "active"
-        await at(owners, "new@unit.example", unit)
+        await set_contact_address(owners, "new@unit.example", unit)
         await office.issue()
         await owners.idle()
         assert len(box.to("new@unit.example")) == 1
@@ -175,9 +184,9 @@ async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
 async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> None:
     """One-click unsubscribe (RFC 8058) also mutes a category."""
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "a@unit.example")
+        unit = await set_contact_address(owners, "a@unit.example")
         member = owners.of(unit)
-        await owners.announce(announced(BulletinPublished, number=1))
+        await owners.announce(example_event(BulletinPublished, number=1))
         await owners.idle()
         (email,) = box.to("a@unit.example")
         assert email["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
@@ -186,7 +195,7 @@ async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> 
         assert response.status_code == 204
         await office.app.public.post(f"{link[:-4]}AAA=", expect=404)
         assert (await member.get("/v1/inbox/muted"))["email"] == ["register"]
-        await owners.announce(announced(BulletinPublished, number=2))
+        await owners.announce(example_event(BulletinPublished, number=2))
         await owners.idle()
         assert len(box.received) == 1
         assert len((await member.get("/v1/inbox"))["items"]) == 2
@@ -199,13 +208,13 @@ async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> 
         )
 
 
-async def test_a_person_who_opens_the_link_to_unsubscribe_gets_a_page_with_a_button(
+async def test_the_unsubscribe_link_opens_a_confirmation_page(
     office: Office,
 ) -> None:
     """E-mail scanners open all links, so only the button unsubscribes."""
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "a@unit.example")
-        await owners.announce(announced(BulletinPublished, number=1))
+        unit = await set_contact_address(owners, "a@unit.example")
+        await owners.announce(example_event(BulletinPublished, number=1))
         await owners.idle()
         link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
         http, muted = office.app.http, "/v1/inbox/muted"
@@ -258,11 +267,11 @@ Diagnostic-Code: smtp; 550 5.7.1 <c@unit.example>: sender is on a block list
 """
 
 
-async def test_an_address_whose_email_comes_back_is_disabled_if_it_does_not_exist(
+async def test_a_bounce_disables_an_address_only_if_it_does_not_exist(
     office: Office,
 ) -> None:
     async with mailing(office) as (owners, _):
-        units = [await at(owners, f"{name}@unit.example") for name in "abc"]
+        units = [await set_contact_address(owners, f"{name}@unit.example") for name in "abc"]
         operator = office.app.as_("operator", Role.OPERATOR)
         await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
         found = [(await owners.of(unit).get("/v1/webhook-endpoints"))["items"] for unit in units]
@@ -273,15 +282,15 @@ async def test_an_address_whose_email_comes_back_is_disabled_if_it_does_not_exis
         }
 
 
-async def test_addresses_that_the_first_release_disabled_get_their_email_again(
+async def test_addresses_disabled_by_the_first_release_are_reenabled(
     office: Office,
 ) -> None:
     """The first release did not record the reason. Addresses that are known not to exist stay disabled."""
     async with mailing(office) as (owners, box):
         box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
-        await at(owners, "a@unit.example")
+        await set_contact_address(owners, "a@unit.example")
         await office.scalar(DISABLE)
-        await at(owners, "gone@unit.example")
+        await set_contact_address(owners, "gone@unit.example")
         await office.issue()
         await owners.idle()
         assert box.received == []
@@ -303,12 +312,12 @@ async def refused_by_unit(office: Office) -> dict[str, str]:
     return dict(found or {})
 
 
-async def test_other_refusals_disable_no_address_and_the_email_is_sent_later(
+async def test_other_smtp_rejections_are_retried_without_disabling_the_address(
     office: Office,
 ) -> None:
     """This holds even beyond the five days after which a failing webhook endpoint is disabled."""
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "a@unit.example")
+        unit = await set_contact_address(owners, "a@unit.example")
         sender = parseaddr(SENDER)[1]
         await office.issue()
         await owners.idle()
@@ -330,9 +339,11 @@ async def test_other_refusals_disable_no_address_and_the_email_is_sent_later(
         assert await mail_refused(office) == 0
 
 
-async def test_a_daily_limit_uses_up_no_attempts_and_marks_no_address(office: Office) -> None:
+async def test_a_daily_sending_limit_uses_no_retries_and_does_not_flag_the_address(
+    office: Office,
+) -> None:
     async with mailing(office) as (owners, box):
-        await at(owners, "a@unit.example")
+        await set_contact_address(owners, "a@unit.example")
         box.refusals["a@unit.example"] = "550 Account suspended: daily limit"
         await office.issue()
         await owners.idle()

@@ -12,10 +12,10 @@ import pytest
 from aiosmtpd.smtp import AuthResult
 from pydantic import SecretStr
 
-from services.notifications.mail.domain.bounces import returned_by
+from services.notifications.mail.domain.bounces import parse_bounces
 from services.notifications.mail.outbound import Mailer
 from services.notifications.mail.usecases.breaker import watch_mailbox
-from services.notifications.mail.usecases.emails import HOME, write_at_once
+from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.signin.by_mail import create_provider
@@ -30,7 +30,7 @@ from tests.integration.notifications.mail.test_smtp_password import (
     EMAIL,
     RECIPIENT,
     SENDER,
-    trusted,
+    trusted_ca,
     with_password,
 )
 from tests.integration.signin import test_sign_in_by_mail as sign_in
@@ -38,13 +38,13 @@ from tests.support.certificates import Authority
 from tests.support.eventually import eventually
 from tests.support.hosted_mailbox import Provider
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import authorize
+from tests.support.other_page import authorization_url
 from tests.support.suite import SUITE
 from tests.support.timers import run_timer
 
 pytestmark = pytest.mark.slow
 
-__all__ = ["trusted"]
+__all__ = ["trusted_ca"]
 
 BARRED = "421 HL:ICC 163 smtp7"
 FAILURES = "SELECT max(failures) FROM webhook_deliveries"
@@ -99,7 +99,7 @@ class Sending:
         process.
         """
         app = create_provider(folder / "key.json", sign_in.SUITE, self.settings, sign_in.NO_API)
-        form = authorize(redirect_uri=f"{sign_in.URL}/signed-in")
+        form = authorization_url(redirect_uri=f"{sign_in.URL}/signed-in")
         async with httpx.AsyncClient(
             transport=httpx.ASGITransport(app), base_url=sign_in.URL
         ) as http:
@@ -135,7 +135,7 @@ async def sending(office: Office, provider: Provider, seconds: float = 0) -> Asy
     ],
     ids=["163.com", "Exchange"],
 )
-async def test_refusals_after_data_raise_the_alarm_and_drop_nothing(
+async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
     office: Office, reply: str
 ) -> None:
     async with sending(office, Provider()) as mail:
@@ -164,38 +164,40 @@ async def test_refusals_after_data_raise_the_alarm_and_drop_nothing(
         assert not (await mail.alarm())["is_refusing"]
 
 
-async def test_refusals_between_deliveries_count_against_their_recipients(office: Office) -> None:
+async def test_rejections_between_successful_deliveries_raise_no_alert(office: Office) -> None:
     async with sending(office, Provider()) as mail:
         service = notifications(mail.settings, SUITE)
         for number in range(12):
             mail.box.refusals = {"DATA": "554 DT:SPM"} if number % 4 else {}
             async with office.database.begin() as tx:
-                await write_at_once(tx, str(number), f"{number}@unit.example", [("a", "b")], HOME)
+                await queue_urgent_email(
+                    tx, str(number), f"{number}@unit.example", [("a", "b")], HOME_LINK
+                )
             await run_timer(service, office.database, "send_letters")
         assert not (await mail.alarm())["is_refusing"]
 
 
 @pytest.mark.parametrize("reply", ["535 Login fail", "535 Error: daily login frequency limited"])
-async def test_the_first_535_means_a_wrong_password(trusted: Authority, reply: str) -> None:
+async def test_the_first_535_means_a_wrong_password(trusted_ca: Authority, reply: str) -> None:
     provider, refused = (
         Provider(hangs_up_after_535=True),
         AuthResult(success=False, handled=False, message=reply),
     )
-    tls = {"tls_context": trusted.serving("localhost"), "authenticator": lambda *_: refused}
+    tls = {"tls_context": trusted_ca.serving("localhost"), "authenticator": lambda *_: refused}
     async with mailbox(protocol=provider, **tls) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
     assert (answer.mailbox_fault, provider.logins) == (MailboxFault.PASSWORD, 1)
 
 
-async def test_a_server_that_has_barred_us_gets_few_connections(
+async def test_connections_are_throttled_while_the_server_blocks_the_sender(
     office: Office, tmp_path: Path
 ) -> None:
     async with sending(office, Provider(greeting=BARRED)) as mail:
         await mail.circular_to(150)
         await mail.rests()
         async with office.database.begin() as tx:
-            await write_at_once(tx, "letter", "person@unit.example", [("a", "b")], HOME)
+            await queue_urgent_email(tx, "letter", "person@unit.example", [("a", "b")], HOME_LINK)
         service = notifications(mail.settings, SUITE)
         assert await run_timer(service, office.database, "send_letters") == 0
         visitors = [f"visitor{number}@unit.example" for number in range(10)]
@@ -214,7 +216,9 @@ async def test_a_server_that_has_barred_us_gets_few_connections(
         await mail.have_arrived(150)
 
 
-async def test_a_spent_connection_is_replaced_without_an_alarm(office: Office) -> None:
+async def test_a_connection_at_its_message_limit_is_replaced_without_an_alert(
+    office: Office,
+) -> None:
     async with sending(office, Provider(emails_per_connection=5)) as mail:
         await mail.circular_to(150)
         await mail.have_arrived(150, within=90)
@@ -223,7 +227,7 @@ async def test_a_spent_connection_is_replaced_without_an_alarm(office: Office) -
         assert not (await mail.alarm())["is_refusing"]
 
 
-async def test_three_connections_carry_a_circular_and_codes_do_not_wait_behind_it(
+async def test_a_circular_uses_three_connections_and_does_not_delay_sign_in_codes(
     office: Office, tmp_path: Path
 ) -> None:
     async with sending(office, Provider(connections_at_a_time=3), seconds=0.1) as mail:
@@ -236,7 +240,7 @@ async def test_three_connections_carry_a_circular_and_codes_do_not_wait_behind_i
         assert not any("visitor" in email["To"] for email in mail.box.received[-20:])
 
 
-async def test_a_connection_too_many_is_tried_again() -> None:
+async def test_a_connection_over_the_providers_limit_is_retried() -> None:
     """Another process uses the same mail account."""
     async with mailbox(0.2, protocol=Provider(connections_at_a_time=1)) as box:
         first, second = (Mailer(MailPool(box.url)) for _ in range(2))
@@ -248,7 +252,9 @@ async def test_a_connection_too_many_is_tried_again() -> None:
         await asyncio.gather(send(first), send(second))
 
 
-async def test_what_visitors_type_at_sign_in_stops_no_email(office: Office, tmp_path: Path) -> None:
+async def test_rejected_sign_in_emails_do_not_open_the_circuit_breaker(
+    office: Office, tmp_path: Path
+) -> None:
     async with sending(office, Provider()) as mail:
         visitors = [f"visitor{number}@unit.example" for number in range(8)]
         mail.box.refusals = dict.fromkeys(visitors, "550 Sender frequency limited")
@@ -272,7 +278,7 @@ async def test_what_visitors_type_at_sign_in_stops_no_email(office: Office, tmp_
     ],
     ids=["delivered", "recipient", "sender", "greeting"],
 )
-async def test_replies_in_chinese_are_read(encoding, where, reply, status, error) -> None:
+async def test_smtp_replies_in_chinese_are_decoded(encoding, where, reply, status, error) -> None:
     provider = Provider(encoding=encoding, greeting=reply if where == "greeting" else None)
     async with mailbox(protocol=provider) as box:
         box.refusals[where] = reply
@@ -282,11 +288,11 @@ async def test_replies_in_chinese_are_read(encoding, where, reply, status, error
     assert (answer.status, answer.body.decode(), answer.mailbox_fault) == (status, reply[4:], error)
 
 
-def test_a_bounce_in_gbk_is_read() -> None:
+def test_a_bounce_in_gbk_is_decoded() -> None:
     report = (
         "Content-Type: message/delivery-status\n\nReporting-MTA: dns; mail.test\n\n"
         f"Final-Recipient: rfc822; {RECIPIENT}\nAction: failed\nStatus: 5.0.0\n"
         "Diagnostic-Code: smtp;\n 550 用户不存在\n"
     )
-    (returned,) = returned_by(report.encode("gbk"))
+    (returned,) = parse_bounces(report.encode("gbk"))
     assert returned.words == "5.0.0 smtp; 550 用户不存在"

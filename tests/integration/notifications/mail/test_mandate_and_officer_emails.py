@@ -10,152 +10,160 @@ from pydantic import SecretStr
 
 from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
 from services.notifications.endpoints.store import machine_now
-from services.notifications.mail.usecases.mandate_emails import NEWS
-from services.notifications.notices.wording import announcement_of
+from services.notifications.mail.usecases.mandate_emails import MAX_CHANGE_AGE
+from services.notifications.notices.wording import render_announcement
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.cases import WorkWaits
 from shared.contracts.membership import MandateKind
 from shared.contracts.notifications import RepresentativeUnreachable
 from shared.db.migrations import downgrade, upgrade
-from shared.db.roster_changes import start_over
+from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.terms import civil_day, morning_of
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_contact_emails import BOUNCE, at, mailing
-from tests.support.announcements import announced
+from tests.integration.notifications.mail.test_contact_emails import (
+    BOUNCE,
+    mailing,
+    set_contact_address,
+)
+from tests.support.announcements import example_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.suite import ISSUER, SUITE
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-async def box() -> AsyncIterator[Mailbox]:
+async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
 
 
 @pytest.fixture
-def service(service: Service, box: Mailbox) -> Service:
+def service(service: Service, mail_server: Mailbox) -> Service:
     """The notifications service with a mail server, with e-mail addresses as user ids."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
-        smtp_url=SecretStr(box.url),
+        smtp_url=SecretStr(mail_server.url),
         mail_from="Association <office@association.example>",
     )
     return notifications(settings, SUITE.model_copy(update={"subject_claim": "email"}))
 
 
-def named(address: str) -> Subject:
+def subject_for(address: str) -> Subject:
     return Subject(ISSUER, address)
 
 
 async def send(office: Office) -> int:
     """Deliver all register changes, including those already handled, and send the e-mails that are due."""
     changes = office.register.announced(office.register.changes)
-    await hear(office.database, office.service.handlers, changes)
+    await consume_events(office.database, office.service.handlers, changes)
     return await office.run_timer("send_letters")
 
 
-async def test_who_is_appointed_by_address_gets_one_email(office: Office, box: Mailbox) -> None:
+async def test_a_representative_appointed_by_email_address_gets_one_email(
+    office: Office, mail_server: Mailbox
+) -> None:
     unit = office.register.accede()
-    office.register.appoint(unit, named("zhang@unit.example"))
-    office.register.appoint(unit, named("li@unit.example"), Scope.VOTE, Scope.CIRCULARS)
-    office.register.appoint(unit, named("no address"))
+    office.register.appoint(unit, subject_for("zhang@unit.example"))
+    office.register.appoint(unit, subject_for("li@unit.example"), Scope.VOTE, Scope.CIRCULARS)
+    office.register.appoint(unit, subject_for("no address"))
     office.register.appoint(unit, Subject("https://other.example", "wang@unit.example"))
-    machine = named("machine@unit.example")
+    machine = subject_for("machine@unit.example")
     office.register.appoint(unit, machine, Scope.CIRCULARS, kind=MandateKind.MACHINE)
     assert await send(office) == 2
-    (email,) = box.to("zhang@unit.example")
+    (email,) = mail_server.to("zhang@unit.example")
     assert str(email["Subject"]).startswith("您可以代表")
     text, html = (part.get_content() for part in email.iter_parts())
     for words in ("office@association.example", SUITE.public_url, "in all matters", "一切事项"):
         assert words in text
         assert words in html
-    (email,) = box.to("li@unit.example")
+    (email,) = mail_server.to("li@unit.example")
     text, _ = (part.get_content() for part in email.iter_parts())
     assert ": vote, read and acknowledge circulars." in text
     assert "：投票、阅读和确认通函。" in text
 
     async with office.database.begin() as tx:
-        await start_over(tx)
+        await rebuild_roster(tx)
     assert await send(office) == 0, "the register arrives again"
-    assert len(box.received) == 2
+    assert len(mail_server.received) == 2
 
 
-async def test_a_replay_to_an_empty_database_sends_no_email(office: Office, box: Mailbox) -> None:
-    office.register.now -= NEWS + timedelta(minutes=1)
-    office.register.appoint(office.register.accede(), named("zhang@unit.example"))
-    assert (await send(office), box.received) == (0, [])
+async def test_a_replay_to_an_empty_database_sends_no_email(
+    office: Office, mail_server: Mailbox
+) -> None:
+    office.register.now -= MAX_CHANGE_AGE + timedelta(minutes=1)
+    office.register.appoint(office.register.accede(), subject_for("zhang@unit.example"))
+    assert (await send(office), mail_server.received) == (0, [])
 
 
-async def test_who_has_lost_the_mandate_meanwhile_gets_no_email(
-    office: Office, box: Mailbox
+async def test_no_appointment_email_is_sent_if_the_mandate_has_already_ended(
+    office: Office, mail_server: Mailbox
 ) -> None:
     unit = office.register.accede()
-    office.register.appoint(unit, named("zhang@unit.example"))
+    office.register.appoint(unit, subject_for("zhang@unit.example"))
     office.register.end(unit)
-    assert (await send(office), box.received) == (1, [])
+    assert (await send(office), mail_server.received) == (1, [])
 
 
 async def test_an_email_is_tried_again_unless_the_address_does_not_exist(
-    office: Office, box: Mailbox
+    office: Office, mail_server: Mailbox
 ) -> None:
-    box.refusals["full@unit.example"] = "452 4.2.2 Mailbox full"
-    box.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
+    mail_server.refusals["full@unit.example"] = "452 4.2.2 Mailbox full"
+    mail_server.refusals["gone@unit.example"] = "550 5.1.1 No such mailbox"
     unit = office.register.accede()
-    office.register.appoint(unit, named("full@unit.example"))
-    office.register.appoint(unit, named("gone@unit.example"))
+    office.register.appoint(unit, subject_for("full@unit.example"))
+    office.register.appoint(unit, subject_for("gone@unit.example"))
     assert await send(office) == 2
-    box.refusals.clear()
+    mail_server.refusals.clear()
     await office.advance(timedelta(minutes=1))
     assert await office.run_timer("send_letters") == 1
-    assert [email["To"] for email in box.received] == ["full@unit.example"]
+    assert [email["To"] for email in mail_server.received] == ["full@unit.example"]
     assert await failures(office) == 1
 
 
-async def test_the_registrars_hear_of_an_address_that_was_refused_for_three_days(
-    office: Office, box: Mailbox
+async def test_registrars_are_notified_if_an_address_is_rejected_for_three_days(
+    office: Office, mail_server: Mailbox
 ) -> None:
-    box.refusals["a@unit.example"] = "550 User not found"
-    office.register.appoint(office.register.accede(), named("a@unit.example"))
+    mail_server.refusals["a@unit.example"] = "550 User not found"
+    office.register.appoint(office.register.accede(), subject_for("a@unit.example"))
     assert (await send(office), await failures(office)) == (1, 0)
     await office.scalar("UPDATE letters SET attempts = 9 RETURNING 1")
     await office.advance(timedelta(days=1))
     assert (await office.run_timer("send_letters"), await failures(office)) == (1, 1)
 
 
-async def test_a_mail_server_that_hangs_on_them_delays_no_notice(
-    office: Office, box: Mailbox
+async def test_hanging_appointment_emails_do_not_delay_notices(
+    office: Office, mail_server: Mailbox
 ) -> None:
     async with mailing(office) as (owners, notices):
-        unit = await at(owners, "office@unit.example")
+        unit = await set_contact_address(owners, "office@unit.example")
         for number in range(20):
-            office.register.appoint(unit, named(f"{number}@unit.example"))
-        box.seconds = 60
+            office.register.appoint(unit, subject_for(f"{number}@unit.example"))
+        mail_server.seconds = 60
         sending = asyncio.create_task(send(office))
-        await eventually(lambda: asyncio.sleep(0, box.received))
+        await eventually(lambda: asyncio.sleep(0, mail_server.received))
         await office.issue()
         await owners.idle()
-        assert (len(notices.received), len(box.received)) == (1, 1)
+        assert (len(notices.received), len(mail_server.received)) == (1, 1)
         sending.cancel()
         await asyncio.gather(sending, return_exceptions=True)
 
 
-async def test_the_registrars_hear_of_an_address_whose_email_comes_back(
-    office: Office, box: Mailbox
+async def test_registrars_are_notified_once_if_an_appointment_email_bounces(
+    office: Office, mail_server: Mailbox
 ) -> None:
-    office.register.appoint(office.register.accede(), named("a@unit.example"))
+    office.register.appoint(office.register.accede(), subject_for("a@unit.example"))
     await send(office)
     operator = office.app.as_("operator", Role.OPERATOR)
     for _ in range(2):
         await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
-    assert (len(box.received), await failures(office)) == (1, 1)
+    assert (len(mail_server.received), await failures(office)) == (1, 1)
 
 
 async def failures(office: Office) -> int:
@@ -165,15 +173,15 @@ async def failures(office: Office) -> int:
     return found
 
 
-async def tell_officers(office: Office, role: Role) -> None:
+async def notify_officers(office: Office, role: Role) -> None:
     """Put a notice into the inbox of a role."""
     async with office.database.begin() as tx:
-        event = announced(WorkWaits, role=role)
-        announcement = announcement_of(event, tx.zone)
+        event = example_event(WorkWaits, role=role)
+        announcement = render_announcement(event, tx.zone)
         await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
 
 
-async def emails_of_the_morning(office: Office, box: Mailbox, days: int) -> list[str]:
+async def morning_email_recipients(office: Office, box: Mailbox, days: int) -> list[str]:
     """Advance to 9:30 a.m., ``days`` days from today, run the timers twice, and return the e-mails' recipients."""
     async with office.database.begin() as tx:
         now = await machine_now(tx)
@@ -187,87 +195,96 @@ async def emails_of_the_morning(office: Office, box: Mailbox, days: int) -> list
     return [str(email["To"]) for email in box.received]
 
 
-async def test_officers_hear_in_the_morning_that_a_notice_waits(
-    office: Office, box: Mailbox
+async def test_officers_get_a_morning_email_about_unread_notices(
+    office: Office, mail_server: Mailbox
 ) -> None:
     li = office.app.as_("li", Role.CASE_OFFICER)
     wang = office.app.as_("wang", Role.MEDIATOR, Role.REGISTRAR)
     address = "li@association.example"
     await li.ask("PUT", "/v1/inbox/email", {"email": address}, expect=200)
     await wang.ask("PUT", "/v1/inbox/email", {"email": "wang@association.example"}, expect=200)
-    assert await emails_of_the_morning(office, box, 1) == []
-    await tell_officers(office, Role.CASE_OFFICER)
-    assert await emails_of_the_morning(office, box, 1) == [], "at most one look a day"
-    assert await emails_of_the_morning(office, box, 2) == [address]
-    (email,) = box.received
+    assert await morning_email_recipients(office, mail_server, 1) == []
+    await notify_officers(office, Role.CASE_OFFICER)
+    assert await morning_email_recipients(office, mail_server, 1) == [], "at most one look a day"
+    assert await morning_email_recipients(office, mail_server, 2) == [address]
+    (email,) = mail_server.received
     text, _ = (part.get_content() for part in email.iter_parts())
     assert "unread notices" in text
-    assert await emails_of_the_morning(office, box, 3) == [], "told once"
+    assert await morning_email_recipients(office, mail_server, 3) == [], "told once"
 
-    await tell_officers(office, Role.CASE_OFFICER)
+    await notify_officers(office, Role.CASE_OFFICER)
     (notice, *_) = (await li.get("/v1/inbox?unread=true"))["items"]
     await li.post(f"/v1/inbox/{notice['id']}/read")
-    assert await emails_of_the_morning(office, box, 4) == [], "read before"
+    assert await morning_email_recipients(office, mail_server, 4) == [], "read before"
 
-    await tell_officers(office, Role.CASE_OFFICER)
-    box.refusals[address] = "450 4.2.0 Greylisted"
-    assert await emails_of_the_morning(office, box, 5) == []
+    await notify_officers(office, Role.CASE_OFFICER)
+    mail_server.refusals[address] = "450 4.2.0 Greylisted"
+    assert await morning_email_recipients(office, mail_server, 5) == []
     assert (await li.get("/v1/inbox/email"))["refusal"] == "4.2.0 Greylisted"
-    box.refusals.clear()
-    assert await emails_of_the_morning(office, box, 6) == [address]
+    mail_server.refusals.clear()
+    assert await morning_email_recipients(office, mail_server, 6) == [address]
 
-    link = urlsplit(str(box.received[0]["List-Unsubscribe"]).strip("<>")).path
-    assert all(link in part.get_content() for part in box.received[0].iter_parts())
+    link = urlsplit(str(mail_server.received[0]["List-Unsubscribe"]).strip("<>")).path
+    assert all(link in part.get_content() for part in mail_server.received[0].iter_parts())
     await office.app.public.ask("POST", link, expect=204)
     assert (await li.get("/v1/inbox/email"))["email"] is None
-    await tell_officers(office, Role.CASE_OFFICER)
-    assert await emails_of_the_morning(office, box, 7) == []
+    await notify_officers(office, Role.CASE_OFFICER)
+    assert await morning_email_recipients(office, mail_server, 7) == []
 
 
-async def test_whose_mandate_was_ended_hears_of_it(office: Office, box: Mailbox) -> None:
+async def test_a_representative_gets_an_email_when_the_mandate_is_revoked(
+    office: Office, mail_server: Mailbox
+) -> None:
     await office.go_to_office_hours()
     async with office.database.begin() as tx:
         office.register.now = tx.now
     unit = office.register.accede()
-    mandate = office.register.appoint(unit, named("zhang@unit.example"))
+    mandate = office.register.appoint(unit, subject_for("zhang@unit.example"))
     assert await send(office) == 1
     office.register.remove(unit, mandate)
     changes = office.register.announced(office.register.changes[-1:])
-    await hear(office.database, office.service.handlers, changes)
+    await consume_events(office.database, office.service.handlers, changes)
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
-    _, email = box.to("zhang@unit.example")
+    _, email = mail_server.to("zhang@unit.example")
     assert str(email["Subject"]).startswith("您不再代表")
 
 
-async def test_who_becomes_the_legal_representative_is_not_told_of_an_end(
-    office: Office, box: Mailbox
+async def test_promotion_to_legal_representative_sends_no_revocation_email(
+    office: Office, mail_server: Mailbox
 ) -> None:
     """The new mandate replaces the same person's previous mandate."""
     await office.go_to_office_hours()
     async with office.database.begin() as tx:
         office.register.now = tx.now
     unit = office.register.accede()
-    mandate = office.register.appoint(unit, named("zhang@unit.example"), Scope.VOTE)
+    mandate = office.register.appoint(unit, subject_for("zhang@unit.example"), Scope.VOTE)
     assert await send(office) == 1
     office.register.remove(unit, mandate)
-    office.register.appoint(unit, named("zhang@unit.example"))
+    office.register.appoint(unit, subject_for("zhang@unit.example"))
     for change in office.register.announced(office.register.changes[-2:]):
-        await hear(office.database, office.service.handlers, [change])
+        await consume_events(office.database, office.service.handlers, [change])
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
-    assert [str(email["Subject"])[:5] for email in box.received] == ["您可以代表", "您可以代表"]
+    assert [str(email["Subject"])[:5] for email in mail_server.received] == [
+        "您可以代表",
+        "您可以代表",
+    ]
 
 
-async def test_email_that_waits_at_the_upgrade_leaves_once(office: Office, box: Mailbox) -> None:
+async def test_emails_queued_before_the_upgrade_are_sent_once(
+    office: Office, mail_server: Mailbox
+) -> None:
     """Before the upgrade, one e-mail was sent, one is being sent, and one was being sent by a process that died."""
     url, unit = office.service.settings.database_url.get_secret_value(), office.register.accede()
     ids = {
-        name: office.register.appoint(unit, named(f"{name}@unit.example"))
+        name: office.register.appoint(unit, subject_for(f"{name}@unit.example"))
         for name in ("a", "waits", "leased", "died")
     }
     await office.tell()
-    ids["early"] = office.register.appoint(unit, named("early@unit.example"))  # not on the roster
+    ids["early"] = office.register.appoint(
+        unit, subject_for("early@unit.example")
+    )  # not on the roster
     await asyncio.to_thread(downgrade, url, office.service.migrations, "0017")
     for name, minutes in {"a": None, "waits": 0, "leased": 5, "died": 5, "early": 0}.items():
         await office.execute(
@@ -285,7 +302,7 @@ async def test_email_that_waits_at_the_upgrade_leaves_once(office: Office, box: 
     async def reached() -> list[str]:
         await office.run_timer("take_over_mandate_emails")
         await office.run_timer("send_letters")
-        return sorted(str(email["To"]).partition("@")[0] for email in box.received)
+        return sorted(str(email["To"]).partition("@")[0] for email in mail_server.received)
 
     assert await reached() == ["applicant", "waits"]
     settle = "UPDATE mandate_emails SET due_at = NULL WHERE representative_id = :id"
@@ -300,14 +317,14 @@ async def test_email_that_waits_at_the_upgrade_leaves_once(office: Office, box: 
     assert await failures(office) == 1
 
 
-async def test_a_letter_that_waits_does_not_go_to_an_officer_who_has_unsubscribed(
-    office: Office, box: Mailbox
+async def test_a_queued_email_is_not_sent_to_an_officer_who_has_unsubscribed(
+    office: Office, mail_server: Mailbox
 ) -> None:
     li, address = office.app.as_("li", Role.CASE_OFFICER), "li@association.example"
     await li.ask("PUT", "/v1/inbox/email", {"email": address}, expect=200)
-    await tell_officers(office, Role.CASE_OFFICER)
-    box.refusals[address] = "450 4.2.0 Greylisted"
-    assert await emails_of_the_morning(office, box, 1) == []
-    box.refusals.clear()
+    await notify_officers(office, Role.CASE_OFFICER)
+    mail_server.refusals[address] = "450 4.2.0 Greylisted"
+    assert await morning_email_recipients(office, mail_server, 1) == []
+    mail_server.refusals.clear()
     await li.ask("DELETE", "/v1/inbox/email", expect=204)
-    assert await emails_of_the_morning(office, box, 2) == []
+    assert await morning_email_recipients(office, mail_server, 2) == []

@@ -7,8 +7,8 @@ import pytest
 
 from shared.contracts.membership import BulletinPublished
 from tests.integration.notifications.conftest import Office
-from tests.integration.notifications.mail.test_contact_emails import at, mailing
-from tests.support.announcements import announced
+from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
+from tests.support.announcements import example_event
 
 pytestmark = pytest.mark.slow
 
@@ -16,31 +16,33 @@ MUTED = "/v1/inbox/muted"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
 
 
-async def test_the_next_contact_gets_what_the_former_one_unsubscribed_from(office: Office) -> None:
+async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
+    office: Office,
+) -> None:
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "former@unit.example")
-        await owners.announce(announced(BulletinPublished, number=1))
+        unit = await set_contact_address(owners, "former@unit.example")
+        await owners.announce(example_event(BulletinPublished, number=1))
         await owners.idle()
         link = urlsplit(box.received[0]["List-Unsubscribe"].strip("<>")).path
         await office.app.http.post(link, data=ONE_CLICK)
-        await at(owners, "Former@unit.example", unit)
+        await set_contact_address(owners, "Former@unit.example", unit)
         assert (await owners.of(unit).get(MUTED))["email"] == ["register"], "the same person"
 
-        await at(owners, "next@unit.example", unit)
+        await set_contact_address(owners, "next@unit.example", unit)
         assert (await office.app.http.post(link, data=ONE_CLICK)).status_code == 204
-        await owners.announce(announced(BulletinPublished, number=2))
+        await owners.announce(example_event(BulletinPublished, number=2))
         await owners.idle()
         assert len(box.to("next@unit.example")) == 1
 
 
-async def test_what_the_unit_has_muted_lasts_as_long_as_its_membership(office: Office) -> None:
+async def test_a_units_muted_categories_last_as_long_as_its_membership(office: Office) -> None:
     async with mailing(office) as (owners, _):
         unit, muted = (
-            await at(owners, "a@unit.example"),
+            await set_contact_address(owners, "a@unit.example"),
             {"inbox": ["proposal"], "email": ["register"]},
         )
         await owners.of(unit).put(MUTED, muted)
-        await at(owners, "next@unit.example", unit)
+        await set_contact_address(owners, "next@unit.example", unit)
         office.register.end(unit)
         office.register.reinstate(unit)
         await owners.register_says()
@@ -52,9 +54,9 @@ async def test_what_the_unit_has_muted_lasts_as_long_as_its_membership(office: O
         assert await office.scalar(query) == 0
 
 
-async def test_both_parts_of_an_email_name_the_last_day_to_acknowledge(office: Office) -> None:
+async def test_text_and_html_parts_state_the_acknowledgement_deadline(office: Office) -> None:
     async with mailing(office) as (owners, box):
-        unit = await at(owners, "a@unit.example")
+        unit = await set_contact_address(owners, "a@unit.example")
         await office.issue(acknowledgement_required=True)
         await owners.idle()
         (notice,) = await owners.of(unit).pages("/v1/inbox")

@@ -30,16 +30,19 @@ from shared.contracts.membership import (
 )
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role, Scope
-from shared.kernel.ids import least_id, new_id
+from shared.kernel.ids import min_id_at, new_id
 from shared.kernel.terms import morning_of
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import CIRCULAR, IDLE
-from tests.integration.notifications.mail.test_mandate_and_officer_emails import failures, named
-from tests.support.announcements import announced
+from tests.integration.notifications.mail.test_mandate_and_officer_emails import (
+    failures,
+    subject_for,
+)
+from tests.support.announcements import example_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 from tests.support.suite import SUITE
 from tests.support.supervised import supervised
 
@@ -70,10 +73,10 @@ class Unit:
         self.office, self.box, self.register = office, box, office.register
         self.id = self.register.accede()
         self.mandates = {
-            name: self.register.appoint(self.id, named(f"{name}@unit.example"), *scopes)
+            name: self.register.appoint(self.id, subject_for(f"{name}@unit.example"), *scopes)
             for name, scopes in SCOPES.items()
         }
-        system = named("system@unit.example")
+        system = subject_for("system@unit.example")
         self.register.appoint(self.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
         self._told, self._sequences = 0, dict[str, int]()
 
@@ -85,7 +88,7 @@ class Unit:
                 self._sequences.get(event.aggregate_id, 0) + 1
             )
             made = envelope(event, id=new_id("evt"), sequence=sequence, time=self.register.now)
-            await hear(self.office.database, self.office.service.handlers, [made])
+            await consume_events(self.office.database, self.office.service.handlers, [made])
 
     async def has_contact(self, address: str) -> None:
         contacts = [Contact(member_id=self.id, email=address)]
@@ -94,7 +97,10 @@ class Unit:
     async def gets_all_kinds(self) -> None:
         await self.office.issue()
         await self.hears(
-            *(announced(t, self.id) for t in (MatterUpdated, ProposalOpened, MemberRecordChanged))
+            *(
+                example_event(t, self.id)
+                for t in (MatterUpdated, ProposalOpened, MemberRecordChanged)
+            )
         )
 
     async def inbox(self, name: str) -> dict[str, str]:
@@ -125,35 +131,35 @@ class Unit:
 
 
 @pytest.fixture
-async def box() -> AsyncIterator[Mailbox]:
+async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
 
 
 @pytest.fixture
-async def unit(office: Office, box: Mailbox) -> AsyncIterator[Unit]:
+async def unit(office: Office, mail_server: Mailbox) -> AsyncIterator[Unit]:
     """A member during office hours, with the service's workers running. The appointment e-mails are already sent."""
     await office.go_to_office_hours()
-    unit = Unit(office, box)
+    unit = Unit(office, mail_server)
     await unit.hears()
     await office.run_timer("send_letters")
-    box.received.clear()
+    mail_server.received.clear()
     async with supervised(*(partial(w.run, office.database) for w in office.service.workers)):
         yield unit
 
 
 @pytest.fixture
-def service(service: Service, box: Mailbox) -> Service:
+def service(service: Service, mail_server: Mailbox) -> Service:
     """The notifications service with a mail server, with e-mail addresses as user ids."""
     settings = NotificationsSettings(
         database_url=service.settings.database_url,
-        smtp_url=SecretStr(box.url),
+        smtp_url=SecretStr(mail_server.url),
         mail_from="Association <office@association.example>",
     )
     return notifications(settings, SUITE.model_copy(update={"subject_claim": "email"}))
 
 
-async def test_each_reads_and_gets_what_the_mandate_covers_and_nothing_else(unit: Unit) -> None:
+async def test_inbox_and_emails_are_limited_to_the_scopes_of_the_mandate(unit: Unit) -> None:
     await unit.has_contact("office@unit.example")
     await unit.gets_all_kinds()
     everything = await unit.inbox("system")
@@ -174,7 +180,7 @@ async def test_each_reads_and_gets_what_the_mandate_covers_and_nothing_else(unit
     assert (await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox/counts"))["unread"] == 1
 
 
-async def test_a_person_gets_only_the_events_that_the_mandate_can_open(unit: Unit) -> None:
+async def test_the_event_list_is_limited_to_the_scopes_of_the_mandate(unit: Unit) -> None:
     async def events(name: str) -> list[Any]:
         page = await unit.office.app.as_(f"{name}@unit.example").get("/v1/events?limit=200")
         return [event["body"] for event in page["items"]]
@@ -196,7 +202,7 @@ async def test_a_person_gets_only_the_events_that_the_mandate_can_open(unit: Uni
 
 
 @pytest.mark.parametrize("contact", ["Boss", "clerk", "lawyer"])
-async def test_who_is_also_the_contact_address_gets_the_same_and_once(
+async def test_a_representative_who_is_also_the_contact_gets_no_extra_emails(
     unit: Unit, contact: str
 ) -> None:
     await unit.has_contact(f"{contact}@unit.example")
@@ -209,30 +215,30 @@ async def test_who_is_also_the_contact_address_gets_the_same_and_once(
     assert reached["email_at"] is not None
 
 
-async def test_the_contact_address_gets_what_no_other_address_would(unit: Unit) -> None:
+async def test_the_contact_address_gets_notices_that_no_mandate_covers(unit: Unit) -> None:
     for name in ("boss", "lawyer", "both"):
         unit.register.remove(unit.id, unit.mandates[name])
     await unit.has_contact("clerk@unit.example")
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     assert await unit.mail() == {"clerk": [CASE]}
 
 
-async def test_the_legal_representative_hears_at_once_that_a_colleague_took_the_unit_out(
+async def test_the_legal_representative_is_emailed_about_a_withdrawal_even_at_night(
     unit: Unit,
 ) -> None:
-    unit.register.appoint(unit.id, named("colleague@unit.example"))
+    unit.register.appoint(unit.id, subject_for("colleague@unit.example"))
     await unit.has_contact("colleague@unit.example")
     await unit.goes_to_the_night()
     unit.register.end(unit.id)
-    await unit.hears(announced(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    await unit.hears(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
     assert await unit.mail() == {"boss": [RECORD], "colleague": [RECORD]}
     (email,) = unit.box.to("boss@unit.example")
     assert "the withdrawal from the convention" in next(email.iter_parts()).get_content()
 
 
-async def test_who_loses_the_mandate_in_the_night_gets_nothing_in_the_morning(unit: Unit) -> None:
+async def test_deferred_email_is_not_sent_if_the_mandate_is_revoked_overnight(unit: Unit) -> None:
     await unit.goes_to_the_night()
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     assert await unit.mail() == {}
     unit.register.remove(unit.id, unit.mandates["lawyer"])
     await unit.hears()
@@ -243,8 +249,8 @@ async def test_who_loses_the_mandate_in_the_night_gets_nothing_in_the_morning(un
 async def test_a_mandate_of_an_earlier_membership_covers_nothing_in_the_next(unit: Unit) -> None:
     unit.register.end(unit.id)
     unit.register.accede(unit.id)
-    unit.register.appoint(unit.id, named("boss@unit.example"), Scope.VOTE)
-    system = named("system@unit.example")
+    unit.register.appoint(unit.id, subject_for("boss@unit.example"), Scope.VOTE)
+    system = subject_for("system@unit.example")
     unit.register.appoint(unit.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
     await unit.hears()
     await unit.gets_all_kinds()
@@ -253,9 +259,9 @@ async def test_a_mandate_of_an_earlier_membership_covers_nothing_in_the_next(uni
     assert await unit.mail() == {"boss": [BALLOT]}
 
 
-async def test_a_person_unsubscribes_for_nobody_else_and_the_unit_can_undo_it(unit: Unit) -> None:
+async def test_unsubscribing_affects_one_person_and_the_unit_can_undo_it(unit: Unit) -> None:
     async def counts() -> dict[str, int]:
-        await unit.hears(announced(ProposalSubmitted, unit.id))
+        await unit.hears(example_event(ProposalSubmitted, unit.id))
         return {name: len(kinds) for name, kinds in (await unit.mail()).items()}
 
     await counts()
@@ -271,26 +277,26 @@ async def test_a_person_unsubscribes_for_nobody_else_and_the_unit_can_undo_it(un
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
 
 
-async def test_all_with_full_powers_read_what_the_legal_representative_did(unit: Unit) -> None:
+async def test_full_mandates_see_notices_of_the_legal_representatives_actions(unit: Unit) -> None:
     kinds = (LegalRepresentativeActed, OfficeHandedOver)
-    await unit.hears(*(announced(kind, unit.id) for kind in kinds))
-    unit.register.appoint(unit.id, named("heir@unit.example"), Scope.ALL)
+    await unit.hears(*(example_event(kind, unit.id) for kind in kinds))
+    unit.register.appoint(unit.id, subject_for("heir@unit.example"), Scope.ALL)
     await unit.hears()
     for name in ("boss", "heir"):
         assert set((await unit.inbox(name)).values()) >= {kind.type for kind in kinds}
     assert await unit.inbox("voter") == {}
 
 
-async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Unit) -> None:
+async def test_holder_unit_and_registrars_are_notified_of_an_expiring_mandate(unit: Unit) -> None:
     office, until = unit.office, unit.register.now + timedelta(days=14)
-    id = unit.register.appoint(unit.id, named("agent@unit.example"), Scope.VOTE, until=until)
+    id = unit.register.appoint(unit.id, subject_for("agent@unit.example"), Scope.VOTE, until=until)
     await unit.hears()
     await office.run_timer("send_letters")
 
     async def announce(*, is_over: bool) -> None:
         about = {"representative_id": id, "valid_until": until, "is_over": is_over}
         await unit.hears(
-            *(announced(t, unit.id, **about) for t in (MandateExpiring, MandateExpiryReported))
+            *(example_event(t, unit.id, **about) for t in (MandateExpiring, MandateExpiryReported))
         )
 
     kind = MandateExpiring.type
@@ -313,7 +319,7 @@ async def test_holder_unit_and_registrars_hear_that_a_mandate_runs_out(unit: Uni
     assert titles == ["A mandate has run out", "A mandate runs out"]
 
 
-async def test_the_registrars_hear_once_of_an_address_that_has_ceased(unit: Unit) -> None:
+async def test_registrars_are_notified_once_if_an_address_no_longer_exists(unit: Unit) -> None:
     unit.box.refusals["clerk@unit.example"] = "550 5.1.1 No such mailbox"
     for _ in range(2):
         await unit.office.issue()
@@ -322,12 +328,12 @@ async def test_the_registrars_hear_once_of_an_address_that_has_ceased(unit: Unit
 
 
 @pytest.mark.parametrize("way", ["upgrade", "way back"])
-async def test_a_system_that_an_earlier_release_has_heard_of_reads_on(
-    office: Office, box: Mailbox, way: str
+async def test_machine_mandates_from_an_earlier_release_keep_inbox_access(
+    office: Office, mail_server: Mailbox, way: str
 ) -> None:
-    unit = Unit(office, box)
+    unit = Unit(office, mail_server)
     await unit.hears()
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     if way == "upgrade":
         url = office.service.settings.database_url.get_secret_value()
         await asyncio.to_thread(downgrade, url, office.service.migrations, "0018")
@@ -340,19 +346,21 @@ async def test_a_system_that_an_earlier_release_has_heard_of_reads_on(
     assert await unit.inbox("clerk") == {}
 
 
-async def test_a_unit_that_left_years_ago_hears_of_its_case_that_has_waited(unit: Unit) -> None:
+async def test_a_unit_that_left_years_ago_is_emailed_about_an_update_to_its_case(
+    unit: Unit,
+) -> None:
     unit.register.end(unit.id)
     await unit.hears()
     await unit.office.go_to_office_hours(800)
     unit.register.now += timedelta(days=800)
     await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox", expect=404)
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(804)
     assert await unit.mail() == {"boss": [CASE], "lawyer": [CASE], "both": [CASE]}
 
 
 @pytest.mark.parametrize(("contact", "letters"), [("office", 1), ("lawyer", 1), ("clerk", 0)])
-async def test_the_last_contact_address_hears_of_a_case_once_unless_it_is_for_others(
+async def test_former_contact_gets_one_case_email_unless_its_mandate_excludes_cases(
     unit: Unit, contact: str, letters: int
 ) -> None:
     await unit.has_contact(f"{contact}@unit.example")
@@ -360,15 +368,17 @@ async def test_the_last_contact_address_hears_of_a_case_once_unless_it_is_for_ot
     await unit.hears()
     await unit.mail()
     unit.box.received.clear()
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert len(unit.box.to(f"{contact}@unit.example")) == letters
 
 
-async def test_after_the_alarm_about_a_withdrawal_one_letter_says_how_it_ended(unit: Unit) -> None:
+async def test_changes_after_a_withdrawal_alert_are_merged_into_one_email(unit: Unit) -> None:
     async def emails_after(*changes: str) -> int:
-        await unit.hears(*(announced(MemberRecordChanged, unit.id, changes=[c]) for c in changes))
+        await unit.hears(
+            *(example_event(MemberRecordChanged, unit.id, changes=[c]) for c in changes)
+        )
         return len((await unit.mail())["boss"])
 
     again = ["withdrawal_retraction", "withdrawal"] * 2
@@ -382,7 +392,7 @@ async def test_after_the_alarm_about_a_withdrawal_one_letter_says_how_it_ended(u
 
 
 @pytest.mark.parametrize(("contact", "notices"), [(None, 1), ("gone", 1), ("office", 0)])
-async def test_the_registrars_hear_of_news_that_does_not_reach_a_unit_that_has_left(
+async def test_registrars_are_notified_if_a_former_member_is_unreachable(
     unit: Unit, contact: str | None, notices: int
 ) -> None:
     if contact:
@@ -391,7 +401,7 @@ async def test_the_registrars_hear_of_news_that_does_not_reach_a_unit_that_has_l
     await unit.hears()
     await unit.mail()
     unit.box.refusals["gone@unit.example"] = "550 5.1.1 Unknown"
-    await unit.hears(announced(MatterUpdated, unit.id))
+    await unit.hears(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert notices == await unit.office.scalar(
@@ -401,16 +411,16 @@ async def test_the_registrars_hear_of_news_that_does_not_reach_a_unit_that_has_l
     )
 
 
-async def test_old_news_that_is_handled_again_is_not_sent_to_the_last_address(unit: Unit) -> None:
+async def test_a_replayed_old_event_is_not_emailed_to_a_former_members_contact(unit: Unit) -> None:
     await unit.has_contact("office@unit.example")
     unit.register.end(unit.id)
     await unit.hears()
     await unit.mail()
     unit.box.received.clear()
     long_ago = unit.register.now - timedelta(days=200)
-    news = announced(MatterUpdated, unit.id)
-    made = envelope(news, id=least_id("evt", long_ago), sequence=1, time=long_ago)
-    await hear(unit.office.database, unit.office.service.handlers, [made])
+    event = example_event(MatterUpdated, unit.id)
+    made = envelope(event, id=min_id_at("evt", long_ago), sequence=1, time=long_ago)
+    await consume_events(unit.office.database, unit.office.service.handlers, [made])
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert unit.box.to("office@unit.example") == []

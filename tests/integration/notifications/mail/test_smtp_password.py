@@ -25,11 +25,11 @@ URL = "https://gongyue.association.example"
 
 
 @pytest.fixture
-def trusted(tmp_path: Path) -> Authority:
+def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
-class AdmissionControl:
+class PasswordRecorder:
     """An SMTP authentication callback that accepts every login and records the passwords."""
 
     def __init__(self) -> None:
@@ -50,8 +50,8 @@ def with_password(url: str) -> str:
 async def test_a_server_without_encryption_gets_no_password(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
-    admission = AdmissionControl()
-    async with mailbox(auth_callback=admission, auth_require_tls=False) as box:
+    recorder = PasswordRecorder()
+    async with mailbox(auth_callback=recorder, auth_require_tls=False) as box:
         settings = NotificationsSettings(
             smtp_url=SecretStr(with_password(box.url)), mail_from=SENDER
         )
@@ -59,14 +59,14 @@ async def test_a_server_without_encryption_gets_no_password(
             await check_mail_server(settings, SuiteSettings())
         answer = await Mailer(MailPool(with_password(box.url))).send(SENDER, RECIPIENT, EMAIL)
     assert answer.outcome is AttemptOutcome.FAULT
-    assert (admission.passwords, box.received) == ([], [])
+    assert (recorder.passwords, box.received) == ([], [])
     assert "NOTIFICATIONS_SMTP_URL" in caplog.text
     assert "hunter2" not in f"{refusal.value}{caplog.text}"
 
 
-async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: Path) -> None:
-    admission = AdmissionControl()
-    async with mailbox(auth_callback=admission, auth_require_tls=False) as box:
+async def test_sign_in_emails_do_not_send_the_smtp_password_in_plaintext(tmp_path: Path) -> None:
+    recorder = PasswordRecorder()
+    async with mailbox(auth_callback=recorder, auth_require_tls=False) as box:
         mail = NotificationsSettings(smtp_url=SecretStr(with_password(box.url)), mail_from=SENDER)
         provider = create_provider(
             tmp_path / "key.json", SuiteSettings(public_url=URL), mail, NO_API
@@ -76,23 +76,23 @@ async def test_a_code_to_sign_in_is_not_sent_with_a_readable_password(tmp_path: 
             transport=httpx.ASGITransport(provider), base_url=URL
         ) as visitor:
             page = await visitor.post(form, data={"address": RECIPIENT})
-    assert (page.status_code, admission.passwords, box.received) == (503, [], [])
+    assert (page.status_code, recorder.passwords, box.received) == (503, [], [])
 
 
-async def test_the_password_is_sent_after_starttls(trusted: Authority) -> None:
-    admission = AdmissionControl()
-    async with mailbox(auth_callback=admission, tls_context=trusted.serving("localhost")) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
+async def test_the_password_is_sent_after_starttls(trusted_ca: Authority) -> None:
+    recorder = PasswordRecorder()
+    async with mailbox(auth_callback=recorder, tls_context=trusted_ca.serving("localhost")) as box:
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
-    assert (answer.outcome, admission.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
+    assert (answer.outcome, recorder.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
 
 
-async def test_a_wrong_password_and_a_server_that_is_away_are_faults_of_the_mailbox(
-    trusted: Authority,
+async def test_a_wrong_password_and_an_unavailable_server_are_mailbox_errors(
+    trusted_ca: Authority,
 ) -> None:
-    tls = trusted.serving("localhost")
+    tls = trusted_ca.serving("localhost")
     async with mailbox(auth_callback=lambda *_: False, tls_context=tls) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted.trusting()))
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
         assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "password"
     assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "away"

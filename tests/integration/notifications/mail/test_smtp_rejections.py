@@ -31,7 +31,7 @@ GONE, REFUSED = AttemptOutcome.GONE, AttemptOutcome.REFUSED
         ("DATA", "550 5.1.1 Unknown", GONE),
     ],
 )
-async def test_a_refusal_means_that_an_address_is_gone_only_if_it_says_so(
+async def test_only_specific_smtp_status_codes_mark_an_address_as_gone(
     where: str, answer: str, outcome: AttemptOutcome
 ) -> None:
     async with mailbox() as box:
@@ -48,7 +48,7 @@ async def test_a_refusal_means_that_an_address_is_gone_only_if_it_says_so(
 
 
 @pytest.mark.parametrize(("where", "is_missing"), [(SENDER, False), (RECIPIENT, True)])
-async def test_words_without_a_code_are_about_the_recipient_only_if_it_was_refused(
+async def test_user_not_found_marks_an_address_missing_only_in_reply_to_rcpt_to(
     where: str, is_missing: bool
 ) -> None:
     async with mailbox() as box:

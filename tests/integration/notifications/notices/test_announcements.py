@@ -25,13 +25,19 @@ from shared.contracts.membership import BulletinPublished, MemberClaimCodeIssued
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.announcements import ANNOUNCED, TO_ALL, TO_OFFICERS, TO_ONE_UNIT, announced
-from tests.support.parts import hear
+from tests.support.announcements import (
+    NOTICE_EVENTS,
+    TO_ALL,
+    TO_OFFICERS,
+    TO_ONE_UNIT,
+    example_event,
+)
+from tests.support.parts import consume_events
 
 ATOM = "{http://www.w3.org/2005/Atom}"
 
 
-class Amendments:
+class EventPublisher:
     """Publishes events to notifications, with consecutive sequence numbers for each aggregate."""
 
     def __init__(self, office: Office) -> None:
@@ -51,7 +57,7 @@ class Amendments:
 
     async def deliver(self, *envelopes: Envelope) -> None:
         """Deliver envelopes unchanged, so that a test can repeat or reorder them."""
-        await hear(self.office.database, self.office.service.handlers, envelopes)
+        await consume_events(self.office.database, self.office.service.handlers, envelopes)
 
     async def try_again(self) -> None:
         """End the backoff of all waiting events and handle them again."""
@@ -61,9 +67,9 @@ class Amendments:
 
 
 @pytest.fixture
-def publisher(office: Office) -> Amendments:
+def publisher(office: Office) -> EventPublisher:
     """Publishes events to the service under test."""
-    return Amendments(office)
+    return EventPublisher(office)
 
 
 async def kinds_in(office: Office, unit: str) -> list[str]:
@@ -83,11 +89,15 @@ async def status_of_events(office: Office) -> Any:
     )
 
 
-async def test_the_feed_has_only_what_is_public(office: Office, publisher: Amendments) -> None:
+async def test_the_atom_feed_contains_only_public_notices(
+    office: Office, publisher: EventPublisher
+) -> None:
     await office.member()
     empty = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
     assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
-    await publisher.announce(announced(ProposalCalled), announced(BulletinPublished, number=7))
+    await publisher.announce(
+        example_event(ProposalCalled), example_event(BulletinPublished, number=7)
+    )
     answer = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
     assert answer.headers["content-type"] == "application/atom+xml; charset=utf-8"
     feed = ElementTree.fromstring(answer.content)
@@ -104,11 +114,11 @@ async def test_the_feed_has_only_what_is_public(office: Office, publisher: Amend
     ]
 
 
-async def test_each_officer_reads_the_notices_to_the_role(
-    office: Office, publisher: Amendments
+async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_status(
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member()
-    await publisher.announce(announced(ProposalPromulgationDue))
+    await publisher.announce(example_event(ProposalPromulgationDue))
     secretary = office.app.as_("secretary", Role.SECRETARY)
     (item,) = (await secretary.get("/v1/inbox"))["items"]
     assert (item["audience"], item["kind"]) == ("role", ProposalPromulgationDue.type)
@@ -124,10 +134,10 @@ async def test_each_officer_reads_the_notices_to_the_role(
 
 @pytest.mark.parametrize("type_", TO_ALL, ids=lambda type_: type_.type)
 async def test_events_for_all_create_notices_for_present_members_only(
-    office: Office, publisher: Amendments, type_: type[Event]
+    office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     units = [await office.member() for _ in range(2)]
-    event = announced(type_, units[0])
+    event = example_event(type_, units[0])
     await publisher.announce(event)
     newcomer = await office.member()
     for unit in units:
@@ -146,10 +156,10 @@ async def test_events_for_all_create_notices_for_present_members_only(
 
 @pytest.mark.parametrize("type_", TO_ONE_UNIT, ids=lambda type_: type_.type)
 async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
-    office: Office, publisher: Amendments, type_: type[Event]
+    office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     unit, other = await office.member(), await office.member()
-    await publisher.announce(announced(type_, unit))
+    await publisher.announce(example_event(type_, unit))
     (item,) = await office.inbox(unit)
     assert (item["number"], item["mandatory"]) == (None, True)
     assert await office.inbox(other) == []
@@ -158,10 +168,12 @@ async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
     assert read["status"] == "read"
 
 
-async def test_officers_cannot_see_voting_reminders(office: Office, publisher: Amendments) -> None:
+async def test_officers_cannot_see_voting_reminders(
+    office: Office, publisher: EventPublisher
+) -> None:
     """A reminder reveals that the unit has not voted."""
     unit = await office.member()
-    reminder = announced(ProposalReminderDue, unit)
+    reminder = example_event(ProposalReminderDue, unit)
     await publisher.announce(reminder)
     (item,) = await office.inbox(unit)
     officers = (Role.SECRETARY, Role.BALLOT_OFFICER, Role.REGISTRAR, Role.AUTHORITY, Role.OPERATOR)
@@ -173,11 +185,11 @@ async def test_officers_cannot_see_voting_reminders(office: Office, publisher: A
 
 
 async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
     units = sorted([await office.member() for _ in range(4)])
-    first = announced(ProposalReminderDue, non_voters=_named(units[:2]))
-    second = announced(
+    first = example_event(ProposalReminderDue, non_voters=_named(units[:2]))
+    second = example_event(
         ProposalReminderDue, proposal_id=first.proposal_id, non_voters=_named(units[2:])
     )
     await publisher.announce(first, second)
@@ -186,12 +198,12 @@ async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
-async def test_each_event_creates_one_notice_also_if_it_says_the_same_as_another(
-    office: Office, publisher: Amendments, type_: type[Event]
+@pytest.mark.parametrize("type_", NOTICE_EVENTS, ids=lambda type_: type_.type)
+async def test_each_event_creates_exactly_one_notice_even_with_identical_payloads(
+    office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     unit = await office.member()
-    event = announced(type_, unit)
+    event = example_event(type_, unit)
     first, second = publisher.next(event), publisher.next(event)
     await publisher.deliver(first, first)
     await publisher.deliver(first, second)
@@ -203,12 +215,12 @@ async def test_each_event_creates_one_notice_also_if_it_says_the_same_as_another
     assert await office.scalar("SELECT count(*) FROM webhook_messages") == 2 * is_for_members
 
 
-async def test_events_whose_notices_the_first_release_issued_give_no_second_ones(
-    office: Office, publisher: Amendments
+async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
+    office: Office, publisher: EventPublisher
 ) -> None:
     """The first release stored a digest of the event with the notice."""
     unit = await office.member()
-    event = announced(MemberClaimCodeIssued, unit)
+    event = example_event(MemberClaimCodeIssued, unit)
     before, after = publisher.next(event), publisher.next(event)
     await publisher.deliver(before)
     digest = hashlib.sha256(event.model_dump_json().encode()).hexdigest()
@@ -222,17 +234,17 @@ async def test_events_whose_notices_the_first_release_issued_give_no_second_ones
 
 
 async def test_each_extension_of_a_ballot_creates_a_notice(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member()
-    first = announced(ProposalExtended)
+    first = example_event(ProposalExtended)
     second = first.model_copy(update={"closes_at": first.closes_at + timedelta(days=7)})
     await publisher.announce(first, second)
     assert await kinds_in(office, unit) == [ProposalExtended.type] * 2
 
 
 async def test_events_delivered_in_reverse_create_notices_in_order(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member()
     in_order: list[type[Event]] = [
@@ -243,19 +255,19 @@ async def test_events_delivered_in_reverse_create_notices_in_order(
         ProposalDecided,
     ]
     about = {"proposal_id": new_id("prp")}
-    events: list[Event] = [announced(type_, unit, **about) for type_ in in_order]
+    events: list[Event] = [example_event(type_, unit, **about) for type_ in in_order]
     envelopes = [publisher.next(event) for event in events]
     await publisher.deliver(*reversed(envelopes))
     assert (await kinds_in(office, unit))[::-1] == [type_.type for type_ in in_order]
 
 
-async def test_who_may_only_vote_sees_only_what_concerns_votes(
-    office: Office, publisher: Amendments
+async def test_a_vote_only_mandate_sees_only_ballot_notices(
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member(scope=Scope.VOTE)
     voter = office.as_member(unit)
     circular = await office.issue()
-    await publisher.announce(announced(ProposalOpened, unit))
+    await publisher.announce(example_event(ProposalOpened, unit))
     (notice,) = await office.inbox(unit)
     assert await kinds_in(office, unit) == [ProposalOpened.type]
     assert (await voter.get("/v1/inbox/counts"))["unread"] == 1
@@ -267,15 +279,15 @@ async def test_who_may_only_vote_sees_only_what_concerns_votes(
 
 
 async def test_results_and_promulgations_are_numbered_without_gaps(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member()
     year = office.register.now.year
-    decided, promulgated = announced(ProposalDecided), announced(ConventionPromulgated)
-    await publisher.announce(decided, announced(ProposalVotesCast, unit), promulgated)
-    await publisher.announce(announced(ProposalDecided))
-    await publisher.announce(announced(ConventionPromulgated, version=4))
-    await publisher.announce(announced(InterpretationIssued))
+    decided, promulgated = example_event(ProposalDecided), example_event(ConventionPromulgated)
+    await publisher.announce(decided, example_event(ProposalVotesCast, unit), promulgated)
+    await publisher.announce(example_event(ProposalDecided))
+    await publisher.announce(example_event(ConventionPromulgated, version=4))
+    await publisher.announce(example_event(InterpretationIssued))
     await office.issue()
     numbers = [number for number in await office.numbers_in(unit) if number]
     assert numbers[0] == f"C-{year}-001"
@@ -290,9 +302,9 @@ async def test_results_and_promulgations_are_numbered_without_gaps(
 
 
 async def test_an_event_that_waits_for_the_roster_uses_no_number(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
-    await publisher.announce(announced(ConventionPromulgated, occasion="founding", version=1))
+    await publisher.announce(example_event(ConventionPromulgated, occasion="founding", version=1))
     assert await status_of_events(office) == "pending roster_behind"
     assert await office.scalar("SELECT count(*) FROM numbers") == 0
     unit = await office.member()
@@ -302,12 +314,12 @@ async def test_an_event_that_waits_for_the_roster_uses_no_number(
 
 @pytest.mark.parametrize("type_", [ProposalOpened, BulletinPublished], ids=lambda t: t.type)
 async def test_events_ahead_of_the_roster_wait_for_it(
-    office: Office, publisher: Amendments, type_: type[Event]
+    office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     """Otherwise a member on the roll could miss the notice that the ballot is open."""
     unit = await office.member()
     office.register.accede()
-    await publisher.announce(announced(type_, register_version=office.register.version))
+    await publisher.announce(example_event(type_, register_version=office.register.version))
     assert await office.inbox(unit) == []
     assert await status_of_events(office) == "pending roster_behind"
     await office.tell()
@@ -317,23 +329,25 @@ async def test_events_ahead_of_the_roster_wait_for_it(
 
 
 async def test_importing_the_convention_needs_no_members_and_uses_no_number(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
-    imported = announced(ConventionPromulgated, occasion="import", version=1)
+    imported = example_event(ConventionPromulgated, occasion="import", version=1)
     await publisher.announce(imported)
     assert await status_of_events(office) == "done "
     unit = await office.member()
-    await publisher.announce(announced(ConventionPromulgated, convention_id=imported.convention_id))
+    await publisher.announce(
+        example_event(ConventionPromulgated, convention_id=imported.convention_id)
+    )
     assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
 
 
 async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
-    office: Office, publisher: Amendments
+    office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.member()
-    await publisher.announce(announced(ProposalOpened))
+    await publisher.announce(example_event(ProposalOpened))
     await office.end(unit)
-    await publisher.announce(announced(ProposalDecided))
+    await publisher.announce(example_event(ProposalDecided))
     assert await kinds_in(office, unit) == [ProposalOpened.type]
 
 

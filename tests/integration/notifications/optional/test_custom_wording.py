@@ -8,31 +8,31 @@ from shared.contracts.amendments import ProposalExtended
 from shared.kernel.actor import Role
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import owners_of
-from tests.support.announcements import announced
+from tests.support.announcements import example_event
 
 PATH = f"/v1/wordings/{ProposalExtended.type}"
-FINE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
+VALID_TEMPLATE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"
 
 
-def words(zh: str = FINE, title: str = "延期") -> dict[str, Any]:
+def wording_request(zh: str = VALID_TEMPLATE, title: str = "延期") -> dict[str, Any]:
     """Build a request body with this Chinese body template and title."""
     return {"title": {"zh": title, "en": "Later"}, "body": {"zh": zh, "en": "Later"}}
 
 
-async def test_notices_use_the_words_of_the_operator(office: Office) -> None:
+async def test_notices_use_the_operators_custom_template(office: Office) -> None:
     """A preview changes nothing, and the built-in template can be restored."""
     operator, unit = office.app.as_("operator", Role.OPERATOR), await office.member()
 
     async def title_of_notice() -> str:
-        await owners.announce(announced(ProposalExtended))
+        await owners.announce(example_event(ProposalExtended))
         return str((await office.inbox(unit))[0]["title"]["zh"])
 
     async with owners_of(office) as owners:
         builtin = await title_of_notice()
-        preview = await operator.ask("PUT", f"{PATH}?dry_run=true", words(), expect=200)
+        preview = await operator.ask("PUT", f"{PATH}?dry_run=true", wording_request(), expect=200)
         assert preview.json()["body"]["zh"].startswith("截止：20")
         assert await title_of_notice() == builtin
-        await operator.ask("PUT", PATH, words(), expect=200)
+        await operator.ask("PUT", PATH, wording_request(), expect=200)
         assert await title_of_notice() == "延期"
         listed = (await operator.get("/v1/wordings"))["items"]
         (own,) = [item for item in listed if item["own"]]
@@ -71,7 +71,9 @@ UPDATE wordings SET words = CAST(replace(CAST(words AS text), 'closes_at', 'remo
         ("｛｛ reason ｝｝", "brace"),
     ],
 )
-async def test_errors_in_the_words_are_named(office: Office, zh: str, code: str) -> None:
+async def test_an_invalid_template_is_rejected_with_an_error_code(
+    office: Office, zh: str, code: str
+) -> None:
     operator = office.app.as_("operator", Role.OPERATOR)
-    refused = (await operator.ask("PUT", PATH, words(zh), expect=422)).json()
+    refused = (await operator.ask("PUT", PATH, wording_request(zh), expect=422)).json()
     assert [error["code"] for error in refused["errors"]] == [code]

@@ -17,7 +17,7 @@ from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.endpoints.domain.target import DINGTALK, FEISHU, ROBOTS, WECOM
 from services.notifications.endpoints.store import machine_now
-from services.notifications.optional.group_robots.usecases import SystemsAndGroups
+from services.notifications.optional.group_robots.usecases import WebhooksAndRobots
 from services.notifications.workers import Deliverer
 from services.portal.app import Portal
 from services.portal.sign_in import MEMBER, SignIn
@@ -30,14 +30,14 @@ from tests.integration.notifications.conftest import Office, to_members
 from tests.integration.notifications.delivery.conftest import service, settings_of
 from tests.integration.notifications.delivery.owners import Owners, path_of
 from tests.integration.notifications.endpoints.test_secrets import tables_with_plaintext
-from tests.support.announcements import announced
+from tests.support.announcements import example_event
 from tests.support.certificates import Authority, authority
 from tests.support.documented import document_of
-from tests.support.groups import TOKEN, Group
-from tests.support.parts import hear
+from tests.support.groups import TOKEN, GroupChat
+from tests.support.parts import consume_events
 from tests.support.postgres import ZONE
-from tests.support.receiving import receiving
-from tests.support.suite import SUITE, code_of, token
+from tests.support.receiving import running_receiver
+from tests.support.suite import SUITE, status_and_code, token
 from tests.support.tunnels import proxy
 
 pytestmark = pytest.mark.slow
@@ -46,21 +46,21 @@ __all__ = ["service"]
 
 
 @pytest.fixture
-def trusted(tmp_path: Path) -> Authority:
+def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
 @asynccontextmanager
-async def posting(office: Office, trusted: Authority, group: Group) -> AsyncIterator[Owners]:
+async def posting(office: Office, trusted: Authority, group: GroupChat) -> AsyncIterator[Owners]:
     """Deliver until the block ends. All requests go to ``group``, through a proxy on this machine."""
     await office.go_to_office_hours()
     async with (
-        receiving(group, trusted.serving(group.host)) as receiver,
+        running_receiver(group, trusted.serving(group.host)) as receiver,
         proxy(int(receiver.address.rpartition(":")[2])) as (port, asked),
     ):
         sender = Sender(Resolver(), tls=trusted.trusting(), proxy=("127.0.0.1", port))
         settings = settings_of(office)
-        channel = SystemsAndGroups(
+        channel = WebhooksAndRobots(
             office.database, sender, settings.target_rules(SUITE), SUITE.public_url
         )
         running = asyncio.create_task(Deliverer(office.database, channel, settings.keyring).run())
@@ -72,7 +72,7 @@ async def posting(office: Office, trusted: Authority, group: Group) -> AsyncIter
         assert set(asked) <= {f"{group.host}:443"}
 
 
-async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
+async def add(owners: Owners, unit: str, group: GroupChat) -> dict[str, Any]:
     """Add the group's bot as an endpoint, and wait until its verification code has been posted or rejected."""
     body = {"target_url": group.url}
     made: dict[str, Any] = await owners.of(unit).post("/v1/webhook-endpoints", body, expect=201)
@@ -80,12 +80,14 @@ async def add(owners: Owners, unit: str, group: Group) -> dict[str, Any]:
     return made
 
 
-def code_in(group: Group) -> str:
+def code_in(group: GroupChat) -> str:
     """Return the verification code in the group's latest message."""
     return re.findall(r"验证码：(\d{4} \d{4})\nCode: \1\n", group.texts[-1])[0]
 
 
-async def confirm(owners: Owners, unit: str, made: dict[str, Any], group: Group) -> dict[str, Any]:
+async def confirm(
+    owners: Owners, unit: str, made: dict[str, Any], group: GroupChat
+) -> dict[str, Any]:
     """Confirm the endpoint with the verification code that was posted to the group."""
     body = {"group_code": code_in(group)}
     seen: dict[str, Any] = await owners.of(unit).post(f"{path_of(made)}/confirmation", body)
@@ -93,14 +95,16 @@ async def confirm(owners: Owners, unit: str, made: dict[str, Any], group: Group)
     return seen
 
 
-async def test_a_group_reads_only_how_a_slip_ended(office: Office, trusted: Authority) -> None:
-    unit, group = await office.member(), Group(WECOM)
-    async with posting(office, trusted, group) as owners:
+async def test_a_group_gets_only_the_last_of_repeated_withdrawals_and_retractions(
+    office: Office, trusted_ca: Authority
+) -> None:
+    unit, group = await office.member(), GroupChat(WECOM)
+    async with posting(office, trusted_ca, group) as owners:
         await confirm(owners, unit, await add(owners, unit, group), group)
         for sequence, change in enumerate(["withdrawal", "withdrawal_retraction"] * 3, 1):
-            event = announced(MemberRecordChanged, unit, changes=[change])
+            event = example_event(MemberRecordChanged, unit, changes=[change])
             made = envelope(event, id=new_id("evt"), sequence=sequence, time=office.register.now)
-            await hear(office.database, office.service.handlers, [made])
+            await consume_events(office.database, office.service.handlers, [made])
         await owners.idle()
         await owners.make_due()
         (text,) = group.texts
@@ -108,11 +112,11 @@ async def test_a_group_reads_only_how_a_slip_ended(office: Office, trusted: Auth
 
 
 @pytest.mark.parametrize("robot", ROBOTS)
-async def test_notices_arrive_in_a_group_after_its_code_was_typed(
-    office: Office, trusted: Authority, robot: str
+async def test_a_group_gets_notices_only_after_its_verification_code_is_entered(
+    office: Office, trusted_ca: Authority, robot: str
 ) -> None:
-    unit, group = await office.member(), Group(robot)
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(robot)
+    async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         assert (made["status"], made["target_url"], made["secret"]) == ("unverified", robot, "")
         await office.issue()
@@ -120,7 +124,7 @@ async def test_notices_arrive_in_a_group_after_its_code_was_typed(
         assert len(group.texts) == 1, "only the code"
         confirmation = f"{path_of(made)}/confirmation"
         refused = await owners.of(unit).ask("POST", confirmation, {"group_code": "1"})
-        assert code_of(refused) == (422, "group_code_wrong")
+        assert status_and_code(refused) == (422, "group_code_wrong")
         seen = await confirm(owners, unit, made, group)
         assert (seen["status"], seen["ownership_check"]) == ("active", None)
         circular = await office.issue()
@@ -134,10 +138,10 @@ async def test_notices_arrive_in_a_group_after_its_code_was_typed(
 
 
 async def test_a_notice_to_named_members_has_title_and_link_only(
-    office: Office, trusted: Authority
+    office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), Group(WECOM)
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(WECOM)
+    async with posting(office, trusted_ca, group) as owners:
         await confirm(owners, unit, await add(owners, unit, group), group)
         circular = await office.issue(audience=to_members(unit))
         await owners.idle()
@@ -146,11 +150,11 @@ async def test_a_notice_to_named_members_has_title_and_link_only(
         assert circular["body"]["zh"] not in text
 
 
-async def test_the_token_of_a_robot_is_in_no_answer_table_or_log(
-    office: Office, trusted: Authority, capfd: pytest.CaptureFixture[str]
+async def test_a_bot_token_appears_in_no_response_table_or_log(
+    office: Office, trusted_ca: Authority, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    unit, group = await office.member(), Group(DINGTALK)
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(DINGTALK)
+    async with posting(office, trusted_ca, group) as owners:
         api, made = owners.of(unit), await add(owners, unit, group)
         code = code_in(group)
         (check,) = await owners.log(unit, made)
@@ -168,11 +172,11 @@ async def test_the_token_of_a_robot_is_in_no_answer_table_or_log(
 
 
 @pytest.mark.parametrize("robot", ROBOTS)
-async def test_too_many_messages_are_sent_later_and_a_missing_robot_is_disabled(
-    office: Office, trusted: Authority, robot: str
+async def test_rate_limited_messages_are_retried_and_a_deleted_bot_is_disabled(
+    office: Office, trusted_ca: Authority, robot: str
 ) -> None:
-    unit, group = await office.member(), Group(robot, most=2)
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(robot, most=2)
+    async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         await confirm(owners, unit, made, group)
         for _ in range(3):
@@ -196,11 +200,11 @@ async def test_too_many_messages_are_sent_later_and_a_missing_robot_is_disabled(
         assert (await confirm(owners, unit, made, group))["status"] == "active"
 
 
-async def test_a_robot_without_the_keyword_posts_after_its_settings_were_changed(
-    office: Office, trusted: Authority
+async def test_a_bot_with_the_wrong_keyword_works_once_the_keyword_is_fixed(
+    office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), Group(FEISHU, keyword="另一个词")
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(FEISHU, keyword="另一个词")
+    async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         assert group.texts == []
         (check,) = await owners.log(unit, made)
@@ -210,11 +214,11 @@ async def test_a_robot_without_the_keyword_posts_after_its_settings_were_changed
         await confirm(owners, unit, made, group)
 
 
-async def test_notices_of_the_night_wait_for_the_morning_and_codes_do_not(
-    office: Office, trusted: Authority
+async def test_at_night_notices_are_deferred_but_verification_codes_are_not(
+    office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), Group(WECOM)
-    async with posting(office, trusted, group) as owners:
+    unit, group = await office.member(), GroupChat(WECOM)
+    async with posting(office, trusted_ca, group) as owners:
         async with office.database.begin() as tx:
             night = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
             span = night - await machine_now(tx)
@@ -230,7 +234,7 @@ async def test_notices_of_the_night_wait_for_the_morning_and_codes_do_not(
         assert len(group.texts) == 2
 
 
-async def test_the_url_of_a_robot_stays_and_is_complete(office: Office) -> None:
+async def test_a_bot_url_must_be_valid_and_cannot_be_changed(office: Office) -> None:
     """No worker runs here, so nothing is sent."""
     api = office.as_member(await office.member())
     made = await api.post("/v1/webhook-endpoints", {"target_url": FEISHU + TOKEN}, expect=201)
@@ -238,23 +242,23 @@ async def test_the_url_of_a_robot_stays_and_is_complete(office: Office) -> None:
     same = {"target_url": made["target_url"], "description": "群"}
     changed = (await api.ask("PATCH", path, same, expect=200)).json()
     assert (changed["description"], changed["status"]) == ("群", "unverified")
-    assert code_of(await api.ask("PATCH", path, other)) == (409, "not_allowed_now")
+    assert status_and_code(await api.ask("PATCH", path, other)) == (409, "not_allowed_now")
     system = await api.post("/v1/webhook-endpoints", other, expect=201)
     for url in (FEISHU, WECOM + TOKEN):
-        assert code_of(await api.ask("PATCH", path_of(system), {"target_url": url})) == (
+        assert status_and_code(await api.ask("PATCH", path_of(system), {"target_url": url})) == (
             422,
             "target_refused",
         )
     refused = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": f"{WECOM}a b{TOKEN}"})
-    assert code_of(refused) == (422, "target_refused")
+    assert status_and_code(refused) == (422, "target_refused")
     assert TOKEN not in refused.text
     await api.post(f"{path_of(system)}/confirmation", {"group_code": "12345678"}, expect=409)
 
 
-async def test_a_representative_adds_a_robot_on_the_pages(
-    office: Office, trusted: Authority
+async def test_a_representative_can_add_a_bot_in_the_portal(
+    office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), Group(WECOM)
+    unit, group = await office.member(), GroupChat(WECOM)
     api = office.app.http
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
@@ -263,7 +267,7 @@ async def test_a_representative_adds_a_robot_on_the_pages(
     cookies = {TOKEN_COOKIE: token(f"rep of {unit}"), MEMBER: unit}
     transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
     async with (
-        posting(office, trusted, group) as owners,
+        posting(office, trusted_ca, group) as owners,
         httpx.AsyncClient(transport=transport, base_url="http://x", cookies=cookies) as person,
     ):
         form = {"act": "POST webhook-endpoints", "target_url": group.url}

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from deploy.backups.archive import backup, restore
-from services.notifications.notices.domain.log_entry import hidden
+from services.notifications.notices.domain.log_entry import hashed_name
 from shared.service import Service
 from tests.integration.deploy.backups.test_backup import on_empty_databases
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.public_log import SEED, monitor, office_with_log, publish
+from tests.support.public_log import SEED, monitor, office_with_log, sign_checkpoint_now
 from tests.support.topologies import ServiceProcess
 
 pytestmark = pytest.mark.slow
@@ -30,23 +30,23 @@ SIGNING = {
 }
 
 
-async def test_each_entry_is_there_once_although_signing_processes_are_killed(
+async def test_each_entry_is_logged_once_although_signing_processes_are_killed(
     service: Service,
 ) -> None:
     """Two signing processes are killed in turn. The monitor fails if the log contradicts a state that it saw
     earlier.
     """
-    draw = random.Random(31)
+    rng = random.Random(31)
     async with office_with_log(service) as office:
         person, issued = monitor(office), list[str]()
         unit = await office.member()
-        await publish(office)
+        await sign_checkpoint_now(office)
 
         async def has_all() -> bool:
             entries = [e.decode() for e in await person.look()]
             names = [entry.split()[0] for entry in entries]
             assert len(set(names)) == len(names)
-            return {hidden(f"notice/{id}") for id in issued} <= set(names)
+            return {hashed_name(f"notice/{id}") for id in issued} <= set(names)
 
         async with (
             ServiceProcess(service, "", NO_BROKER, "--parts", "timers", settings=SIGNING) as first,
@@ -55,41 +55,41 @@ async def test_each_entry_is_there_once_although_signing_processes_are_killed(
             for process in (first, second, first):
                 for _ in range(5):
                     await office.issue()
-                    await asyncio.sleep(draw.uniform(0, 0.3))
+                    await asyncio.sleep(rng.uniform(0, 0.3))
                 await process.restart()
             issued += [item["id"] for item in await office.inbox(unit)]
             assert len(issued) == 15
             await eventually(has_all)
 
 
-async def test_a_new_key_signs_beside_the_old_one_until_that_is_removed(service: Service) -> None:
+async def test_old_and_new_keys_both_sign_until_the_old_key_is_removed(service: Service) -> None:
     for seeds in ([SEED], [OTHER_SEED, SEED], [OTHER_SEED]):
         async with office_with_log(service, *seeds) as office:
-            await publish(office)
+            await sign_checkpoint_now(office)
             for seed in seeds:
                 await monitor(office, seed=seed).look()
             known = {key["verifier"] for key in (await office.public.get("/v1/log"))["keys"]}
     assert known == {monitor(office, seed=seed).verifier for seed in (SEED, OTHER_SEED)}
 
 
-async def test_a_restored_log_goes_on_openly(
+async def test_a_restored_log_starts_a_new_series_that_refers_to_the_old_one(
     service: Service, postgres: TestPostgres, tmp_path: Path
 ) -> None:
     """Entries logged after the backup are lost. The first entry of the new series refers to the restored checkpoint."""
     async with office_with_log(service) as office:
         await office.member()
         await office.issue()
-        await publish(office)
+        await sign_checkpoint_now(office)
         saved = await monitor(office).look()
         signed = (await office.public.ask("GET", "/v1/log/1/checkpoint", expect=200)).content
         await backup(tmp_path / "saved.zip", [service])
         await office.issue()
-        await publish(office)
+        await sign_checkpoint_now(office)
     (moved,) = on_empty_databases(postgres, [service])
     await asyncio.to_thread(restore, tmp_path / "saved.zip", [moved])
     async with office_with_log(moved) as office:
         await office.public.ask("GET", "/v1/log/1/checkpoint", expect=404)
-        await publish(office)
+        await sign_checkpoint_now(office)
         log = await office.public.get("/v1/log")
         assert log["url"].endswith("/v1/log/2")
         entries = await monitor(office, series=2).look()

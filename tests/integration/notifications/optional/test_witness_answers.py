@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from services.notifications.optional.public_log.outbound import WitnessAnswer, send_checkpoint
+from services.notifications.optional.public_log.outbound import WitnessResponse, send_checkpoint
 
 CONFLICT = (Path(__file__).parents[3] / "data/ordinary/witness-409.http").read_bytes()
 SIGNED = b"HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=latin-1\r\n\r\n" + "— w\n".encode()
@@ -14,14 +14,14 @@ SIGNED = b"HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=latin-1\r\n\r\n"
 @pytest.mark.parametrize(
     ("sent", "read"),
     [
-        (CONFLICT, WitnessAnswer(409, size=17)),
-        (CONFLICT.replace(b"text/x.tlog", b"Text/X.Tlog"), WitnessAnswer(409, size=17)),
-        (CONFLICT.replace(b"x.tlog.size", b"plain"), WitnessAnswer(409)),
-        (CONFLICT.replace(b"17", b"-1"), WitnessAnswer(409)),
-        (SIGNED, WitnessAnswer(200, "— w\n")),
+        (CONFLICT, WitnessResponse(409, size=17)),
+        (CONFLICT.replace(b"text/x.tlog", b"Text/X.Tlog"), WitnessResponse(409, size=17)),
+        (CONFLICT.replace(b"x.tlog.size", b"plain"), WitnessResponse(409)),
+        (CONFLICT.replace(b"17", b"-1"), WitnessResponse(409)),
+        (SIGNED, WitnessResponse(200, "— w\n")),
     ],
 )
-async def test_the_answer_of_a_witness_is_understood(sent: bytes, read: WitnessAnswer) -> None:
+async def test_witness_response_is_parsed(sent: bytes, read: WitnessResponse) -> None:
     async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"old 0\n")
         writer.write(sent)

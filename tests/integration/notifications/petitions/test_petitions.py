@@ -8,7 +8,7 @@ from shared.contracts.membership import Ending
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.parts import hear
+from tests.support.parts import consume_events
 
 
 async def submit(office: Office, unit: str, title: str) -> None:
@@ -28,7 +28,7 @@ async def merge(office: Office, unit: str, successor: str) -> None:
     ended = envelope(
         office.register.changes[-1], id=new_id("evt"), sequence=1, time=office.register.now
     )
-    await hear(office.database, office.service.handlers, [ended])
+    await consume_events(office.database, office.service.handlers, [ended])
 
 
 async def test_petitions_are_forwarded_together_and_answered(office: Office) -> None:
@@ -73,7 +73,7 @@ async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(offi
     assert await titles_for(office, third) == ["乙"]
 
 
-async def test_a_successor_does_not_read_what_a_unit_submits_after_its_return(
+async def test_successor_cannot_read_petitions_submitted_after_the_unit_rejoins(
     office: Office,
 ) -> None:
     unit, successor = [await office.member() for _ in range(2)]
@@ -85,7 +85,7 @@ async def test_a_successor_does_not_read_what_a_unit_submits_after_its_return(
     assert await titles_for(office, successor) == ["合并前"]
 
 
-async def test_an_upgrade_finds_the_mergers_from_before(office: Office) -> None:
+async def test_migration_backfills_earlier_mergers(office: Office) -> None:
     unit, successor = [await office.member() for _ in range(2)]
     await submit(office, unit, "甲")
     await merge(office, unit, successor)

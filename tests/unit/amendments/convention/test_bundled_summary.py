@@ -4,7 +4,7 @@ import re
 from difflib import SequenceMatcher
 
 from services.amendments.convention.domain.headings import ProvisionKind
-from services.amendments.convention.domain.provision import LANGUAGES, is_wording
+from services.amendments.convention.domain.provision import LANGUAGES, is_valid_wording
 from services.amendments.convention.store import bundled_summary
 from services.amendments.text_import.domain.text import read_published_text
 from tests.support.data import real_convention
@@ -20,7 +20,7 @@ def test_the_summary_has_every_article_in_both_languages() -> None:
     assert [p.id for p in text.of_kind(ProvisionKind.ARTICLE)] == [f"art_{n}" for n in range(1, 32)]
     assert [len(text.children(f"ch_{n}")) for n in range(1, 5)] == [5, 13, 7, 6]
     for provision in text.provisions:
-        assert all(is_wording(str(provision.texts[language])) for language in LANGUAGES)
+        assert all(is_valid_wording(str(provision.texts[language])) for language in LANGUAGES)
         assert re.search("[一-鿿]", str(provision.texts["zh"]))
 
 

@@ -54,7 +54,7 @@ def test_annexes_come_last_and_their_numbers_can_have_gaps() -> None:
     assert ids_after(*changes)[-4:] == ["art_5", "anx_1", "anx_2", "anx_2_1"]
 
 
-def test_an_insertion_gets_the_next_number_if_another_one_has_taken_its_own() -> None:
+def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
     taken = ("ch_3", "art_1-1", "art_2_4", "art_5")
     base = replace(
         BASE,

@@ -1,6 +1,6 @@
 """Excerpts of the old and new wording in the notice about a new convention version."""
 
-from services.amendments.convention.domain.excerpts import MOST_CHARACTERS, Excerpt, excerpt
+from services.amendments.convention.domain.excerpts import MAX_EXCERPT_LENGTH, Excerpt, excerpt
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import Provision
 
@@ -14,7 +14,7 @@ def test_the_excerpt_of_a_long_article_shows_the_difference() -> None:
     found = excerpt(old, new, "zh")
     for words, days in ((found.before, "十日"), (found.after, "五日")):
         assert words is not None
-        assert (words[0], words[-1], len(words)) == ("…", "…", MOST_CHARACTERS + 2)
+        assert (words[0], words[-1], len(words)) == ("…", "…", MAX_EXCERPT_LENGTH + 2)
         assert f"文 {days}字" in words
 
 

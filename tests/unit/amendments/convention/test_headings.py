@@ -8,9 +8,9 @@ from services.amendments.convention.domain.headings import (
     REFERENCE_HEADINGS,
     Number,
     ProvisionKind,
-    written,
+    format_heading,
 )
-from services.amendments.convention.domain.labels import labels_of
+from services.amendments.convention.domain.labels import parse_labels
 
 OTHERS = (
     "第{一}节",
@@ -28,21 +28,21 @@ PATTERNS = [*(p for of in REFERENCE_HEADINGS.values() for p in of.values()), *OT
 
 def read(line: str, *patterns: str) -> list[tuple[Number, str]]:
     """Return each possible parse of a line as (number, remaining text)."""
-    return [(label.number, label.rest) for label in labels_of(line, patterns)]
+    return [(label.number, label.rest) for label in parse_labels(line, patterns)]
 
 
 @given(st.sampled_from(PATTERNS), st.integers(1, 999), st.integers(0, 99))
 def test_every_written_heading_is_recognised(pattern: str, whole: int, inserted: int) -> None:
     number = Number(whole, inserted)
-    assert (number, "内容") in read(f"{written(pattern, number)} 内容", pattern)
+    assert (number, "内容") in read(f"{format_heading(pattern, number)} 内容", pattern)
 
 
 def test_the_heading_of_an_inserted_provision_contains_the_preceding_number() -> None:
     zh, en = (REFERENCE_HEADINGS[language] for language in ("zh", "en"))
     number = Number.parse("9-1")
-    assert written(zh[ProvisionKind.ARTICLE], number) == "第九条之一"
-    assert written(zh[ProvisionKind.ITEM], number) == "（九之一）"
-    assert written(en[ProvisionKind.ARTICLE], number) == "Article 9-1"
+    assert format_heading(zh[ProvisionKind.ARTICLE], number) == "第九条之一"
+    assert format_heading(zh[ProvisionKind.ITEM], number) == "（九之一）"
+    assert format_heading(en[ProvisionKind.ARTICLE], number) == "Article 9-1"
 
 
 @pytest.mark.parametrize("line", ["(二)诚信", "（二） 诚信", "（二）诚信"])

@@ -7,13 +7,13 @@ import pytest
 
 from services.amendments.convention.domain.changes import ReplaceProvision, apply
 from services.amendments.convention.domain.house_rules import (
-    RULE_OF_TWO,
+    TWO_PERSON_RULE,
     changes_between,
     changes_of_import,
-    first_day,
-    with_rule_of_two,
+    earliest_effective_date,
+    with_two_person_approval,
 )
-from services.amendments.convention.domain.rules import SetRule, rulebook_with
+from services.amendments.convention.domain.rules import SetRule, apply_rule_changes
 from services.amendments.convention.domain.version import Version
 from shared.kernel.pending import Change
 from shared.kernel.ratio import Ratio
@@ -31,8 +31,8 @@ def changed(rulebook: Rulebook, key: str, value: Ratio | Term) -> Rulebook:
     return Rulebook(rulebook.version + 1, tuple(entries.values()), rulebook.sectors)
 
 
-TWO = changed(REFERENCE_RULEBOOK, RULE_OF_TWO, Ratio(2, 2))
-ONE = changed(TWO, RULE_OF_TWO, Ratio(1, 2))
+TWO = changed(REFERENCE_RULEBOOK, TWO_PERSON_RULE, Ratio(2, 2))
+ONE = changed(TWO, TWO_PERSON_RULE, Ratio(1, 2))
 
 
 @pytest.mark.parametrize(
@@ -45,32 +45,34 @@ ONE = changed(TWO, RULE_OF_TWO, Ratio(1, 2))
         ("annex.adoption", Ratio(1, 2, inclusive=False), Text("超过1/2", "more than 1/2")),
     ],
 )
-def test_only_the_changed_rule_is_shown_and_in_words(
+def test_only_the_changed_rule_is_listed_with_a_readable_value(
     key: str, value: Ratio | Term, shown: Text
 ) -> None:
     (change,) = changes_between(TWO, changed(TWO, key, value))
     assert (change.name, change.new) == (key, shown)
 
 
-def test_the_rule_of_two_is_shown_as_yes_or_no() -> None:
-    assert changes_between(TWO, ONE) == (Change(RULE_OF_TWO, Text("是", "yes"), Text("否", "no")),)
+def test_two_person_approval_is_shown_as_yes_or_no() -> None:
+    assert changes_between(TWO, ONE) == (
+        Change(TWO_PERSON_RULE, Text("是", "yes"), Text("否", "no")),
+    )
 
 
-def test_only_the_end_of_the_rule_of_two_waits_ten_days() -> None:
-    assert first_day(TWO, ONE, TODAY) == date(2026, 3, 20)
+def test_only_disabling_two_person_approval_is_delayed_by_ten_days() -> None:
+    assert earliest_effective_date(TWO, ONE, TODAY) == date(2026, 3, 20)
     for before, after in ((ONE, TWO), (ONE, ONE), (TWO, changed(TWO, TERM, Term(months=2)))):
-        assert first_day(before, after, TODAY) == TODAY
+        assert earliest_effective_date(before, after, TODAY) == TODAY
 
 
-def test_keeping_the_rule_of_two_leaves_all_else_as_it_is() -> None:
+def test_restoring_two_person_approval_changes_no_other_rule() -> None:
     rulebook = changed(ONE, TERM, Term(months=2))
-    kept = with_rule_of_two(rulebook)
+    kept = with_two_person_approval(rulebook)
     assert kept.has_four_eyes
     assert (kept.version, kept.sectors) == (rulebook.version, rulebook.sectors)
-    assert [change.name for change in changes_between(rulebook, kept)] == [RULE_OF_TWO]
+    assert [change.name for change in changes_between(rulebook, kept)] == [TWO_PERSON_RULE]
 
 
-def test_an_import_shows_that_the_words_differ_and_the_sectors_if_they_do() -> None:
+def test_import_preview_lists_changed_wording_and_sectors() -> None:
     old = Version(number=1, rulebook_version=1, text=a_text(), valid_on=TODAY, in_force_on=TODAY)
     new = replace(old, text=apply(old.text, [ReplaceProvision("art_3", wording("新。"))]))
     articles, words, reworded = changes_of_import(old, new, TWO, TWO)
@@ -82,10 +84,10 @@ def test_an_import_shows_that_the_words_differ_and_the_sectors_if_they_do() -> N
     assert (articles.old, words.old, sectors.new) == (None, None, Text("游戏", "Games"))
 
 
-def test_a_term_for_keeping_is_not_set_until_the_office_sets_it_and_can_be_lifted() -> None:
+def test_retention_period_is_unset_by_default_and_can_be_set_and_cleared() -> None:
     key = "keeping.contacts"
-    is_set = rulebook_with(REFERENCE_RULEBOOK, [SetRule(key, Term(months=24))], {"house"})
-    lifted = rulebook_with(is_set, [SetRule(key, Term())], {"house"})
+    is_set = apply_rule_changes(REFERENCE_RULEBOOK, [SetRule(key, Term(months=24))], {"house"})
+    lifted = apply_rule_changes(is_set, [SetRule(key, Term())], {"house"})
     terms = [one.retention_term(key) for one in (REFERENCE_RULEBOOK, is_set, lifted)]
     assert terms == [None, Term(months=24), None]
     assert changes_between(is_set, lifted) == (

@@ -5,7 +5,11 @@ from dataclasses import replace
 import pytest
 
 from services.amendments.convention.domain.headings import ProvisionKind
-from services.amendments.convention.domain.provision import Place, citation, is_wording
+from services.amendments.convention.domain.provision import (
+    ParsedProvisionId,
+    citation,
+    is_valid_wording,
+)
 from services.amendments.convention.errors import ProvisionUnknown
 from tests.unit.amendments.texts import a_text, wording
 
@@ -23,7 +27,7 @@ from tests.unit.amendments.texts import a_text, wording
     ],
 )
 def test_a_provision_id_can_be_parsed_and_cited(provision_id: str, cited: str) -> None:
-    assert Place.of(provision_id).id == provision_id
+    assert ParsedProvisionId.of(provision_id).id == provision_id
     assert citation(provision_id) == cited
 
 
@@ -32,7 +36,7 @@ def test_a_provision_id_can_be_parsed_and_cited(provision_id: str, cited: str) -
 )
 def test_malformed_ids_are_unknown(wrong: str) -> None:
     with pytest.raises(ProvisionUnknown):
-        Place.of(wrong)
+        ParsedProvisionId.of(wrong)
 
 
 def test_the_digest_covers_the_chinese_text_but_not_the_translation() -> None:
@@ -50,7 +54,7 @@ def test_the_digest_covers_the_chinese_text_but_not_the_translation() -> None:
     ["", " 一", "一\n\n二", "一\n 二", "一\n", "一\0", "一\u200b二", "\ue000", "一" * 20_001],
 )
 def test_the_text_of_a_provision_must_be_paragraphs_of_visible_characters(wrong: str) -> None:
-    assert is_wording("一 two 😀")
-    assert is_wording("第一款。\n第二款。")
-    assert not is_wording("总则\n附则", ProvisionKind.CHAPTER)
-    assert not is_wording(wrong)
+    assert is_valid_wording("一 two 😀")
+    assert is_valid_wording("第一款。\n第二款。")
+    assert not is_valid_wording("总则\n附则", ProvisionKind.CHAPTER)
+    assert not is_valid_wording(wrong)

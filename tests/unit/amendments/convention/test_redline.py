@@ -11,7 +11,7 @@ from services.amendments.convention.domain.changes import (
     ReplaceProvision,
     apply,
 )
-from services.amendments.convention.domain.redline import Opcode, between, redline, tokens
+from services.amendments.convention.domain.redline import Opcode, diff_texts, redline, tokens
 from tests.unit.amendments.texts import a_text, wording
 
 words = st.text("三分之二以上或和 ，abc-'9é.  \u3000", max_size=40) | st.text(max_size=20)
@@ -28,8 +28,8 @@ def marked(opcodes: list[Opcode]) -> str:
 
 
 @given(words, words)
-def test_the_steps_contain_the_complete_old_and_new_text(old: str, new: str) -> None:
-    opcodes = between(old, new)
+def test_diff_opcodes_contain_the_complete_old_and_new_text(old: str, new: str) -> None:
+    opcodes = diff_texts(old, new)
     assert "".join(o.old_text for o in opcodes) == old
     assert "".join(o.new_text for o in opcodes) == new
     assert not any(a.is_change and b.is_change for a, b in pairwise(opcodes))
@@ -38,11 +38,13 @@ def test_the_steps_contain_the_complete_old_and_new_text(old: str, new: str) -> 
 def test_chinese_is_compared_by_character_and_english_by_word() -> None:
     assert tokens("经2/3以上的Internet行业") == [*"经2/3以上的", "Internet", "行", "业"]
     assert (
-        marked(between("经三分之二以上全体成员同意。", "经四分之三以上全体单位同意。"))
+        marked(diff_texts("经三分之二以上全体成员同意。", "经四分之三以上全体单位同意。"))
         == "经[-三分之二-]{+四分之三+}以上全体[-成员-]{+单位+}同意。"
     )
     assert (
-        marked(between("where more than two thirds agree", "where at least three quarters agree"))
+        marked(
+            diff_texts("where more than two thirds agree", "where at least three quarters agree")
+        )
         == "where [-more than two thirds-]{+at least three quarters+} agree"
     )
 
@@ -70,4 +72,4 @@ def test_the_redline_shows_how_each_provision_differs() -> None:
 def test_long_repetitive_texts_are_compared_quickly() -> None:
     """Redlines are public, so a slow comparison could be used to overload the service."""
     old, new = "始" + "的" * 19_000 + "末", "始" + "的" * 9_000 + "一" + "的" * 9_000 + "末"
-    assert [o.kind for o in between(old, new)] == ["equal", "replace", "equal"]
+    assert [o.kind for o in diff_texts(old, new)] == ["equal", "replace", "equal"]

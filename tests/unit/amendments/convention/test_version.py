@@ -13,7 +13,7 @@ from services.amendments.convention.domain.version import (
     check_import_dates,
     check_in_force_on,
     history,
-    law_on,
+    version_in_force_on,
 )
 from services.amendments.convention.errors import (
     BackDated,
@@ -28,14 +28,14 @@ FIRST, TODAY = date(2002, 3, 26), date(2026, 3, 10)
 ONE = Version(number=1, rulebook_version=1, text=a_text(), valid_on=FIRST, in_force_on=FIRST)
 
 
-def test_the_version_in_force_is_the_last_one_whose_day_has_come() -> None:
+def test_version_in_force_is_the_latest_one_that_has_taken_effect() -> None:
     later = replace(ONE, number=2, in_force_on=TODAY + timedelta(days=10))
     waiting = replace(ONE, number=3, in_force_on=None)
     versions = [ONE, later, waiting]
-    assert law_on(versions, TODAY + timedelta(days=9)).number == 1
-    assert law_on(versions, TODAY + timedelta(days=10)).number == 2
+    assert version_in_force_on(versions, TODAY + timedelta(days=9)).number == 1
+    assert version_in_force_on(versions, TODAY + timedelta(days=10)).number == 2
     with pytest.raises(NotYetInForce):
-        law_on(versions, FIRST - timedelta(days=1))
+        version_in_force_on(versions, FIRST - timedelta(days=1))
 
 
 def test_a_version_comes_into_force_between_the_earliest_and_the_latest_day() -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from services.amendments.convention.domain.changes import Base, Draft, InsertProvision
-from services.amendments.drafts.domain import ProposalDraft, fitted
+from services.amendments.drafts.domain import ProposalDraft, normalize_draft
 from services.amendments.proposals.errors import BaseOutdated
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -36,11 +36,11 @@ def test_a_draft_belongs_to_its_unit_or_to_the_secretary_who_wrote_it(
     assert ("submission" in draft.open_to(actor, is_outdated=False)) == is_author
 
 
-def test_a_draft_loses_its_empty_lines_and_gets_a_free_number() -> None:
-    (change,) = fitted(ANNEX, 2, BASE, ["anx_1"]).changes
+def test_draft_is_stripped_of_blank_lines_and_gets_an_unused_number() -> None:
+    (change,) = normalize_draft(ANNEX, 2, BASE, ["anx_1"]).changes
     assert change == InsertProvision("anx_2", wording("附件\n第一款。"))
 
 
 def test_a_draft_is_based_on_the_latest_version() -> None:
     with pytest.raises(BaseOutdated):
-        fitted(ANNEX, 1, BASE, [])
+        normalize_draft(ANNEX, 1, BASE, [])

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from stdnum.cn import uscc
 
-from services.amendments.founding.domain.founding import Founding, InitiatingUnit, begin
+from services.amendments.founding.domain.founding import Founding, InitiatingUnit, create_founding
 from services.amendments.founding.domain.lifecycle import FoundingStatus
 from services.amendments.founding.errors import SignedAlready, UnitNotAcceptable, UnitsNotDistinct
 from shared.kernel.actor import Subject
@@ -48,7 +48,7 @@ def an_identifier(place: int) -> str:
 
 
 def a_founding(count: int = 2) -> Founding:
-    return begin("d" * 64, [a_unit(n) for n in range(count)], NOW)
+    return create_founding("d" * 64, [a_unit(n) for n in range(count)], NOW)
 
 
 def sign(founding: Founding, name: str, days: int = 0) -> bool:
@@ -70,7 +70,7 @@ def test_the_last_signature_makes_the_convention_valid(order: list[int]) -> None
 
 
 def test_a_unit_signs_once_by_its_legal_or_entrusted_representative() -> None:
-    founding = begin("d" * 64, [a_unit(1, person("entrusted")), a_unit(2)], NOW)
+    founding = create_founding("d" * 64, [a_unit(1, person("entrusted")), a_unit(2)], NOW)
     assert not sign(founding, "entrusted")
     with pytest.raises(SignedAlready):
         sign(founding, "legal 1")
@@ -84,15 +84,15 @@ def test_a_unit_signs_once_by_its_legal_or_entrusted_representative() -> None:
 
 
 def test_one_person_can_sign_for_several_units() -> None:
-    founding = begin("d" * 64, [a_unit(1, person("x")), a_unit(2, person("x"))], NOW)
+    founding = create_founding("d" * 64, [a_unit(1, person("x")), a_unit(2, person("x"))], NOW)
     assert sign(founding, "x")
 
 
 def test_a_founding_needs_at_least_one_unit_and_different_units() -> None:
     with pytest.raises(UnitsNotDistinct):
-        begin("d" * 64, [], NOW)
+        create_founding("d" * 64, [], NOW)
     with pytest.raises(UnitsNotDistinct) as refusal:
-        begin("d" * 64, [a_unit(1), a_unit(2), a_unit(1)], NOW)
+        create_founding("d" * 64, [a_unit(1), a_unit(2), a_unit(1)], NOW)
     assert [error["pointer"] for error in refusal.value.errors] == ["/units/2/identifier"]
 
 
@@ -129,7 +129,7 @@ def test_units_with_wrong_identifiers_or_names_are_refused() -> None:
         a_unit(5, name="甲\u0331\u0332\u0333\u0334"),
     ]
     with pytest.raises(UnitNotAcceptable) as refusal:
-        begin("d" * 64, wrong, NOW)
+        create_founding("d" * 64, wrong, NOW)
     assert [error["pointer"] for error in refusal.value.errors] == [
         "/units/0/identifier",
         "/units/2/identifier",

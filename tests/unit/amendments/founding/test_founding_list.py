@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from services.amendments.founding.domain.founding import Founding, begin
+from services.amendments.founding.domain.founding import Founding, create_founding
 from services.amendments.founding.domain.founding_emails import (
     emails_about_list,
     emails_about_text,
 )
-from services.amendments.founding.domain.founding_list import listed_units
+from services.amendments.founding.domain.founding_list import parse_initiating_units
 from services.amendments.founding.errors import ListNotAcceptable, SectorGone
 from shared.kernel.actor import Issuer
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
@@ -24,19 +24,21 @@ def row(n: int, sector: str = "种植", signs_in: str = "", note: str = "") -> s
     return f"第{n}公司\t{an_identifier(n)}\t{sector}\t张磊\tU{n}@tea.example\t{signs_in}\t{note}"
 
 
-def named(*rows: str) -> Founding:
-    return begin("d" * 64, listed_units("\n".join([HEADER, *rows]), SECTORS, BY_MAIL), NOW)
+def founding_from_rows(*rows: str) -> Founding:
+    return create_founding(
+        "d" * 64, parse_initiating_units("\n".join([HEADER, *rows]), SECTORS, BY_MAIL), NOW
+    )
 
 
-def told(earlier: Founding, *rows: str) -> set[tuple[str, str]]:
-    later = named(*rows)
+def emails_after_replacing(earlier: Founding, *rows: str) -> set[tuple[str, str]]:
+    later = founding_from_rows(*rows)
     later.replace_earlier(earlier)
     emails = emails_about_list(earlier.units, later)
     return {(one.address.partition("@")[0], one.reason) for one in emails}
 
 
 @pytest.mark.parametrize("between", ["\t", ","])
-def test_a_list_is_read_as_people_copy_it(between: str) -> None:
+def test_pasted_list_is_parsed_with_tabs_or_commas(between: str) -> None:
     lines = [
         "发起单位名单",
         HEADER,
@@ -44,7 +46,7 @@ def test_a_list_is_read_as_people_copy_it(between: str) -> None:
         "\t\t",
         row(2).rstrip(),
     ]
-    one, two = listed_units("\r\n".join(lines).replace("\t", between), SECTORS, BY_MAIL)
+    one, two = parse_initiating_units("\r\n".join(lines).replace("\t", between), SECTORS, BY_MAIL)
     assert (one.sectors, two.legal_representative.sub) == (["growing", "trade"], "u2@tea.example")
 
 
@@ -69,43 +71,61 @@ def test_a_list_is_read_as_people_copy_it(between: str) -> None:
         ),
     ],
 )
-def test_each_mistake_is_named_with_its_place(lines: list[str], mistakes: list[str]) -> None:
+def test_each_error_is_reported_with_its_line_and_column(
+    lines: list[str], mistakes: list[str]
+) -> None:
     with pytest.raises(ListNotAcceptable) as refusal:
-        listed_units("\n".join(lines), SECTORS, BY_MAIL)
+        parse_initiating_units("\n".join(lines), SECTORS, BY_MAIL)
     assert [" ".join(map(str, one.values())) for one in refusal.value.errors] == mistakes
 
 
-def test_a_name_on_two_lines_is_one_name() -> None:
-    (unit,) = named(row(1).replace("第1公司", '"示例\n公司"')).units
+def test_line_break_in_a_unit_name_is_removed() -> None:
+    (unit,) = founding_from_rows(row(1).replace("第1公司", '"示例\n公司"')).units
     assert unit.particulars["legal_name_zh"] == "示例公司"
 
 
-def test_a_list_is_refused_where_its_signatories_could_not_sign_in() -> None:
+def test_list_is_rejected_if_email_sign_in_is_unavailable() -> None:
     with pytest.raises(ListNotAcceptable) as refusal:
-        listed_units(f"{HEADER}\n{row(1)}", SECTORS, replace(BY_MAIL, names_addresses=False))
+        parse_initiating_units(
+            f"{HEADER}\n{row(1)}", SECTORS, replace(BY_MAIL, names_addresses=False)
+        )
     assert refusal.value.errors == [{"code": "no_sign_in_by_mail"}]
 
 
-def test_nobody_loses_a_place_or_a_fellow_founder_unnoticed() -> None:
-    first = named(row(1), row(2), row(3))
+def test_signatories_are_notified_when_founding_list_changes() -> None:
+    first = founding_from_rows(row(1), row(2), row(3))
     sign(first, "u1@tea.example")
-    assert told(first, row(3), row(2), row(1)) == {("u2", "asked"), ("u3", "asked")}
-    assert told(first, row(1), row(2)) == {("u1", "list_changed"), ("u3", "dropped")}
-    assert told(first, *map(row, (1, 2, 3, 4))) == {("u1", "list_changed"), ("u4", "asked")}
-    assert told(first, row(1, "贸易"), row(2), row(3)) == {("u1", "entry_changed")}
+    assert emails_after_replacing(first, row(3), row(2), row(1)) == {
+        ("u2", "asked"),
+        ("u3", "asked"),
+    }
+    assert emails_after_replacing(first, row(1), row(2)) == {
+        ("u1", "list_changed"),
+        ("u3", "dropped"),
+    }
+    assert emails_after_replacing(first, *map(row, (1, 2, 3, 4))) == {
+        ("u1", "list_changed"),
+        ("u4", "asked"),
+    }
+    assert emails_after_replacing(first, row(1, "贸易"), row(2), row(3)) == {
+        ("u1", "entry_changed")
+    }
     taken_over = row(1, signs_in="friend@tea.example")
-    assert told(first, taken_over, row(2), row(3)) == {("u1", "dropped"), ("friend", "asked")}
+    assert emails_after_replacing(first, taken_over, row(2), row(3)) == {
+        ("u1", "dropped"),
+        ("friend", "asked"),
+    }
 
 
 @pytest.mark.parametrize("takes_over", [False, True])
-def test_a_signature_does_not_count_for_a_list_that_is_exchanged_step_by_step(
+def test_signature_is_voided_when_the_list_is_replaced_gradually(
     takes_over: bool,
 ) -> None:
-    founding, reasons = named(*map(row, range(6))), []
+    founding, reasons = founding_from_rows(*map(row, range(6))), []
     sign(founding, "u0@tea.example")
     for kept in (5, 4, 3):
         friends = [row(n, signs_in="friend@tea.example") for n in range(kept, 6) if takes_over]
-        earlier, founding = founding, named(*map(row, range(kept)), *friends)
+        earlier, founding = founding, founding_from_rows(*map(row, range(kept)), *friends)
         founding.replace_earlier(earlier)
         emails = emails_about_list(earlier.units, founding)
         reasons += [one.reason for one in emails if one.address == "u0@tea.example"]
@@ -113,11 +133,11 @@ def test_a_signature_does_not_count_for_a_list_that_is_exchanged_step_by_step(
     assert founding.unsigned == founding.units
 
 
-def test_a_unit_whose_sector_is_gone_signs_only_when_it_is_named_again() -> None:
-    founding = named(row(1), row(2, "贸易"))
+def test_unit_whose_sector_was_removed_cannot_sign_until_it_is_listed_again() -> None:
+    founding = founding_from_rows(row(1), row(2, "贸易"))
     rulebook = Rulebook(2, tuple(REFERENCE_RULEBOOK.entries.values()), SECTORS[:1])
     founding.change_text("e" * 64, rulebook, NOW)
     assert [one.address for one in emails_about_text(founding)] == ["u1@tea.example"]
     with pytest.raises(SectorGone):
         sign(founding, "u2@tea.example")
-    assert told(founding, row(1), row(2)) == {("u2", "asked")}
+    assert emails_after_replacing(founding, row(1), row(2)) == {("u2", "asked")}

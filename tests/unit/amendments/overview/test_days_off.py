@@ -5,16 +5,16 @@ from datetime import date
 import pytest
 
 from services.amendments.overview.domain import (
-    is_known,
+    apply_day_entries,
+    format_date_ranges,
+    holidays_and_working_weekends,
+    is_year_known,
     missing_year,
-    read_days,
-    unusual_days,
-    with_days,
-    written,
+    parse_days,
 )
 from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import NONE_ENTERED, EnteredDays, Term
+from shared.kernel.terms import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
 
 NOTICE = """一、元旦：2039年12月31日（周六）至2040年1月2日（周一）放假，共3天。
 二、春节：2月11日（农历除夕、周六）至19日（农历正月初八、周日）放假调休，共9天。2月5日（周日）、2月25日（周六）上班。
@@ -26,29 +26,34 @@ FRIDAY, SATURDAY, SUNDAY, MONDAY = (date(2039, 12, day) for day in range(9, 13))
 
 
 def read(text: str) -> list[tuple[date, bool]]:
-    return list(read_days(text, 2040, are_off=True, pointer="/days_off"))
+    return list(parse_days(text, 2040, are_off=True, pointer="/days_off"))
 
 
-def observing(days: EnteredDays) -> Rulebook:
+def rulebook_with_holidays(days: CalendarOverrides) -> Rulebook:
     switch = Entry("holidays.CN", Term(days=1), "22", "house")
     return Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), switch), (), days)
 
 
-def test_the_notice_of_the_state_council_makes_a_year_known() -> None:
-    days = with_days(NONE_ENTERED, read(NOTICE), TODAY)
-    assert written(days.off).en == (
+def test_state_council_notice_provides_the_holidays_of_a_year() -> None:
+    days = apply_day_entries(NO_CALENDAR_OVERRIDES, read(NOTICE), TODAY)
+    assert format_date_ranges(days.off).en == (
         "2039-12-31 to 2040-01-02, 2040-02-11 to 2040-02-19, "
         "2040-05-01 to 2040-05-05, 2040-09-30 to 2040-10-07"
     )
-    assert written(days.working).zh == "2040年2月5日、2040年2月25日、2040年4月29日"
-    assert (date(2040, 2, 25), date(2040, 2, 25), False) in unusual_days(2040, days)
-    assert (missing_year(TODAY, NONE_ENTERED), is_known(2040, days)) == (2040, True)
+    assert format_date_ranges(days.working).zh == "2040年2月5日、2040年2月25日、2040年4月29日"
+    assert (date(2040, 2, 25), date(2040, 2, 25), False) in holidays_and_working_weekends(
+        2040, days
+    )
+    assert (missing_year(TODAY, NO_CALENDAR_OVERRIDES), is_year_known(2040, days)) == (2040, True)
 
 
-def test_next_year_is_missed_from_december_on_and_one_holiday_does_not_make_it_known() -> None:
-    assert missing_year(date(2025, 12, 1), NONE_ENTERED) is None
-    assert missing_year(date(2039, 11, 30), NONE_ENTERED) == 2039
-    assert missing_year(TODAY, with_days(NONE_ENTERED, read("1月1日至3日"), TODAY)) == 2040
+def test_next_year_is_reported_missing_from_december_even_with_one_holiday() -> None:
+    assert missing_year(date(2025, 12, 1), NO_CALENDAR_OVERRIDES) is None
+    assert missing_year(date(2039, 11, 30), NO_CALENDAR_OVERRIDES) == 2039
+    assert (
+        missing_year(TODAY, apply_day_entries(NO_CALENDAR_OVERRIDES, read("1月1日至3日"), TODAY))
+        == 2040
+    )
 
 
 @pytest.mark.parametrize(
@@ -67,7 +72,7 @@ def test_next_year_is_missed_from_december_on_and_one_holiday_does_not_make_it_k
         "1. 国庆节：10月1日\n2、放假：10月2日至3日",
     ],
 )
-def test_days_are_read_in_the_usual_spellings(text: str) -> None:
+def test_dates_are_parsed_in_common_formats(text: str) -> None:
     assert read(text) == [(date(2040, 10, day), True) for day in (1, 2, 3)]
 
 
@@ -84,35 +89,35 @@ def test_days_are_read_in_the_usual_spellings(text: str) -> None:
         "204010011",
     ],
 )
-def test_a_line_that_cannot_be_read_is_named(line: str) -> None:
+def test_unparsable_line_is_reported_with_its_number(line: str) -> None:
     with pytest.raises(DaysUnreadable) as refused:
         read(f"5月1日\n{line}")
     assert refused.value.facts == {"line": 2}
 
 
-def test_past_far_and_contradictory_days_are_refused() -> None:
+def test_past_distant_and_conflicting_dates_are_rejected() -> None:
     with pytest.raises(DayIsOver):
-        with_days(NONE_ENTERED, [(FRIDAY, True)], SATURDAY)
+        apply_day_entries(NO_CALENDAR_OVERRIDES, [(FRIDAY, True)], SATURDAY)
     with pytest.raises(DayIsOver):
-        with_days(EnteredDays(frozenset({FRIDAY})), [(FRIDAY, None)], SATURDAY)
+        apply_day_entries(CalendarOverrides(frozenset({FRIDAY})), [(FRIDAY, None)], SATURDAY)
     with pytest.raises(DayTooFar):
-        with_days(NONE_ENTERED, [(date(2041, 5, 1), True)], TODAY)
+        apply_day_entries(NO_CALENDAR_OVERRIDES, [(date(2041, 5, 1), True)], TODAY)
     with pytest.raises(DaySaidTwice):
-        with_days(NONE_ENTERED, [(FRIDAY, True), (FRIDAY, False)], TODAY)
-    assert with_days(NONE_ENTERED, [(SATURDAY, True)], MONDAY).off == {SATURDAY}
+        apply_day_entries(NO_CALENDAR_OVERRIDES, [(FRIDAY, True), (FRIDAY, False)], TODAY)
+    assert apply_day_entries(NO_CALENDAR_OVERRIDES, [(SATURDAY, True)], MONDAY).off == {SATURDAY}
 
 
-def test_a_last_day_moves_to_the_next_working_day_which_can_be_a_sunday() -> None:
-    days = with_days(NONE_ENTERED, [(FRIDAY, True), (SUNDAY, False)], TODAY)
-    assert observing(days).moves([FRIDAY, SUNDAY], FRIDAY) == {FRIDAY: SUNDAY}
-    assert observing(days).moves([FRIDAY], SATURDAY) == {}
+def test_deadline_moves_to_the_next_working_day_which_can_be_a_sunday() -> None:
+    days = apply_day_entries(NO_CALENDAR_OVERRIDES, [(FRIDAY, True), (SUNDAY, False)], TODAY)
+    assert rulebook_with_holidays(days).moves([FRIDAY, SUNDAY], FRIDAY) == {FRIDAY: SUNDAY}
+    assert rulebook_with_holidays(days).moves([FRIDAY], SATURDAY) == {}
     assert (
         Rulebook(1, tuple(REFERENCE_RULEBOOK.entries.values()), (), days).moves([FRIDAY], TODAY)
         == {}
     )
 
 
-def test_days_that_are_taken_back_make_no_last_day_earlier() -> None:
-    days = EnteredDays(frozenset({FRIDAY}), frozenset({SUNDAY}))
-    days = with_days(days, [(FRIDAY, None), (SUNDAY, None)], TODAY)
-    assert observing(days).moves([FRIDAY, SUNDAY], TODAY) == {SUNDAY: MONDAY}
+def test_removing_entered_dates_never_moves_a_deadline_earlier() -> None:
+    days = CalendarOverrides(frozenset({FRIDAY}), frozenset({SUNDAY}))
+    days = apply_day_entries(days, [(FRIDAY, None), (SUNDAY, None)], TODAY)
+    assert rulebook_with_holidays(days).moves([FRIDAY, SUNDAY], TODAY) == {SUNDAY: MONDAY}

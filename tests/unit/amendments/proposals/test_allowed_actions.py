@@ -28,7 +28,7 @@ BALLOT_OFFICER = Actor(WHO, frozenset({Role.BALLOT_OFFICER}))
         (SECRETARY, "adopted", ["took_part"], []),
     ],
 )
-def test_nobody_decides_on_a_proposal_in_which_they_took_part(
+def test_allowed_actions_depend_on_role_status_and_earlier_involvement(
     actor: Actor, status: str, before: list[str], allowed: list[str]
 ) -> None:
     standing = Standing(**dict.fromkeys(before, True))
@@ -36,5 +36,5 @@ def test_nobody_decides_on_a_proposal_in_which_they_took_part(
     assert standing.open_to(actor, proposal, ProposalStatus(status)) == allowed
 
 
-def test_only_the_organ_withdraws_its_own_proposal() -> None:
+def test_secretary_cannot_withdraw_a_members_proposal() -> None:
     assert Standing().open_to(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []

@@ -32,7 +32,7 @@ TWO_THIRDS = Rule.of(REFERENCE_RULEBOOK, "amendment.adoption")
 MEETING = Meeting(date(2027, 3, 1), 20, 3, 1, "成员大会")
 
 
-def with_words(words: str) -> Base:
+def base_with_text(words: str) -> Base:
     article = Provision("art_1", ProvisionKind.ARTICLE, "1", None, {"zh": words, "en": None})
     return Base(1, replace(a_text(), provisions=(article,)), REFERENCE_RULEBOOK)
 
@@ -52,7 +52,7 @@ def reworded(words: str) -> Draft:
     ids=range(4),
 )
 def test_a_few_characters_are_a_misprint(before: str, after: str) -> None:
-    check_misprint(reworded(after), with_words(before))
+    check_misprint(reworded(after), base_with_text(before))
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_numbers_paragraphs_and_longer_changes_need_a_ballot(
     before: str, after: str, refusal: type[Exception]
 ) -> None:
     with pytest.raises(refusal):
-        check_misprint(reworded(after), with_words(before))
+        check_misprint(reworded(after), base_with_text(before))
 
 
 def test_a_second_language_does_not_hide_a_change_of_an_english_text() -> None:
@@ -94,12 +94,14 @@ def test_a_second_language_does_not_hide_a_change_of_an_english_text() -> None:
         check(zh="Members answer.", en="The secretary decides everything.")
 
 
-def test_a_repeal_is_no_misprint() -> None:
+def test_a_repeal_is_not_a_misprint() -> None:
     with pytest.raises(errors.NotAMisprint):
-        check_misprint(replace(reworded(""), changes=(RepealProvision("art_1"),)), with_words("甲"))
+        check_misprint(
+            replace(reworded(""), changes=(RepealProvision("art_1"),)), base_with_text("甲")
+        )
 
 
-def test_ten_slips_anywhere_in_a_paragraph_are_a_misprint_and_eleven_are_not() -> None:
+def test_misprint_correction_may_change_at_most_ten_characters() -> None:
     random = Random(1)
     for _ in range(100):
         before = random.choices("甲乙丙", k=40)
@@ -108,9 +110,9 @@ def test_ten_slips_anywhere_in_a_paragraph_are_a_misprint_and_eleven_are_not() -
             place = random.choice([n for n, one in enumerate(after) if one != "错"])
             after[place : place + random.randrange(2)] = "错"
             if slip == 10:
-                check_misprint(reworded("".join(after)), with_words("".join(before)))
+                check_misprint(reworded("".join(after)), base_with_text("".join(before)))
         with pytest.raises(errors.MisprintTooLarge):
-            check_misprint(reworded("".join(after)), with_words("".join(before)))
+            check_misprint(reworded("".join(after)), base_with_text("".join(before)))
 
 
 @pytest.mark.parametrize(
@@ -124,7 +126,7 @@ def test_ten_slips_anywhere_in_a_paragraph_are_a_misprint_and_eleven_are_not() -
         (replace(MEETING, held_on=date.max), 30, errors.MeetingDayImpossible),
     ],
 )
-def test_a_meeting_needs_the_majority_of_all_members_of_its_day(
+def test_meeting_needs_a_valid_date_and_the_majority_of_all_members(
     meeting: Meeting, members: int, refusal: type[Exception]
 ) -> None:
     assert MEETING.counted(30, TWO_THIRDS, TODAY) == Tally(30, 20, 3, 1, 20, reached=True)
@@ -132,14 +134,14 @@ def test_a_meeting_needs_the_majority_of_all_members_of_its_day(
         meeting.counted(members, TWO_THIRDS, TODAY)
 
 
-def test_new_members_do_not_raise_the_objections_that_are_needed() -> None:
+def test_new_members_do_not_raise_the_objection_threshold() -> None:
     entry = Entry(MEETING, MEETING.counted(30, TWO_THIRDS, TODAY), 2, Ratio(1, 10), 3)
     assert [entry.needed_of(members) for members in (300, 30, 20, 0)] == [3, 3, 2, 1]
 
 
-def test_the_record_says_that_there_are_no_votes_and_shows_a_change() -> None:
+def test_verifier_reports_no_votes_to_recount_and_detects_tampering() -> None:
     now, by = datetime(2027, 3, 10, tzinfo=UTC), Subject("issuer", "li")
-    draft, base = reworded("乙"), with_words("甲")
+    draft, base = reworded("乙"), base_with_text("甲")
     proposal = Proposal.submit(
         "prp_1", by, None, draft, base, REFERENCE_RULEBOOK, now=now, zone=ZoneInfo("UTC")
     )

@@ -9,9 +9,9 @@ from services.amendments.convention.domain.changes import InsertProvision, Repea
 from services.amendments.convention.domain.rules import SetRule
 from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
-from services.amendments.proposals.domain.merging import joined
+from services.amendments.proposals.domain.merging import merge_paragraphs
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rivalry import first_of
+from services.amendments.proposals.domain.rivalry import blocking_rival
 from services.amendments.proposals.domain.tally import Tally
 from shared.kernel.ratio import Ratio
 from tests.unit.amendments.ballots import NOW, a_proposal
@@ -29,24 +29,24 @@ from tests.unit.amendments.convention.test_changes import BASE, NEW, a_draft
         ("a", "b", None),
     ],
 )
-def test_changes_of_different_paragraphs_are_joined(
+def test_changes_to_different_paragraphs_are_merged(
     ours: str, theirs: str, both: str | None
 ) -> None:
-    found = joined("a\nb", ours.replace(" ", "\n"), theirs.replace(" ", "\n"))
+    found = merge_paragraphs("a\nb", ours.replace(" ", "\n"), theirs.replace(" ", "\n"))
     assert found == (both and both.replace(" ", "\n"))
 
 
 @pytest.mark.parametrize(
     "other", [RepealProvision("ch_1"), InsertProvision("art_2-1", NEW, "ch_2")]
 )
-def test_a_new_article_collides_with_what_takes_its_place_in_the_chapter(
+def test_new_article_conflicts_with_chapter_repeal_or_same_id_in_another_chapter(
     other: RepealProvision | InsertProvision,
 ) -> None:
     new = Amendment(a_draft(InsertProvision("art_2-1", NEW)), BASE.text)
     assert new.collides(Amendment(a_draft(other), BASE.text), BASE)
 
 
-def test_a_rule_that_both_state_collides_only_if_one_changes_it() -> None:
+def test_rule_set_by_two_proposals_conflicts_only_if_one_changes_its_value() -> None:
     key = "amendment.adoption"
     same, higher = (
         Amendment(a_draft(rules=(SetRule(key, value),)), BASE.text)
@@ -55,7 +55,7 @@ def test_a_rule_that_both_state_collides_only_if_one_changes_it() -> None:
     assert (same.collides(same, BASE), same.collides(higher, BASE)) == (False, True)
 
 
-def one(status: str, votes: int = 0, day: int = 0) -> Proposal:
+def proposal_with(status: str, votes: int = 0, day: int = 0) -> Proposal:
     return replace(
         a_proposal(),
         status=ProposalStatus(status),
@@ -67,13 +67,18 @@ def one(status: str, votes: int = 0, day: int = 0) -> Proposal:
 @pytest.mark.parametrize(
     ("later", "first"),
     [
-        (one("adopted", 47), one("adopted", 58, day=1)),
-        (one("adopted", 47, day=1), one("adopted", 47)),
-        (one("adopted", 58), one("open")),
-        (one("notice"), one("adopted", 47)),
-        (one("adopted"), one("notice")),
-        (one("adopted"), one("gathering")),
+        (proposal_with("adopted", 47), proposal_with("adopted", 58, day=1)),
+        (proposal_with("adopted", 47, day=1), proposal_with("adopted", 47)),
+        (proposal_with("adopted", 58), proposal_with("open")),
+        (proposal_with("notice"), proposal_with("adopted", 47)),
+        (proposal_with("adopted"), proposal_with("notice")),
+        (proposal_with("adopted"), proposal_with("gathering")),
     ],
 )
-def test_only_one_of_two_waits_for_the_other(later: Proposal, first: Proposal) -> None:
-    assert (first_of(later, [first], NOW), first_of(first, [later], NOW)) == (first, None)
+def test_exactly_one_of_two_conflicting_proposals_takes_precedence(
+    later: Proposal, first: Proposal
+) -> None:
+    assert (blocking_rival(later, [first], NOW), blocking_rival(first, [later], NOW)) == (
+        first,
+        None,
+    )

@@ -36,7 +36,7 @@ def test_only_a_members_proposal_needs_supporters() -> None:
     assert members.rule.ratio == Ratio(1, 10)
 
 
-def test_a_proposal_without_enough_supporters_lapses_after_its_term() -> None:
+def test_proposal_without_enough_supporters_lapses_at_its_deadline() -> None:
     proposal = a_proposal()
     assert proposal.due_at == datetime(2026, 6, 8, 16, tzinfo=UTC)
     assert proposal.status_at(proposal.due_at) is ProposalStatus.LAPSED

@@ -20,7 +20,7 @@ from services.amendments.convention.domain.changes import (
     ReplaceProvision,
 )
 from services.amendments.convention.domain.provision import ConventionText
-from services.amendments.convention.domain.version import Version, VersionHead, law_on
+from services.amendments.convention.domain.version import Version, VersionHead, version_in_force_on
 from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.promulgation import Promulgation
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -43,7 +43,7 @@ OLD = {(a, n): words(Random(a * 10 + n)) for a in ARTICLES for n in range(PARAGR
 
 
 @dataclass
-class Wish:
+class IntendedChange:
     """The reference model of one amendment.
 
     ``rewritten`` maps a position to its new text, or to None to delete the paragraph. ``added`` inserts a paragraph
@@ -61,13 +61,13 @@ class Wish:
     def reworded(self) -> set[int]:
         return {article for article, _ in (*self.rewritten, *self.added)}
 
-    def excludes(self, other: "Wish") -> bool:
+    def excludes(self, other: "IntendedChange") -> bool:
         is_lost = self.repealed & {*other.reworded, *other.items, *other.repealed}
         return bool(is_lost or self.rewritten.keys() & other.rewritten.keys())
 
 
-def a_wish(random: Random) -> Wish:
-    wish = Wish()
+def random_change(random: Random) -> IntendedChange:
+    wish = IntendedChange()
     for article in random.sample(ARTICLES, random.randint(1, 2)):
         if random.random() < 0.06:
             wish.repealed.add(article)
@@ -85,7 +85,7 @@ def a_wish(random: Random) -> Wish:
     return wish
 
 
-def paragraphs(article: int, wishes: list[Wish]) -> list[str]:
+def paragraphs(article: int, wishes: list[IntendedChange]) -> list[str]:
     rewritten = {spot: text for wish in wishes for spot, text in wish.rewritten.items()}
     found: list[str | None] = []
     for spot in ((article, n) for n in range(PARAGRAPHS + 1)):
@@ -93,14 +93,14 @@ def paragraphs(article: int, wishes: list[Wish]) -> list[str]:
     return [text for text in found if text]
 
 
-def expected(wishes: list[Wish]) -> list[str]:
+def expected(wishes: list[IntendedChange]) -> list[str]:
     lines: list[str] = []
     for article in ARTICLES:
         if not any(article in wish.repealed for wish in wishes):
             lines += [f"art_{article}", *paragraphs(article, wishes)]
         lines += ["items", *(w.items[article] for w in wishes if article in w.items)]
         lines += ["next", *(w.articles[article] for w in wishes if article in w.articles)]
-    return settled(lines)
+    return sort_insertions(lines)
 
 
 def found_in(text: ConventionText) -> list[str]:
@@ -113,10 +113,10 @@ def found_in(text: ConventionText) -> list[str]:
                 mark,
                 *(str(p.texts["zh"]) for p in text.provisions if p.id.startswith(start)),
             ]
-    return settled(lines)
+    return sort_insertions(lines)
 
 
-def settled(lines: list[str]) -> list[str]:
+def sort_insertions(lines: list[str]) -> list[str]:
     """Sort each run of new lines, because the order of several insertions at one position is unspecified."""
     runs = groupby(lines, key=lambda line: line.startswith(NEW))
     return [line for is_new, run in runs for line in (sorted(run) if is_new else run)]
@@ -128,7 +128,7 @@ FIRST = ConventionText(
 )
 
 
-def proposed(wish: Wish) -> Amendment:
+def proposed(wish: IntendedChange) -> Amendment:
     changes: list[Change] = [RepealProvision(f"art_{a}") for a in wish.repealed]
     reworded = {a: "\n".join(paragraphs(a, [wish])) for a in wish.reworded}
     changes += [ReplaceProvision(f"art_{a}", wording(new)) for a, new in reworded.items()]
@@ -140,10 +140,12 @@ def proposed(wish: Wish) -> Amendment:
 @pytest.mark.parametrize(
     "seeds", [range(150), pytest.param(range(150, 5000), marks=pytest.mark.soak)]
 )
-def test_each_day_has_the_adopted_text_or_the_collision_was_shown(seeds: range) -> None:
+def test_text_in_force_matches_adopted_amendments_unless_conflict_was_reported(
+    seeds: range,
+) -> None:
     for seed in seeds:
         random = Random(seed)
-        wishes = [a_wish(random) for _ in range(5)]
+        wishes = [random_change(random) for _ in range(5)]
         for one, other in combinations(wishes, 2):
             shown = proposed(one).collides(proposed(other), Base(1, FIRST, REFERENCE_RULEBOOK))
             assert shown == (one.excludes(other) or other.excludes(one)), seed
@@ -151,9 +153,9 @@ def test_each_day_has_the_adopted_text_or_the_collision_was_shown(seeds: range) 
             promulgate_all(random.sample(wishes, len(wishes)), random, seed)
 
 
-def promulgate_all(wishes: list[Wish], random: Random, seed: int) -> None:
+def promulgate_all(wishes: list[IntendedChange], random: Random, seed: int) -> None:
     versions = [Version(number=1, rulebook_version=1, in_force_on=date(2020, 1, 1), text=FIRST)]
-    law: list[tuple[Wish, date]] = []
+    law: list[tuple[IntendedChange, date]] = []
     for wish in wishes:
         latest = Base(len(versions), versions[-1].text, REFERENCE_RULEBOOK)
         is_excluded = any(wish.excludes(other) or other.excludes(wish) for other, _ in law)
@@ -172,5 +174,5 @@ def promulgate_all(wishes: list[Wish], random: Random, seed: int) -> None:
         versions += promulgation.made(head)[0]
         law.append((wish, day))
         for on in DAYS:
-            text = versions[law_on(versions, on).number - 1].text
+            text = versions[version_in_force_on(versions, on).number - 1].text
             assert found_in(text) == expected([one for one, since in law if since <= on]), seed

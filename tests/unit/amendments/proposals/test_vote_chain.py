@@ -39,7 +39,7 @@ def test_each_head_is_a_hash_of_the_previous_head_and_the_vote() -> None:
     assert second.head == hashlib.sha256(first.head + second.vote.leaf).digest() == chain.head
 
 
-def test_a_vote_never_has_an_earlier_instant_than_the_previous_one() -> None:
+def test_vote_timestamps_never_decrease() -> None:
     chain = VoteChain(b"", 3, b"", NOW)
     assert chain.instant(NOW - timedelta(seconds=5)) == NOW
     assert chain.instant(NOW + timedelta(seconds=5)) == NOW + timedelta(seconds=5)

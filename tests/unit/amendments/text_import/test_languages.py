@@ -3,14 +3,14 @@
 import pytest
 
 from services.amendments.text_import.domain.languages import by_language
-from services.amendments.text_import.domain.marks import find_labels, lines_of
+from services.amendments.text_import.domain.marks import find_labels, parse_marked_lines
 
 ZH = ["第一条 成员应当守约。", "第二条 本公约自公布之日起生效。"]
 EN = ["Article 1 Members keep their word.", "Article 2 It applies from its publication."]
 
 
 def parts_of(texts):
-    lines = lines_of("\n".join(texts))
+    lines = parse_marked_lines("\n".join(texts))
     find_labels(lines, ())
     return {language: [line.text for line in part] for language, part in by_language(lines).items()}
 
@@ -24,6 +24,6 @@ def test_a_translation_is_separated(texts):
     assert parts_of(texts) == {"zh": ZH, "en": EN}
 
 
-def test_an_english_list_in_a_chinese_article_is_no_translation():
+def test_english_list_in_a_chinese_article_is_not_a_translation():
     texts = [ZH[0], "1. HTTP", "2. SMTP", ZH[1]]
     assert parts_of(texts) == {"zh": texts}

@@ -25,7 +25,7 @@ def title_of(page: str) -> Wording:
     return {"zh": "公约"} if CHINESE.search(page) else {"en": "Code"}
 
 
-def checked(page: str) -> tuple[str, dict[int, str]]:
+def mark_page(page: str) -> tuple[str, dict[int, str]]:
     """Parse the page, and return it with line marks, together with the error codes by line number."""
     try:
         return read_published_text(page, title_of(page)).marked, {}
@@ -33,12 +33,12 @@ def checked(page: str) -> tuple[str, dict[int, str]]:
         return str(refusal.facts["marked"]), {e["line"]: e["code"] for e in refusal.errors}
 
 
-def entered(page: str) -> PublishedText:
+def parse_accepting_guesses(page: str) -> PublishedText:
     """Parse the page, accepting all of the parser's guesses."""
-    return read_published_text(re.sub(r"(?m)^\? ", "", checked(page)[0]), title_of(page))
+    return read_published_text(re.sub(r"(?m)^\? ", "", mark_page(page)[0]), title_of(page))
 
 
-def printed(text: ConventionText) -> list[str]:
+def printed_labels(text: ConventionText) -> list[str]:
     """Return the label of each provision, as printed in the binding language."""
     return [text.label(provision, text.binding) for provision in text.provisions]
 
@@ -49,10 +49,10 @@ def letters(text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("form", codes.CODES)
-def test_codes_of_all_forms_are_entered_whole_with_few_decisions(form: str) -> None:
+def test_all_numbering_styles_are_imported_completely_with_few_guesses(form: str) -> None:
     page, decisions, ids = codes.CODES[form]
-    marked, doubts = checked(page)
-    read = entered(page)
+    marked, doubts = mark_page(page)
+    read = parse_accepting_guesses(page)
     text = read.text
     found = " ".join(re.sub(r"^art_\d+(?=_)", "", id) for id in text.by_id)
     assert (len(doubts), found) == (decisions, ids), marked
@@ -63,35 +63,42 @@ def test_codes_of_all_forms_are_entered_whole_with_few_decisions(form: str) -> N
     assert read_published_text(exports, text.titles).text == text
 
 
-def test_numbers_are_printed_as_in_the_text_and_new_ones_follow_their_list() -> None:
-    assert printed(entered(codes.PREAMBLE_AND_ANNEX).text) == [
+def test_labels_keep_their_style_and_inserted_items_continue_it() -> None:
+    assert printed_labels(parse_accepting_guesses(codes.PREAMBLE_AND_ANNEX).text) == [
         *("", "Rule 1", "Rule 2", "Rule 2A", "Annex 1")
     ]
-    assert printed(entered(codes.FORMAL).text) == ["第壹章", "第一条", "第贰章", "第二条"]
+    assert printed_labels(parse_accepting_guesses(codes.FORMAL).text) == [
+        "第壹章",
+        "第一条",
+        "第贰章",
+        "第二条",
+    ]
     new = [InsertProvision(id, {"en": "New."}) for id in ("art_1_2_3", "art_2_3")]
-    assert printed(apply(entered(codes.DECIMALS).text, new)) == [
+    assert printed_labels(apply(parse_accepting_guesses(codes.DECIMALS).text, new)) == [
         *("1", "1.1", "1.2", "(a)", "(b)", "(c)", "1.3", "2", "2.1", "2.2", "2.3")
     ]
 
 
 def test_articles_can_be_inserted_into_a_text_with_a_preamble_and_chapters() -> None:
-    text = entered("序言\n各方订立本公约。\n" + codes.FORMAL).text
+    text = parse_accepting_guesses("序言\n各方订立本公约。\n" + codes.FORMAL).text
     new = [InsertProvision(id, {"zh": "新的一条。"}) for id in ("art_1-1", "art_901-1")]
     assert " ".join(apply(text, new).by_id) == "art_901 art_901-1 ch_1 art_1 art_1-1 ch_2 art_2"
 
 
 def test_a_wrong_guess_is_corrected_by_its_mark() -> None:
     """In this text, number 4 is skipped on purpose, and the last line is not part of the code."""
-    marked, doubts = checked(codes.LETTERS_THAT_RUN_ON + "Our office is open on Mondays.")
+    marked, doubts = mark_page(
+        codes.LETTERS_WITH_CONTINUOUS_NUMBERS + "Our office is open on Mondays."
+    )
     assert doubts == {6: MISSING}
-    assert checked(marked) == (marked, {6: UNDECIDED})
-    text = entered(marked.replace("+ Our", "// Our")).text
+    assert mark_page(marked) == (marked, {6: UNDECIDED})
+    text = parse_accepting_guesses(marked.replace("+ Our", "// Our")).text
     assert text.get("art_6").texts["en"] == "Anybody can complain."
 
 
 def test_marks_can_be_typed_with_a_chinese_keyboard_and_saved_by_windows() -> None:
     page = "\ufeff＃第一章　总则\r\n＃＃ 第一条 守法。\r\n＋还有。\r\n／／打印\r\n、、分享\r\n？＃＃第二条 诚信。\r\n"
-    assert checked(page) == (
+    assert mark_page(page) == (
         "# 第一章　总则\n## 第一条 守法。\n+ 还有。\n// 打印\n// 分享\n? ## 第二条 诚信。",
         {6: UNDECIDED},
     )
@@ -99,15 +106,15 @@ def test_marks_can_be_typed_with_a_chinese_keyboard_and_saved_by_windows() -> No
 
 def test_a_provision_keeps_its_id_if_its_number_changes() -> None:
     page = "# Rule 1 Be fair. {art_1}\n# Rule 2 Be new.\n# Rule 3 Do not bet. {art_2}"
-    text = entered(page).text
+    text = parse_accepting_guesses(page).text
     assert [*text.by_id] == ["art_1", "art_901", "art_2"]
-    assert printed(text) == ["Rule 1", "Rule 2", "Rule 3"]
-    assert checked(page.replace("art_2", "art_1"))[1] == {3: WRONG_ID}
+    assert printed_labels(text) == ["Rule 1", "Rule 2", "Rule 3"]
+    assert mark_page(page.replace("art_2", "art_1"))[1] == {3: WRONG_ID}
 
 
 def test_an_id_is_never_too_long_to_be_cited() -> None:
     page = "\n".join(f"{'#' * level} Rule 1 Be fair." for level in range(1, 10))
-    assert checked(page)[1] == {9: TOO_DEEP}
+    assert mark_page(page)[1] == {9: TOO_DEEP}
 
 
 NUMBERS = {
@@ -136,16 +143,16 @@ def pages(draw: st.DrawFn) -> str:
 
 @settings(max_examples=150)
 @given(pages())
-def test_no_line_is_lost_no_id_comes_twice_and_nothing_is_left_to_decide(page: str) -> None:
+def test_accepting_all_guesses_keeps_every_line_and_gives_unique_ids(page: str) -> None:
     page += "\n# 完" if CHINESE.search(page) else "\n# End"
-    first = checked(page)[0]
+    first = mark_page(page)[0]
     assert letters(first) == letters(page)
     decided = re.sub(r"(?m)^\? ", "", first)
-    again, errors = checked(decided)
+    again, errors = mark_page(decided)
     assert again == decided
     assert set(errors.values()) <= {TOO_DEEP}
     if not errors:
-        text = entered(page).text
+        text = parse_accepting_guesses(page).text
         assert len(text.by_id) == len(text.provisions)
         kept = re.findall(r"w\d+w", re.sub("(?m)^// .*", "", decided))
         assert sorted(re.findall(r"w\d+w", as_marks(text, text.binding))) == sorted(kept)

@@ -66,7 +66,7 @@ def wordings(read: PublishedText) -> dict[str, str | None]:
     return {p.id: p.texts[read.text.binding] for p in read.text.provisions}
 
 
-def test_an_english_code_with_parts_letters_titles_contents_and_a_signature_is_read() -> None:
+def test_english_code_with_parts_table_of_contents_and_signature_is_parsed() -> None:
     """The English text is binding, because there is no Chinese text."""
     read = read_published_text(ENGLISH, {"en": "Code of Conduct"})
     assert wordings(read) == {
@@ -88,7 +88,7 @@ def test_an_english_code_with_parts_letters_titles_contents_and_a_signature_is_r
     assert labels == ["Part Two", "Section 2", "(b)"]
 
 
-def test_a_chinese_text_with_parts_chapters_and_a_signature_is_read() -> None:
+def test_chinese_text_with_parts_chapters_and_signature_is_parsed() -> None:
     read = read_published_text(CHINESE, {"zh": "货运行业自律公约"})
     assert wordings(read) == {
         "ch_1": "总则",
@@ -108,7 +108,7 @@ def test_a_chinese_text_with_parts_chapters_and_a_signature_is_read() -> None:
     assert citation("ch_2_3") == "chapter 2, section 3"
 
 
-def faults(page: str, **titles: str) -> dict[str, str]:
+def parse_errors(page: str, **titles: str) -> dict[str, str]:
     """Parse a page that must be rejected, and return the error codes keyed by the text of the line."""
     with pytest.raises(PublishedTextUnreadable) as refusal:
         read_published_text(page, {"zh": titles.get("zh"), "en": titles.get("en")})
@@ -116,30 +116,32 @@ def faults(page: str, **titles: str) -> dict[str, str]:
     return {lines[error["line"] - 1]: str(error["code"]) for error in refusal.value.errors}
 
 
-def test_headings_of_an_unknown_form_can_be_named_or_marked() -> None:
+def test_unknown_heading_style_can_be_given_as_a_pattern_or_marked() -> None:
     page = "第一款 守法。\n第二款 诚信。"
-    assert "第二款 诚信。" in faults(page, zh="规则")
+    assert "第二款 诚信。" in parse_errors(page, zh="规则")
     named = read_published_text(page, {"zh": "规则"}, {"zh": {ProvisionKind.ARTICLE: "第{一}款"}})
     assert wordings(named) == {"art_1": "守法。", "art_2": "诚信。"}
     marked = read_published_text("# 第一款 守法。\n# 第二款 诚信。", {"zh": "规则"})
     assert wordings(marked) == {"art_1": "第一款 守法。", "art_2": "第二款 诚信。"}
 
 
-def test_a_broken_line_is_no_title_and_a_repeated_text_is_no_table_of_contents() -> None:
-    broken = faults(ENGLISH.replace("if two", "if\ntwo"), en="Code")
+def test_wrapped_line_is_not_a_title_and_repeated_text_is_not_a_table_of_contents() -> None:
+    broken = parse_errors(ENGLISH.replace("if two", "if\ntwo"), en="Code")
     assert broken["This code is amended if"].startswith("neither a heading")
-    twice = faults(CHINESE[CHINESE.index("第一编 总则\n第一章 一般规定\n第1条") :] * 2, zh="公约")
+    twice = parse_errors(
+        CHINESE[CHINESE.index("第一编 总则\n第一章 一般规定\n第1条") :] * 2, zh="公约"
+    )
     assert "a repeated number, or a number out of order" in twice.values()
 
 
-def test_a_chinese_text_is_not_left_out_in_silence_because_its_title_is_missing() -> None:
+def test_chinese_text_without_a_chinese_title_is_not_silently_dropped() -> None:
     page = "Article 1 Be fair.\nArticle 2 Be kind.\n第一条 公平。\n第二条 友善。"
-    assert faults(page, en="Code") == {"第一条 公平。": OTHER_LANGUAGE}
+    assert parse_errors(page, en="Code") == {"第一条 公平。": OTHER_LANGUAGE}
 
 
 def test_an_english_text_is_not_taken_for_a_chinese_one() -> None:
     """The language of the title determines the binding language."""
-    assert "no chapter or article in Chinese" in faults(ENGLISH, zh="Code").values()
+    assert "no chapter or article in Chinese" in parse_errors(ENGLISH, zh="Code").values()
 
 
 BYLAWS = """\
@@ -166,10 +168,8 @@ def test_sections_of_articles_are_their_items_and_can_have_lists() -> None:
     }
 
 
-def test_a_number_in_another_form_is_a_part_of_an_item_only_if_it_begins_or_continues_a_list() -> (
-    None
-):
+def test_different_number_style_is_a_subitem_only_if_it_starts_or_continues_a_list() -> None:
     items = "第一条 成员应当：\n（一）守法：\n（{}）纳税；\n（{}）持证。\n（二）诚信。\n第二条 自公布之日起施行。"
     read = read_published_text(items.format(1, 2), {"zh": "公约"})
     assert [p.texts["zh"] for p in read.text.within("art_1_1")] == ["守法：", "纳税；", "持证。"]
-    assert "（3）持证。" in faults(items.format(1, 3), zh="公约")
+    assert "（3）持证。" in parse_errors(items.format(1, 3), zh="公约")

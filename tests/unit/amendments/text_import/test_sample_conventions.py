@@ -7,7 +7,7 @@ import pytest
 from services.amendments.optional.formats.markdown import as_marks
 from services.amendments.text_import.domain.text import read_published_text
 from tests.support.data import DATA
-from tests.unit.amendments.text_import.test_outline import checked, letters, title_of
+from tests.unit.amendments.text_import.test_outline import letters, mark_page, title_of
 
 DECISIONS = {
     "01-web": (2, 0),
@@ -37,13 +37,13 @@ differs.
 
 
 @pytest.mark.parametrize("name", DECISIONS)
-def test_a_code_is_entered_whole_and_what_is_law_is_never_guessed_wrong_in_silence(
+def test_code_is_imported_completely_and_no_line_is_silently_included_or_dropped(
     name: str,
 ) -> None:
     page, final = (
         (DATA / "codes" / f"{name}{end}").read_text("utf-8") for end in (".txt", ".marked.txt")
     )
-    proposed, doubts = checked(page)
+    proposed, doubts = mark_page(page)
     sure = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
     unasked = [line for line in sure if f"\n{line}" not in f"\n{final}"]
     assert (len(doubts), len(unasked)) == DECISIONS[name], proposed

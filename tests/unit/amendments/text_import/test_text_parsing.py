@@ -10,21 +10,21 @@ from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.text_import.domain.text import LeftOut, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
-from tests.support.convention import TITLE, made_up_text, published_page
+from tests.support.convention import TITLE, example_convention_text, published_page
 from tests.support.data import DATA, real_convention
 from tests.unit.amendments.generated import texts
 from tests.unit.amendments.texts import a_text, published
 
 
 @pytest.mark.parametrize("name", ["convention-no-space.txt", "convention-paragraphs.txt"])
-def test_a_text_is_read_as_people_save_it(name: str) -> None:
+def test_saved_sample_files_are_parsed_without_losing_sentences(name: str) -> None:
     expected = json.loads((DATA / "lists/expected.json").read_bytes())[name]
     read = read_published_text((DATA / "lists" / name).read_text("utf-8"), TITLE)
     text = "".join(str(provision.texts["zh"]) for provision in read.text.provisions)
     assert all(sentence in text for sentence in expected["must_say"])
 
 
-def faults(page: str) -> dict[int, str]:
+def parse_errors(page: str) -> dict[int, str]:
     """Parse a page that must be rejected, and return the error codes by line number."""
     with pytest.raises(PublishedTextUnreadable) as refusal:
         read_published_text(page, TITLE)
@@ -46,15 +46,15 @@ def test_lines_around_the_text_are_left_out_and_listed() -> None:
     )
     assert read.left_out[1].place == "between_the_languages"
     assert len(read.left_out) == 3
-    assert [p.id for p in made_up_text().provisions if not p.texts["en"]] == ["art_9_2"]
+    assert [p.id for p in example_convention_text().provisions if not p.texts["en"]] == ["art_9_2"]
 
 
-def test_all_faults_are_reported_with_their_lines() -> None:
+def test_all_errors_are_reported_with_their_line_numbers() -> None:
     page = published(a_text())
     lines = page.replace("第二条 ", "第五条 ").replace("（二）诚信", "二）诚信").split("\n")
     lines[3] = "(1) obey\u200b the law;"
     broken = "\n".join([*lines, "（a）还有"])
-    assert len(faults(broken)) >= 4
+    assert len(parse_errors(broken)) >= 4
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_a_text_with_an_error_or_an_ambiguous_line_is_refused(
     assert old in page
     broken = page.replace(old, new)
     line = next(n for n, text in enumerate(broken.split("\n"), 1) if text.startswith(at))
-    assert faults(broken)[line].startswith(reason)
+    assert parse_errors(broken)[line].startswith(reason)
 
 
 PARAGRAPHS = """\
@@ -128,7 +128,7 @@ def test_the_translation_is_optional_but_the_chinese_text_is_required() -> None:
     text = read_published_text(chinese, TITLE).text
     assert text.digest == read_published_text(f"{english}\n\n{chinese}", TITLE).text.digest
     assert not any(provision.texts["en"] for provision in text.provisions)
-    assert faults(english)[len(english.split("\n"))] == "no chapter or article in Chinese"
+    assert parse_errors(english)[len(english.split("\n"))] == "no chapter or article in Chinese"
 
 
 def test_ascii_punctuation_between_chinese_characters_becomes_full_width() -> None:

@@ -12,7 +12,7 @@ from services.cases.docket.domain.acts import (
     Finding,
     Findings,
     Reconsideration,
-    Service,
+    ServedAllegations,
 )
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
@@ -59,7 +59,7 @@ def at_hearing(finding: Finding = GOOD, *deadlines: Any, **more: Any) -> Matter:
     return a_matter(
         VIOLATION_CASE,
         {C: Capacity.RESPONDENT},
-        an_entry(Action.SERVICE, Service([an_allegation()]), OFFICER),
+        an_entry(Action.SERVICE, ServedAllegations([an_allegation()]), OFFICER),
         an_entry(Action.FINDINGS, Findings([finding]), OFFICER),
         *more.get("entries", ()),
         status=CaseStatus.HEARING,
@@ -94,7 +94,7 @@ def test_decision_is_possible_only_after_the_respondent_was_heard() -> None:
 @pytest.mark.parametrize(
     ("measure", "day"), [("cancellation", date(2026, 9, 30)), ("circular", date(2026, 10, 2))]
 )
-def test_only_a_cancellation_can_name_its_effective_date_and_not_a_past_one(
+def test_only_a_cancellation_can_have_an_effective_date_and_not_in_the_past(
     measure: str, day: date
 ) -> None:
     with pytest.raises(errors.EffectTooEarly):
@@ -199,7 +199,7 @@ def test_officer_cannot_handle_two_opposite_cases() -> None:
 
 
 @pytest.mark.parametrize("action", [Action.OPENING, Action.SERVICE, Action.PUBLICATION])
-def test_who_opened_accused_or_published_does_not_judge(action: Action) -> None:
+def test_officer_who_opened_served_or_published_a_case_cannot_decide_it(action: Action) -> None:
     """Art. 22, 23."""
     mine = at_hearing(entries=[an_entry(action, by=DECIDED_BY)])
     with pytest.raises(errors.TookPart):
@@ -215,7 +215,7 @@ def test_a_finding_without_a_measure_can_be_annulled_only_if_it_names_a_breach()
     reviewer, annulled = frozenset({Capacity.REVIEWER}), Reconsideration("annulled")
     for breach in (True, False):
         found = an_entry(Action.FINDINGS, Findings([a_finding(breach=breach, adverse=False)]))
-        entries = (an_entry(Action.SERVICE, Service([an_allegation()])), found)
+        entries = (an_entry(Action.SERVICE, ServedAllegations([an_allegation()])), found)
         decided = an_entry(Action.DECISION, Decision(None), OFFICER)
         matter = a_matter(
             VIOLATION_CASE,

@@ -11,23 +11,23 @@ from services.cases.docket.domain.acts import (
     Finding,
     Findings,
     Reconsideration,
-    Service,
+    ServedAllegations,
 )
 from services.cases.docket.domain.standing import Standing, standing_of
 from tests.unit.cases.examples import a_finding, an_allegation
 
-SERVED = Service([an_allegation(1, "art_13"), an_allegation(2, "art_14")])
+SERVED = ServedAllegations([an_allegation(1, "art_13"), an_allegation(2, "art_14")])
 BOTH = {1: "art_13", 2: "art_14"}
 
 
-def after(*later: ActionInput) -> Standing:
+def findings_after(*later: ActionInput) -> Standing:
     """Return the case's current findings after two breaches were found in entry 2, followed by the ``later``
     entries.
     """
     return standing_of(enumerate([SERVED, Findings([a_finding(1), a_finding(2)]), *later], 1))
 
 
-def changing(*findings: Finding) -> Reconsideration:
+def review_with_findings(*findings: Finding) -> Reconsideration:
     return Reconsideration("replaced", findings=findings)
 
 
@@ -38,25 +38,32 @@ def changing(*findings: Finding) -> Reconsideration:
         (Reconsideration("replaced"), BOTH, "circular"),
         (Reconsideration("annulled"), {}, None),
         (Reconsideration("replaced", measure="none"), BOTH, None),
-        (changing(a_finding(1, breach=False)), {2: "art_14"}, "cancellation"),
-        (changing(a_finding(1, breach=False), a_finding(2, adverse=False)), {2: "art_14"}, None),
+        (review_with_findings(a_finding(1, breach=False)), {2: "art_14"}, "cancellation"),
+        (
+            review_with_findings(a_finding(1, breach=False), a_finding(2, adverse=False)),
+            {2: "art_14"},
+            None,
+        ),
     ],
 )
-def test_a_measure_stays_as_long_as_a_finding_allows_it_unless_the_review_names_another(
+def test_measure_remains_while_a_finding_supports_it_unless_review_replaces_it(
     review: Reconsideration, breaches: dict[int, str], measure: str | None
 ) -> None:
-    stands = after(Decision("cancellation"), review)
+    stands = findings_after(Decision("cancellation"), review)
     assert (stands.breaches, stands.measure) == (breaches, measure)
     assert stands.imposed_in == (3 if measure == "cancellation" else 4)
 
 
-def test_another_provision_adds_to_what_stood_and_stays_until_a_finding_names_a_third() -> None:
-    before, other = after(Decision("circular")), changing(replace(a_finding(1), provision="art_9"))
+def test_changed_provision_counts_as_an_addition_and_persists_in_later_findings() -> None:
+    before, other = (
+        findings_after(Decision("circular")),
+        review_with_findings(replace(a_finding(1), provision="art_9")),
+    )
     stands = before.after(other)
     assert (stands.adds_to(before), stands.is_heavier_than(before)) == (True, False)
-    assert stands.after(changing(a_finding(1))).applied == [("art_14", 1), ("art_9", 1)]
+    assert stands.after(review_with_findings(a_finding(1))).applied == [("art_14", 1), ("art_9", 1)]
 
 
 def test_a_case_that_ends_without_a_decision_has_no_findings() -> None:
-    stands = after(Discontinuance())
+    stands = findings_after(Discontinuance())
     assert (stands.found, stands.applied) == ([], [("art_13", 1), ("art_14", 1)])

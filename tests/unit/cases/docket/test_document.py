@@ -2,10 +2,14 @@
 
 import pytest
 
-from services.cases.docket.domain.document import Filed, check_filing, media_type_of
+from services.cases.docket.domain.document import UsableDocument, check_filing, media_type_of
 from services.cases.docket.errors import DocumentNotYours, DocumentOfDispute
 
-NEW, IN_DISPUTE, IN_CASE = Filed("n", None), Filed("d", True), Filed("c", False)
+NEW, IN_DISPUTE, IN_CASE = (
+    UsableDocument("n", None),
+    UsableDocument("d", True),
+    UsableDocument("c", False),
+)
 FOUND = {"new": NEW, "dispute": IN_DISPUTE, "case": IN_CASE}
 
 
@@ -23,7 +27,7 @@ def test_copy_of_a_document_from_a_dispute_is_refused_in_a_report() -> None:
     assert check_filing(["new"], FOUND, in_dispute=True, from_disputes={"n"}) == ["n"]
 
 
-def test_refusal_points_to_the_documents_that_cannot_be_filed() -> None:
+def test_error_points_to_the_documents_that_cannot_be_filed() -> None:
     with pytest.raises(DocumentNotYours) as refused:
         check_filing(["new", "other"], FOUND, in_dispute=False)
     assert [error["pointer"] for error in refused.value.errors] == ["/documents/1"]

@@ -14,10 +14,10 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.lifecycle import DEADLINES, ORGAN_DEADLINES
 from services.cases.docket.domain.matter import Deadline
-from services.cases.docket.domain.news import TERMS, outcome_of, term_of
+from services.cases.docket.domain.news import TERMS, deadline_name_of, outcome_of
 
 
-def running(word: str, day: int) -> Deadline:
+def running_deadline(word: str, day: int) -> Deadline:
     ends_at = datetime(2026, 3, day, 16, tzinfo=UTC)
     return Deadline(f"violation.{word}_term", "23", date(2026, 3, day), ends_at, None)
 
@@ -36,15 +36,18 @@ def test_each_end_of_a_case_has_an_outcome(payload: ActionInput, outcome: str | 
     assert outcome_of(payload) == outcome
 
 
-def test_the_term_is_that_of_the_unit_and_not_of_the_organ() -> None:
+def test_notice_names_the_units_deadline_and_not_the_organs() -> None:
     assert (
-        term_of([running("publication", 20), running("reconsideration", 20)]) == "reconsideration"
+        deadline_name_of(
+            [running_deadline("publication", 20), running_deadline("reconsideration", 20)]
+        )
+        == "reconsideration"
     )
-    assert term_of([running("investigation", 20)]) is None
-    assert term_of([], Due("violation.hearing_term", date(2026, 3, 20))) == "hearing"
+    assert deadline_name_of([running_deadline("investigation", 20)]) is None
+    assert deadline_name_of([], Due("violation.hearing_term", date(2026, 3, 20))) == "hearing"
 
 
-def test_each_term_of_a_unit_in_a_report_or_case_has_a_word() -> None:
+def test_every_unit_deadline_in_a_report_or_case_has_a_label() -> None:
     of_units = {
         rule for rule in DEADLINES.keys() - ORGAN_DEADLINES if rule.startswith("violation.")
     }

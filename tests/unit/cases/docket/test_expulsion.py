@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from services.cases.docket.domain.acts import Decision, Effect
-from services.cases.docket.domain.expulsion import day_of_effect, was_stayed
+from services.cases.docket.domain.expulsion import cancellation_date, was_stayed
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, CaseStatus
 from services.cases.docket.domain.review import RECONSIDERATION
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -20,18 +20,18 @@ DAY = timedelta(days=1)
     ("named", "has_ended", "days"),
     [(15, False, 15), (16, False, 41), (50, False, 50), (16, True, 16)],
 )
-def test_a_day_after_the_last_day_to_ask_stays_after_it(
+def test_effective_date_after_the_review_deadline_stays_after_it_when_extended(
     named: int, has_ended: bool, days: int
 ) -> None:
     decision = an_entry(Action.DECISION, Decision("cancellation", TODAY + named * DAY))
     effects = [an_entry(Action.EFFECT, Effect("ended"))] * has_ended
     moved = [a_deadline(RECONSIDERATION, 40)]
     case = a_matter(VIOLATION_CASE, {}, decision, *effects, deadlines=moved)
-    assert day_of_effect(case, REFERENCE_RULEBOOK, ZONE) == TODAY + days * DAY
+    assert cancellation_date(case, REFERENCE_RULEBOOK, ZONE) == TODAY + days * DAY
 
 
 @pytest.mark.parametrize("action", [Action.RECONSIDERATION_REQUEST, Action.REOPENING])
-def test_an_ending_at_midnight_does_not_count_after_a_request_of_the_day_before(
+def test_review_request_suspends_a_cancellation_effective_the_next_day(
     action: Action,
 ) -> None:
     case = a_matter(VIOLATION_CASE, {}, an_entry(action), status=CaseStatus.RECONSIDERATION)

@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
-from services.cases.docket.domain.mornings import OpenWork, mornings_for
+from services.cases.docket.domain.mornings import OpenWork, reminder_days_for
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.terms import Term
 
@@ -20,23 +20,23 @@ WORK = OpenWork(
 )
 
 
-def days_of(work: OpenWork, rulebook: Rulebook = REFERENCE_RULEBOOK) -> set[str]:
-    found = mornings_for(work, rulebook, date(2025, 10, 15), ZONE)
+def reminder_dates(work: OpenWork, rulebook: Rulebook = REFERENCE_RULEBOOK) -> set[str]:
+    found = reminder_days_for(work, rulebook, date(2025, 10, 15), ZONE)
     return {f"{role} {day:%m-%d}" for role, day in found}
 
 
-def test_what_comes_after_the_morning_is_also_news_on_the_next_one() -> None:
+def test_work_changed_after_the_reminder_time_is_included_the_next_morning() -> None:
     later = replace(WORK, changed_at=EARLY.replace(hour=10))
-    assert days_of(later) - days_of(WORK) == {"case_officer 09-25"}
+    assert reminder_dates(later) - reminder_dates(WORK) == {"case_officer 09-25"}
 
 
-def test_a_notice_waits_for_the_end_of_the_holidays() -> None:
+def test_reminder_is_postponed_until_after_the_holidays() -> None:
     holidays = Entry("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), holidays), ())
-    assert days_of(WORK, rulebook) - days_of(WORK) == {"case_officer 10-09"}
-    assert days_of(WORK) - days_of(WORK, rulebook) == {"case_officer 10-06"}
+    assert reminder_dates(WORK, rulebook) - reminder_dates(WORK) == {"case_officer 10-09"}
+    assert reminder_dates(WORK) - reminder_dates(WORK, rulebook) == {"case_officer 10-06"}
 
 
 def test_a_conflict_of_interest_does_not_hide_a_missing_mediator_from_the_secretary() -> None:
     vacant = replace(WORK, in_disputes=True, is_hidden=True, vacant_since=EARLY)
-    assert days_of(vacant) == {"secretary 09-27", "secretary 10-04", "secretary 10-11"}
+    assert reminder_dates(vacant) == {"secretary 09-27", "secretary 10-04", "secretary 10-11"}

@@ -20,7 +20,7 @@ FACTS = ("accused", "accused_in_file", "was_contested")
         ([], "accused", "published", {}),
     ],
 )
-def test_nobody_judges_their_own_work(
+def test_involved_officer_cannot_decide_or_review_the_case(
     held: list[str], did: str, status: str, withheld: dict[str, str]
 ) -> None:
     involvement = Involvement(held, **{name: name == did for name in FACTS})

@@ -3,7 +3,7 @@
 import pytest
 
 from services.cases.docket.domain.lifecycle import REPORT, Action, Capacity
-from services.cases.docket.domain.reporters import BY_POST, Sender, addresses_to_tell
+from services.cases.docket.domain.reporters import BY_POST, Sender, addresses_to_notify
 from shared.kernel.actor import Subject
 from tests.unit.cases.examples import OFFICER, A, a_matter
 
@@ -22,11 +22,11 @@ WANG = Subject("https://id.example", "wang@home.example")
         (A, Action.ANSWER, None, []),
     ],
 )
-def test_a_person_with_an_address_hears_of_what_others_write_to_them(
+def test_reporter_with_an_email_address_is_notified_of_messages_from_others(
     holder: str, action: Action, author: Subject | None, told: list[str]
 ) -> None:
     report = a_matter(REPORT, {holder: Capacity.INFORMANT})
-    assert addresses_to_tell(report, REPORT.rules[action].visible_to, author) == told
+    assert addresses_to_notify(report, REPORT.rules[action].visible_to, author) == told
 
 
 def test_the_street_of_a_sender_is_secret_but_not_the_town() -> None:

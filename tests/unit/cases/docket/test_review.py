@@ -12,7 +12,7 @@ from services.cases.docket.domain.acts import (
     Findings,
     Reconsideration,
     Reopening,
-    Service,
+    ServedAllegations,
 )
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
 from services.cases.docket.domain.matter import Entry, Matter
@@ -44,7 +44,7 @@ def a_case(*later: Entry[Any], to_answer: int = -1, to_ask: int = -1) -> Matter:
     return a_matter(
         VIOLATION_CASE,
         {C: Capacity.RESPONDENT},
-        an_entry(Action.SERVICE, Service([an_allegation(1), an_allegation(2)])),
+        an_entry(Action.SERVICE, ServedAllegations([an_allegation(1), an_allegation(2)])),
         an_entry(Action.FINDINGS, Findings([a_finding(1), a_finding(2, breach=False)])),
         *later,
         deadlines=[a_deadline(rule, left) for rule, left in days.items()],
@@ -52,17 +52,17 @@ def a_case(*later: Entry[Any], to_answer: int = -1, to_ask: int = -1) -> Matter:
 
 
 @pytest.mark.parametrize("heavier", [NEW_BREACH, EXPELLED])
-def test_only_a_reopening_without_a_request_of_the_respondent_can_end_heavier(
+def test_harsher_outcome_needs_a_reopening_without_a_request_by_the_respondent(
     heavier: Reconsideration,
 ) -> None:
     review.check_ruling(a_case(DECIDED, REOPENED), heavier, TODAY, NOW)
-    assert review.terms_to_hear(a_case(DECIDED, REOPENED), heavier) == (review.RESPONSE,)
+    assert review.deadlines_to_await(a_case(DECIDED, REOPENED), heavier) == (review.RESPONSE,)
     for rounds in ([ASKED], [REOPENED, ASKED]):
         with pytest.raises(errors.HeavierOutcome):
             review.check_ruling(a_case(DECIDED, *rounds), heavier, TODAY, NOW)
 
 
-def test_a_new_cancellation_waits_for_the_whole_term_to_answer() -> None:
+def test_new_cancellation_is_rejected_until_the_response_deadline_has_passed() -> None:
     with pytest.raises(errors.HearingTermRuns):
         review.check_ruling(a_case(DECIDED, REOPENED, to_answer=1), EXPELLED, TODAY, NOW)
 
@@ -83,11 +83,13 @@ def test_a_decider_departs_from_findings_only_in_favour_of_the_respondent(
         review.check_ruling(a_case(), Decision("circular", findings=[finding]), TODAY, NOW)
 
 
-def test_a_reopening_takes_no_request_from_the_respondent_and_gives_one_only_if_it_adds() -> None:
-    assert review.can_ask_after(a_case(DECIDED, REOPENED, to_ask=1), UPHELD)
-    assert not review.can_ask_after(a_case(DECIDED, REOPENED), UPHELD)
+def test_reopening_keeps_the_right_to_review_and_renews_it_only_for_new_findings() -> None:
+    assert review.restarts_reconsideration_deadline(a_case(DECIDED, REOPENED, to_ask=1), UPHELD)
+    assert not review.restarts_reconsideration_deadline(a_case(DECIDED, REOPENED), UPHELD)
     used = (DECIDED, ASKED, an_entry(Action.RECONSIDERATION, UPHELD), REOPENED)
-    assert not review.can_ask_after(a_case(*used, to_ask=1), UPHELD)
-    assert review.can_ask_after(a_case(*used), NEW_BREACH)
-    assert review.has_asked(a_case(*used))
-    assert not review.has_asked(a_case(*used, an_entry(Action.RECONSIDERATION, NEW_BREACH)))
+    assert not review.restarts_reconsideration_deadline(a_case(*used, to_ask=1), UPHELD)
+    assert review.restarts_reconsideration_deadline(a_case(*used), NEW_BREACH)
+    assert review.has_used_reconsideration(a_case(*used))
+    assert not review.has_used_reconsideration(
+        a_case(*used, an_entry(Action.RECONSIDERATION, NEW_BREACH))
+    )

@@ -4,14 +4,14 @@ from typing import Any
 
 import pytest
 
-from services.cases.docket.domain.acts import Decision, Findings, Service
+from services.cases.docket.domain.acts import Decision, Findings, ServedAllegations
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
 from services.cases.docket.domain.secrecy import (
     ORGAN,
     READ_BY_ALL_MEMBERS,
     check_names,
     hides_respondent,
-    leaves_the_organ,
+    is_officer_text_for_others,
 )
 from services.cases.docket.errors import NamesSecretUnit
 from services.cases.results.schemas import PackOut, ResultOut
@@ -51,7 +51,7 @@ def test_a_name_is_found_however_it_is_typed(text: str, name: str) -> None:
     "text",
     ["被调查单位的网络科技产品。", "蓝鲸是一种动物。", "A whale network", "中国的电信业", ""],
 )
-def test_common_words_are_no_name(text: str) -> None:
+def test_common_words_do_not_match_a_name(text: str) -> None:
     assert names_in(text) == []
 
 
@@ -60,14 +60,14 @@ def test_a_latin_name_is_found_only_as_whole_words() -> None:
     assert names_in("关于Sina的内容", secret=("Sina",)) == ["Sina"]
 
 
-def test_a_reporter_may_be_part_of_the_name_that_the_readers_know_but_not_the_reverse() -> None:
+def test_secret_name_inside_a_known_name_is_allowed_but_not_the_reverse() -> None:
     branch = "中国电信广东公司"
     assert names_in(f"{branch}违反公约。", branch) == []
     assert names_in(f"{branch}和中国电信", branch) == [OPEN_AI]
     assert names_in(f"据{branch}反映", OPEN_AI, secret=(branch,)) == [branch]
 
 
-def test_texts_are_checked_at_any_depth_and_the_refusal_says_where() -> None:
+def test_nested_texts_are_checked_and_the_error_points_to_them() -> None:
     body = {"findings": [{"reasons": "属实。"}, {"reasons": EN}], "documents": [{"title": ZH}]}
     with pytest.raises(NamesSecretUnit) as refused:
         check_names(body, [ZH, EN])
@@ -84,11 +84,11 @@ def test_every_capacity_is_inside_or_outside_the_organ() -> None:
     assert set(Capacity) - ORGAN == set(map(Capacity, outside.split()))
 
 
-def test_all_that_officers_write_for_others_is_checked() -> None:
+def test_every_officer_action_visible_outside_the_organ_is_checked() -> None:
     checked = {
         action
         for action, rule in VIOLATION_CASE.rules.items()
-        if any(leaves_the_organ(author, rule.visible_to) for author in rule.by)
+        if any(is_officer_text_for_others(author, rule.visible_to) for author in rule.by)
     }
     kept = {Action.OPENING, Action.ASSIGNMENT, Action.NOTE, Action.RETURNING}
     by_others = {
@@ -120,7 +120,7 @@ def test_every_text_that_members_read_comes_from_a_checked_action() -> None:
 def test_a_result_hides_the_respondent_unless_a_breach_was_established(breach: bool) -> None:
     finding = a_finding(breach=breach, adverse=False)
     entries = [
-        an_entry(Action.SERVICE, Service([an_allegation()]), OFFICER),
+        an_entry(Action.SERVICE, ServedAllegations([an_allegation()]), OFFICER),
         an_entry(Action.FINDINGS, Findings([finding]), OFFICER),
         an_entry(Action.DECISION, Decision(None), OFFICER),
     ]

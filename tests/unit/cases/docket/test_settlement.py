@@ -9,10 +9,10 @@ from services.cases.docket.domain.acts import Acceptance, Extension, Offer, Offe
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.docket.domain.matter import Entry, Matter
 from services.cases.docket.domain.settlement import (
-    agreed_last_day,
+    agreed_due_date,
     all_consent_to_mediation,
     open_offer,
-    result_of,
+    settlement_action,
 )
 from services.cases.docket.errors import OfferNotOpen
 from tests.unit.cases.examples import A, B, C, a_matter, an_entry
@@ -29,27 +29,27 @@ def accepted(by: str, offer: int = 1) -> Entry[Any]:
     return an_entry(Action.ACCEPTANCE, Acceptance(offer), by)
 
 
-def after(*entries: Entry[Any]) -> Matter:
+def dispute_with(*entries: Entry[Any]) -> Matter:
     return a_matter(DISPUTE, ALL, *entries)
 
 
 def test_dispute_is_settled_when_every_other_party_has_accepted() -> None:
-    one = after(an_offer(), accepted(B))
-    assert result_of(one, open_offer(one, 1, C)) is None
-    both = after(an_offer(), accepted(B), accepted(C))
-    assert result_of(both, open_offer(both, 1, C)) is Action.SETTLEMENT
+    one = dispute_with(an_offer(), accepted(B))
+    assert settlement_action(one, open_offer(one, 1, C)) is None
+    both = dispute_with(an_offer(), accepted(B), accepted(C))
+    assert settlement_action(both, open_offer(both, 1, C)) is Action.SETTLEMENT
 
 
 @pytest.mark.parametrize("offer", [an_offer(to=[B]), an_offer(settles="part")])
 def test_offer_to_some_parties_or_about_a_part_settles_the_dispute_in_part(
     offer: Entry[Any],
 ) -> None:
-    matter = after(offer, accepted(B), accepted(C))
-    assert result_of(matter, open_offer(matter, 1, B)) is Action.PARTIAL_SETTLEMENT
+    matter = dispute_with(offer, accepted(B), accepted(C))
+    assert settlement_action(matter, open_offer(matter, 1, B)) is Action.PARTIAL_SETTLEMENT
 
 
 def test_new_offer_replaces_the_previous_one_of_its_author() -> None:
-    matter = after(an_offer(), an_offer(B), an_offer())
+    matter = dispute_with(an_offer(), an_offer(B), an_offer())
     assert open_offer(matter, 2, A).member_id == B
     assert open_offer(matter, 3, B).number == 3
     for number, unit in ((1, B), (2, B), (3, A), (4, B)):
@@ -58,30 +58,30 @@ def test_new_offer_replaces_the_previous_one_of_its_author() -> None:
 
 
 def test_offer_of_a_mediator_needs_acceptance_by_every_party() -> None:
-    matter = after(an_offer(None), accepted(A), accepted(B))
-    assert result_of(matter, matter.entries[0]) is None
+    matter = dispute_with(an_offer(None), accepted(A), accepted(B))
+    assert settlement_action(matter, matter.entries[0]) is None
 
 
 def test_mediation_needs_the_consent_of_every_party() -> None:
     consents = [an_entry(Action.MEDIATION_CONSENT, by=unit) for unit in (A, B, C)]
-    assert not all_consent_to_mediation(after(*consents[:2]))
-    assert all_consent_to_mediation(after(*consents))
+    assert not all_consent_to_mediation(dispute_with(*consents[:2]))
+    assert all_consent_to_mediation(dispute_with(*consents))
 
 
-def test_a_refused_or_settled_offer_is_over() -> None:
+def test_refused_or_settled_offer_is_no_longer_open() -> None:
     """The author can make a new offer. Accepting the same offer twice has no further effect."""
     refused = an_entry(Action.OFFER_REFUSAL, OfferRefusal(1), B)
     settled = an_entry(Action.PARTIAL_SETTLEMENT, Acceptance(1))
     for over in (refused, settled):
         with pytest.raises(OfferNotOpen):
-            open_offer(after(an_offer(), over), 1, C)
+            open_offer(dispute_with(an_offer(), over), 1, C)
 
 
-def test_a_party_can_take_its_consent_to_mediation_back() -> None:
+def test_party_can_withdraw_its_consent_to_mediation() -> None:
     consents = [an_entry(Action.MEDIATION_CONSENT, by=unit) for unit in (A, B, C)]
     refusal = an_entry(Action.MEDIATION_REFUSAL, by=B)
-    assert not all_consent_to_mediation(after(*consents[:2], refusal, consents[2]))
-    assert all_consent_to_mediation(after(refusal, *consents))
+    assert not all_consent_to_mediation(dispute_with(*consents[:2], refusal, consents[2]))
+    assert all_consent_to_mediation(dispute_with(refusal, *consents))
 
 
 def test_an_extension_needs_every_party_and_ends_on_the_earliest_day() -> None:
@@ -89,7 +89,7 @@ def test_an_extension_needs_every_party_and_ends_on_the_earliest_day() -> None:
         return an_entry(Action.EXTENSION, Extension(TERM, date(2026, 12, day)), by)
 
     last = Extension(TERM, date(2026, 12, 20))
-    assert agreed_last_day(after(asked(A, 5)), last, B) is None
-    assert agreed_last_day(after(asked(A, 5), asked(A, 15), asked(B, 25)), last, C) == date(
+    assert agreed_due_date(dispute_with(asked(A, 5)), last, B) is None
+    assert agreed_due_date(dispute_with(asked(A, 5), asked(A, 15), asked(B, 25)), last, C) == date(
         2026, 12, 15
     )

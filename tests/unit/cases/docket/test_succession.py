@@ -12,12 +12,16 @@ from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capac
 from services.cases.docket.domain.matter import Matter, Participant
 from services.cases.docket.domain.outcome import is_moot
 from services.cases.docket.domain.review import RECONSIDERATION, RESPONSE
-from services.cases.docket.domain.succession import buyers_in, handed_on, term_to_renew
+from services.cases.docket.domain.succession import (
+    deadline_to_restart,
+    previous_respondents,
+    successors_in,
+)
 from services.cases.docket.domain.terms import entries_since
 from tests.unit.cases.examples import NOW, TODAY, a_deadline, a_matter, an_entry
 
 
-def answered_by(*units: tuple[str, int, int | None]) -> Matter:
+def case_with_respondents(*units: tuple[str, int, int | None]) -> Matter:
     """Return a case with these respondents, each given as (unit, start day, end day or None), in days after ``NOW``."""
     days = [NOW + timedelta(days=number) for number in range(9)]
     parts = [
@@ -28,14 +32,14 @@ def answered_by(*units: tuple[str, int, int | None]) -> Matter:
 
 
 def test_a_case_stays_about_its_first_respondent() -> None:
-    case = answered_by(("c", 2, None), ("b", 1, 2), ("a", 0, 1))
-    assert (case.accused, buyers_in(case)) == ("a", {"b", "c"})
-    assert [part.holder for part in handed_on(case)] == ["b", "a"]
+    case = case_with_respondents(("c", 2, None), ("b", 1, 2), ("a", 0, 1))
+    assert (case.accused, successors_in(case)) == ("a", {"b", "c"})
+    assert [part.holder for part in previous_respondents(case)] == ["b", "a"]
 
 
-def test_a_case_does_not_go_back_to_the_buyer_in_a_reversed_merger() -> None:
-    case = answered_by(("a", 0, 4), ("b", 1, 2), ("c", 2, 3), ("d", 4, None))
-    assert [part.holder for part in handed_on(case)] == ["a"]
+def test_case_does_not_return_to_the_successor_of_a_reversed_merger() -> None:
+    case = case_with_respondents(("a", 0, 4), ("b", 1, 2), ("c", 2, 3), ("d", 4, None))
+    assert [part.holder for part in previous_respondents(case)] == ["a"]
 
 
 @pytest.mark.parametrize(
@@ -46,15 +50,15 @@ def test_a_case_does_not_go_back_to_the_buyer_in_a_reversed_merger() -> None:
         (CaseStatus.RECONSIDERATION, Action.REOPENING, RESPONSE),
     ],
 )
-def test_a_buyer_is_heard_unless_the_decision_is_final(
+def test_successor_gets_a_new_deadline_unless_the_decision_is_final(
     status: CaseStatus, action: Action, term: str | None
 ) -> None:
     over = [a_deadline(rule, -1, missed_at=NOW) for rule in (RESPONSE, RECONSIDERATION)]
     case = a_matter(VIOLATION_CASE, {}, an_entry(action), status=status, deadlines=over)
-    assert term_to_renew(case) == term
+    assert deadline_to_restart(case) == term
 
 
-def test_what_the_former_respondent_did_in_its_term_does_not_count_for_the_buyer() -> None:
+def test_entries_before_a_renewed_deadline_do_not_count_for_the_successor() -> None:
     anew = an_entry(Action.EXTENSION, Extension(RESPONSE, TODAY))
     case = a_matter(VIOLATION_CASE, {}, an_entry(Action.SERVICE), anew)
     assert [entry.number for entry in entries_since(case, RESPONSE)] == [2]
@@ -63,7 +67,7 @@ def test_what_the_former_respondent_did_in_its_term_does_not_count_for_the_buyer
 @pytest.mark.parametrize(
     ("day", "effect", "unit"), [(0, "ended", "a"), (2, "moot", "a"), (2, "ended", "b")]
 )
-def test_an_annulment_reaches_a_buyer_that_an_earlier_release_has_expelled(
+def test_annulment_applies_to_a_successor_expelled_by_an_earlier_release(
     day: int, effect: Any, unit: str
 ) -> None:
     decision = an_entry(Action.DECISION, Decision("cancellation"))
@@ -71,7 +75,10 @@ def test_an_annulment_reaches_a_buyer_that_an_earlier_release_has_expelled(
         replace(decision, number=1, entered_at=NOW + timedelta(days=day)),
         replace(an_entry(Action.EFFECT, Effect(effect)), number=2),
     ]
-    assert expelled_unit(replace(answered_by(("a", 0, 1), ("b", 1, None)), entries=entries)) == unit
+    assert (
+        expelled_unit(replace(case_with_respondents(("a", 0, 1), ("b", 1, None)), entries=entries))
+        == unit
+    )
 
 
 def test_a_new_cancellation_is_not_moot_because_an_annulled_one_was() -> None:

@@ -5,14 +5,19 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.cases.docket.domain.watched_days import MOST_OF_LINE, Line, lines_in, reminders_before
+from services.cases.docket.domain.watched_days import (
+    MAX_WATCHED_LINE_LENGTH,
+    Line,
+    parse_dated_lines,
+    reminders_before,
+)
 
 FIRST_ON, MARCH = date(2026, 10, 1), date(2027, 3, 1)
 
 
 @pytest.mark.parametrize("before", ["", "　 ", "1. ", "1.", "12、", "（一）", "(a) ", "- ", "• ", "①", "第二期：", "2.1 "])  # fmt: skip
-def test_a_bullet_or_a_number_can_stand_before_the_day(before: str) -> None:
-    assert lines_in(f"{before}2027.3.1 付款", FIRST_ON) == [Line(MARCH, "2027.3.1 付款")]
+def test_bullet_or_number_may_precede_the_date(before: str) -> None:
+    assert parse_dated_lines(f"{before}2027.3.1 付款", FIRST_ON) == [Line(MARCH, "2027.3.1 付款")]
 
 
 @pytest.mark.parametrize(
@@ -28,12 +33,12 @@ def test_a_bullet_or_a_number_can_stand_before_the_day(before: str) -> None:
         "二〇二七年三月一日前付款",
     ],
 )
-def test_a_day_counts_in_each_usual_spelling(line: str) -> None:
-    assert lines_in(f"协议如下：\r\n{line}\r\n完", FIRST_ON) == [Line(MARCH, line)]
+def test_date_is_recognized_in_common_formats(line: str) -> None:
+    assert parse_dated_lines(f"协议如下：\r\n{line}\r\n完", FIRST_ON) == [Line(MARCH, line)]
 
 
-def test_chinese_numerals_have_tens() -> None:
-    days = lines_in(
+def test_chinese_numerals_from_ten_upward_are_parsed() -> None:
+    days = parse_dated_lines(
         "二〇二七年十月十日付\n二〇二七年十二月三十一日付\n二零二七年十一月二十日付", FIRST_ON
     )
     assert [str(line.due_on) for line in days] == ["2027-10-10", "2027-12-31", "2027-11-20"]
@@ -56,16 +61,16 @@ def test_chinese_numerals_have_tens() -> None:
         None,
     ],
 )
-def test_other_lines_are_not_watched(text: str | None) -> None:
-    assert lines_in(text, FIRST_ON) == []
+def test_lines_without_a_valid_leading_date_and_text_are_ignored(text: str | None) -> None:
+    assert parse_dated_lines(text, FIRST_ON) == []
 
 
 def test_a_long_line_is_shortened() -> None:
-    (line,) = lines_in(f"2027-03-01 {'付' * 5000}", FIRST_ON)
-    assert len(line.words) <= MOST_OF_LINE
+    (line,) = parse_dated_lines(f"2027-03-01 {'付' * 5000}", FIRST_ON)
+    assert len(line.words) <= MAX_WATCHED_LINE_LENGTH
 
 
-def test_only_coming_reminders_are_left() -> None:
+def test_only_future_reminders_are_scheduled() -> None:
     zone = ZoneInfo("Asia/Shanghai")
     left = reminders_before(MARCH, datetime(2027, 2, 22, 9, tzinfo=zone), zone)
     assert [f"{at.astimezone(zone):%d %H}" for at in left] == ["26 09", "01 09"]

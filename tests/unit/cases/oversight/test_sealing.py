@@ -10,17 +10,17 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from deploy.oversight import check_receipt, open_report, public_half, seal_answer
+from deploy.oversight import check_receipt, decrypt_report, encrypt_answer, public_key_hex
 from services.cases.sealing import SealedReport, Sealer, is_padded, new_code, thread_of
 
 AUTHORITY = X25519PrivateKey.generate()
-SEALER = Sealer(public_half(AUTHORITY), "")
+SEALER = Sealer(public_key_hex(AUTHORITY), "")
 CODE = new_code()
 HOUR = datetime(2026, 12, 17, 8, tzinfo=UTC)
 REPORT = SEALER.seal({"text": "未回避"}, CODE)
 
 
-def listed(report: SealedReport) -> dict[str, str]:
+def as_api_item(report: SealedReport) -> dict[str, str]:
     """Return a report as the API lists it for the authority."""
     sealed = base64.b64encode(report.sealed).decode()
     return {"sealed": sealed, "reply_key": report.reply_key.hex()}
@@ -30,7 +30,7 @@ def listed(report: SealedReport) -> dict[str, str]:
 @given(st.text(max_size=6000))
 def test_authority_can_open_a_padded_report(text: str) -> None:
     report = SEALER.seal({"text": text}, CODE)
-    assert open_report(listed(report), AUTHORITY) == (text, [])
+    assert decrypt_report(as_api_item(report), AUTHORITY) == (text, [])
     assert is_padded(report.sealed)
 
 
@@ -40,10 +40,10 @@ def test_short_reports_have_the_same_length() -> None:
 
 def test_report_cannot_be_opened_with_a_wrong_key_or_a_changed_reply_key() -> None:
     with pytest.raises(InvalidTag):
-        open_report(listed(REPORT), X25519PrivateKey.generate())
+        decrypt_report(as_api_item(REPORT), X25519PrivateKey.generate())
     other = SEALER.seal({"text": "未回避"}, new_code())
     with pytest.raises(InvalidTag):
-        open_report(listed(replace(REPORT, reply_key=other.reply_key)), AUTHORITY)
+        decrypt_report(as_api_item(replace(REPORT, reply_key=other.reply_key)), AUTHORITY)
 
 
 @pytest.mark.parametrize("place", [0, 31, 32, 2000, -1])
@@ -51,12 +51,12 @@ def test_report_with_a_changed_bit_cannot_be_opened(place: int) -> None:
     sealed = bytearray(REPORT.sealed)
     sealed[place] ^= 1
     with pytest.raises(InvalidTag):
-        open_report(listed(replace(REPORT, sealed=bytes(sealed))), AUTHORITY)
+        decrypt_report(as_api_item(replace(REPORT, sealed=bytes(sealed))), AUTHORITY)
 
 
-def test_answer_opens_only_with_the_code_and_only_if_the_authority_sealed_it() -> None:
+def test_answer_decrypts_only_with_the_code_and_only_if_from_the_authority() -> None:
     answer, forged = (
-        base64.b64decode(seal_answer("已受理", listed(REPORT), key))
+        base64.b64decode(encrypt_answer("已受理", as_api_item(REPORT), key))
         for key in (AUTHORITY, X25519PrivateKey.generate())
     )
     assert SEALER.open_answer(answer, CODE) == "已受理"
@@ -65,16 +65,21 @@ def test_answer_opens_only_with_the_code_and_only_if_the_authority_sealed_it() -
     assert is_padded(answer)
 
 
-def test_replaced_keys_are_good_for_what_they_made() -> None:
+def test_rotated_keys_still_open_old_answers_and_verify_old_receipts() -> None:
     """Both the authority and the association have rotated their keys. The old keys are listed after the new ones."""
     new, old_receipts, new_receipts = X25519PrivateKey.generate(), "1a" * 32, "2b" * 32
-    before = Sealer(public_half(AUTHORITY), old_receipts)
-    after = Sealer(f"{public_half(new)},{public_half(AUTHORITY)}", f"{new_receipts},{old_receipts}")
-    earlier = listed(before.seal({"text": "未回避"}, CODE))
-    answer = base64.b64decode(seal_answer("已受理", earlier, AUTHORITY))
+    before = Sealer(public_key_hex(AUTHORITY), old_receipts)
+    after = Sealer(
+        f"{public_key_hex(new)},{public_key_hex(AUTHORITY)}", f"{new_receipts},{old_receipts}"
+    )
+    earlier = as_api_item(before.seal({"text": "未回避"}, CODE))
+    answer = base64.b64decode(encrypt_answer("已受理", earlier, AUTHORITY))
     assert after.open_answer(answer, CODE) == "已受理"
-    assert Sealer(public_half(new), "").open_answer(answer, CODE) is None
-    assert open_report(listed(after.seal({"text": "又未回避"}, CODE)), new) == ("又未回避", [])
+    assert Sealer(public_key_hex(new), "").open_answer(answer, CODE) is None
+    assert decrypt_report(as_api_item(after.seal({"text": "又未回避"}, CODE)), new) == (
+        "又未回避",
+        [],
+    )
     check_receipt(before.receipt(b"sealed", HOUR), after.receipt_keys[1])
     check_receipt(after.receipt(b"sealed", HOUR), after.receipt_keys[0])
 

@@ -4,13 +4,19 @@ from typing import Any
 
 import pytest
 
-from services.cases.docket.domain.acts import Decision, Due, Findings, Reconsideration, Service
+from services.cases.docket.domain.acts import (
+    Decision,
+    Due,
+    Findings,
+    Reconsideration,
+    ServedAllegations,
+)
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
 from services.cases.docket.domain.outcome import outcome_of
-from services.cases.results.domain import Published, beginning_of, statistics
+from services.cases.results.domain import Published, default_summary, statistics
 from tests.unit.cases.examples import OFFICER, C, a_finding, a_matter, an_allegation, an_entry
 
-SERVICE = an_entry(Action.SERVICE, Service([an_allegation()]), OFFICER)
+SERVICE = an_entry(Action.SERVICE, ServedAllegations([an_allegation()]), OFFICER)
 
 
 @pytest.mark.parametrize(
@@ -44,7 +50,7 @@ def test_a_result_names_only_the_provisions_that_were_infringed() -> None:
     alleged = [an_allegation(1, "art_7"), an_allegation(2, "art_8")]
     findings = [a_finding(n, breach=n == 1) for n in (1, 2)]
     entries = [
-        an_entry(Action.SERVICE, Service(alleged), OFFICER),
+        an_entry(Action.SERVICE, ServedAllegations(alleged), OFFICER),
         an_entry(Action.FINDINGS, Findings(findings), OFFICER),
         an_entry(Action.DECISION, Decision("circular"), OFFICER),
     ]
@@ -74,4 +80,4 @@ def test_single_cancellation_does_not_change_public_statistics() -> None:
     ],
 )
 def test_a_long_text_is_summarised_by_its_first_sentences(text: str, summary: str) -> None:
-    assert beginning_of(text) == summary
+    assert default_summary(text) == summary

@@ -6,7 +6,7 @@ import pytest
 
 from services.cases.docket.domain.acts import Conduct
 from services.cases.docket.domain.matter import Membership
-from services.cases.violations.domain import Version, allegations_of, still_answers
+from services.cases.violations.domain import Version, allegations_of, is_accountable
 from services.cases.violations.errors import OutsideMembership, UnknownProvision
 from shared.kernel.terms import Term
 
@@ -27,7 +27,7 @@ def parts(
     ]
 
 
-def test_a_version_that_an_urgent_one_has_replaced_splits_nothing() -> None:
+def test_version_superseded_before_taking_effect_does_not_split_allegations() -> None:
     later = date(2026, 6, 5)
     versions = [
         VERSIONS[0],
@@ -65,13 +65,13 @@ def test_conduct_outside_the_membership_is_refused(memberships: list[Membership]
         parts("art_9", memberships=memberships)
 
 
-def test_unit_that_left_can_be_held_to_account_for_a_term() -> None:
+def test_former_member_remains_liable_for_a_limited_period() -> None:
     term = Term(months=24)
     left = [Membership(FOUNDED, date(2026, 5, 1))]
-    assert still_answers(left, term, date(2028, 5, 1))
-    assert not still_answers(left, term, date(2028, 5, 2))
-    assert still_answers([*left, Membership(date(2027, 1, 1))], term, date(2040, 1, 1))
-    assert not still_answers([], term, FOUNDED)
+    assert is_accountable(left, term, date(2028, 5, 1))
+    assert not is_accountable(left, term, date(2028, 5, 2))
+    assert is_accountable([*left, Membership(date(2027, 1, 1))], term, date(2040, 1, 1))
+    assert not is_accountable([], term, FOUNDED)
 
 
 def test_unknown_provision_is_refused() -> None:

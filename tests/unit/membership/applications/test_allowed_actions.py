@@ -1,8 +1,8 @@
 """The actions that a caller is offered on an application."""
 
 from services.membership.applications.domain.allowed_actions import (
-    open_on_application,
-    withheld_on_application,
+    allowed_application_actions,
+    withheld_application_actions,
 )
 from services.membership.applications.errors import HandlerIsParty
 from tests.unit.membership.examples import (
@@ -16,16 +16,20 @@ from tests.unit.membership.examples import (
 )
 
 
-def test_only_a_registrar_without_an_interest_is_offered_the_approval() -> None:
+def test_approval_is_offered_only_to_registrars_without_a_conflict_of_interest() -> None:
     submitted = application()
-    assert "approval" in open_on_application(submitted, REGISTRAR, NOW, is_registrar=True)
-    assert "approval" not in open_on_application(submitted, APPLICANT, NOW, is_registrar=True)
-    withheld = withheld_on_application(submitted, APPLICANT, NOW, is_registrar=True)
+    assert "approval" in allowed_application_actions(submitted, REGISTRAR, NOW, is_registrar=True)
+    assert "approval" not in allowed_application_actions(
+        submitted, APPLICANT, NOW, is_registrar=True
+    )
+    withheld = withheld_application_actions(submitted, APPLICANT, NOW, is_registrar=True)
     assert isinstance(withheld["approval"], HandlerIsParty)
 
 
 def test_only_the_signatory_is_offered_the_signature() -> None:
     approved = approved_application()
-    assert "instrument" in open_on_application(approved, CHAIR, NOW, is_registrar=False)
-    assert "instrument" not in open_on_application(approved, APPLICANT, NOW, is_registrar=False)
-    assert open_on_application(approved, STRANGER, NOW, is_registrar=False) == []
+    assert "instrument" in allowed_application_actions(approved, CHAIR, NOW, is_registrar=False)
+    assert "instrument" not in allowed_application_actions(
+        approved, APPLICANT, NOW, is_registrar=False
+    )
+    assert allowed_application_actions(approved, STRANGER, NOW, is_registrar=False) == []

@@ -12,7 +12,7 @@ from services.membership.applications.domain.application import (
     EntrustedMandate,
     RefusalGround,
 )
-from services.membership.applications.domain.lifecycle import APPLICATION, LIVE
+from services.membership.applications.domain.lifecycle import APPLICATION, IN_PROGRESS_STATUSES
 from services.membership.applications.errors import (
     GroundNotLawful,
     HandledByRepresentative,
@@ -81,7 +81,7 @@ def test_each_status_allows_these_actions() -> None:
 def test_an_application_is_live_until_it_is_refused_signed_retracted_or_closed() -> None:
     assert {
         status for status in ApplicationStatus if "retraction" in APPLICATION.allowed(status)
-    } == LIVE
+    } == IN_PROGRESS_STATUSES
 
 
 def test_the_review_is_due_thirty_days_after_submission_in_the_organs_time_zone() -> None:
@@ -92,7 +92,7 @@ def test_the_review_is_due_thirty_days_after_submission_in_the_organs_time_zone(
     assert submitted.review_basis == Basis("application.review_term", "28", 1)
 
 
-def test_an_application_needs_a_valid_identifier_and_valid_mandate_terms() -> None:
+def test_application_needs_a_valid_identifier_and_valid_mandate_periods() -> None:
     with pytest.raises(MandateTermNotValid):
         application(entrusted=(EntrustedMandate("李四", DEPUTY, NOW, NOW),))
     with pytest.raises(IdentifierNotValid):
@@ -182,7 +182,7 @@ def test_registrars_who_handled_an_application_never_represent_the_unit_under_it
     approved.file_mandate(APPLICANT, EntrustedMandate("李四", OTHER_REGISTRAR, NOW))
 
 
-def test_registrars_who_took_part_in_a_cancellation_cannot_handle_the_return() -> None:
+def test_registrars_involved_in_a_cancellation_cannot_handle_the_reapplication() -> None:
     former = member()
     former.decide_cancellation("end_1", cancellation(), moment())
     returning = application(former=former)
@@ -197,7 +197,7 @@ def test_registrars_who_took_part_in_a_cancellation_cannot_handle_the_return() -
     assert returning.sign(CHAIR, NOW, "mem_2").member_id == "mem_1"
 
 
-def test_any_registrar_can_approve_a_return_after_a_withdrawal() -> None:
+def test_any_registrar_can_approve_a_reapplication_after_a_withdrawal() -> None:
     former = member()
     former.announce_withdrawal("end_1", None, AT_ONCE, moment())
     returning = application(former=former)

@@ -11,28 +11,28 @@ from tests.unit.membership.examples import DAY, NOW, REGISTRAR, TODAY, applicati
 GROUND, LATER = "not_a_practitioner", NOW + DAY
 
 
-def refused() -> Application:
+def refused_application() -> Application:
     applied = application()
     applied.refuse(REGISTRAR, GROUND, "No licence.", NOW)
     return applied
 
 
-def test_a_correction_keeps_the_former_words_and_the_day_of_the_decision() -> None:
-    applied = refused()
+def test_correction_preserves_previous_reasons_and_decision_time() -> None:
+    applied = refused_application()
     correct_refusal(applied, REGISTRAR, GROUND, "The licence has expired.", LATER)
     assert (applied.reasons, applied.decided_at) == ("The licence has expired.", NOW)
     assert applied.earlier_refusals == (EarlierRefusal(GROUND, "No licence.", NOW, LATER),)
 
 
-def test_the_same_words_are_no_correction() -> None:
-    applied = refused()
+def test_correction_with_unchanged_reasons_is_rejected() -> None:
+    applied = refused_application()
     with pytest.raises(NothingChanged):
         correct_refusal(applied, REGISTRAR, GROUND, "No licence.", LATER)
-    assert applied == refused()
+    assert applied == refused_application()
 
 
-def test_a_refusal_that_is_taken_back_begins_the_review_again_and_says_why() -> None:
-    applied = refused()
+def test_reopening_restarts_the_review_and_records_the_reason() -> None:
+    applied = refused_application()
     reopen(applied, REGISTRAR, "Wrong unit.", None, TODAY + DAY, LATER)
     assert (applied.status, applied.reasons) == (ApplicationStatus.SUBMITTED, None)
     assert applied.review_due_on == TODAY + DAY
@@ -40,8 +40,8 @@ def test_a_refusal_that_is_taken_back_begins_the_review_again_and_says_why() -> 
     assert applied.earlier_refusals == (kept,)
 
 
-def test_a_refusal_stays_if_the_unit_has_joined_meanwhile() -> None:
-    applied = refused()
+def test_failed_reopening_leaves_the_application_unchanged() -> None:
+    applied = refused_application()
     with pytest.raises(AlreadyMember):
         reopen(applied, REGISTRAR, "Wrong unit.", member(), TODAY + DAY, LATER)
-    assert applied == refused()
+    assert applied == refused_application()

@@ -17,24 +17,24 @@ from tests.unit.membership.examples import (
 )
 
 
-def refused() -> Application:
+def refused_application() -> Application:
     made = application()
     made.refuse(REGISTRAR, "not_a_practitioner", "经营范围不符。", NOW)
     return made
 
 
-def test_it_stays_refused_if_the_unit_has_joined_meanwhile() -> None:
+def test_application_cannot_be_reopened_if_the_unit_is_already_a_member() -> None:
     with pytest.raises(AlreadyMember):
-        reopen(refused(), OTHER_REGISTRAR, "误操作。", member(), TODAY, NOW)
+        reopen(refused_application(), OTHER_REGISTRAR, "误操作。", member(), TODAY, NOW)
 
 
-def test_a_registrar_who_applied_cannot_take_it_back() -> None:
+def test_registrar_cannot_reopen_their_own_application() -> None:
     with pytest.raises(HandlerIsParty):
-        reopen(refused(), APPLICANT, "误操作。", None, TODAY, NOW)
+        reopen(refused_application(), APPLICANT, "误操作。", None, TODAY, NOW)
 
 
-def test_who_refused_it_cannot_become_its_legal_representative() -> None:
-    made = refused()
+def test_refusing_registrar_cannot_become_the_legal_representative() -> None:
+    made = refused_application()
     reopen(made, OTHER_REGISTRAR, "误操作。", None, TODAY, NOW)
     with pytest.raises(HandledByRepresentative):
         made.name_successor(APPLICANT, "王强", REGISTRAR, TODAY)

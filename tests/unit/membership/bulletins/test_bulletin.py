@@ -8,7 +8,7 @@ import pytest
 from services.membership.bulletins.domain import (
     Movement,
     MovementKind,
-    compose,
+    compose_edition,
     due_editions,
     edition_corrected_by,
 )
@@ -72,8 +72,8 @@ def movement(version: int, kind: MovementKind, on: date) -> Movement:
     return Movement(version, kind, on, f"mem_{version}", "甲公司", "A Co.")
 
 
-def test_an_edition_contains_the_sorted_movements_of_its_days_and_their_counts() -> None:
-    edition = compose(
+def test_edition_lists_and_counts_the_register_changes_of_its_period() -> None:
+    edition = compose_edition(
         4,
         *JANUARY,
         [
@@ -93,7 +93,7 @@ def test_an_edition_contains_the_sorted_movements_of_its_days_and_their_counts()
     assert edition.erratum_of is None
 
 
-def test_a_bulletin_does_not_say_why_a_unit_ceased() -> None:
+def test_bulletin_omits_the_reason_for_a_termination() -> None:
     """The reason for a termination is not published (Art. 23, 28)."""
     assert [kind.value for kind in MovementKind] == ["joined", "ceased", "renamed"]
     assert not {field.name for field in fields(Movement)} & {"reason", "ending", "ground", "case"}

@@ -5,10 +5,10 @@ from datetime import date, timedelta
 
 import pytest
 
-from services.membership.corrections.domain import confirm, enter, take_back
+from services.membership.corrections.domain import confirm, submit, withdraw
 from services.membership.corrections.errors import AccessionDayNotPossible
 from services.membership.endings.errors import NothingToConfirm
-from services.membership.members.domain.allowed_actions import withheld_on_member
+from services.membership.members.domain.allowed_actions import withheld_member_actions
 from services.membership.members.errors import SecondRegistrarNeeded
 from services.membership.register.domain.facts import ParticularsChanged, PeriodOpened
 from services.membership.register.domain.member import Member
@@ -28,24 +28,24 @@ from tests.unit.membership.examples import (
 LISTED = date(2005, 3, 9)
 
 
-def listed() -> Member:
+def imported_member() -> Member:
     """Build a member that was imported from a list."""
     unit = Member("mem_1", IDENTIFIER)
     unit.accede("per_1", AccessionBasis.IMPORT, moment(), from_day=LISTED, particulars=PARTICULARS)
     return unit
 
 
-def correction(**right: object) -> Correction:
+def correction(**corrected_values: object) -> Correction:
     """Build a correction submitted by the first registrar."""
-    return replace(Correction("form 31", REGISTRAR), **right)
+    return replace(Correction("form 31", REGISTRAR), **corrected_values)
 
 
-def test_another_registrar_agrees_before_the_register_changes() -> None:
-    unit = listed()
-    assert not enter(unit, correction(member_since=date(2006, 3, 9)), moment(), has_four_eyes=True)
+def test_correction_takes_effect_only_after_a_second_registrar_approves() -> None:
+    unit = imported_member()
+    assert not submit(unit, correction(member_since=date(2006, 3, 9)), moment(), has_four_eyes=True)
     assert unit.periods[0].opened_on == LISTED
-    assert withheld_on_member(unit, REGISTRAR, has_four_eyes=True)
-    assert not withheld_on_member(unit, OTHER_REGISTRAR, has_four_eyes=True)
+    assert withheld_member_actions(unit, REGISTRAR, has_four_eyes=True)
+    assert not withheld_member_actions(unit, OTHER_REGISTRAR, has_four_eyes=True)
     with pytest.raises(SecondRegistrarNeeded):
         confirm(unit, REGISTRAR, moment(), has_four_eyes=True)
     (fact,) = confirm(unit, OTHER_REGISTRAR, moment(NOW, 9), has_four_eyes=True)
@@ -55,9 +55,9 @@ def test_another_registrar_agrees_before_the_register_changes() -> None:
         confirm(unit, OTHER_REGISTRAR, moment(), has_four_eyes=True)
 
 
-def test_an_identifier_is_put_right_at_once_if_one_registrar_is_enough() -> None:
-    unit = listed()
-    (fact,) = enter(
+def test_identifier_is_corrected_immediately_without_two_person_approval() -> None:
+    unit = imported_member()
+    (fact,) = submit(
         unit, correction(identifier=f" {ANOTHER_IDENTIFIER.lower()}"), moment(), has_four_eyes=False
     )
     assert isinstance(fact, ParticularsChanged)
@@ -65,29 +65,29 @@ def test_an_identifier_is_put_right_at_once_if_one_registrar_is_enough() -> None
 
 
 def test_a_correction_can_be_withdrawn() -> None:
-    unit = listed()
-    enter(unit, correction(identifier=ANOTHER_IDENTIFIER), moment(), has_four_eyes=True)
-    take_back(unit)
+    unit = imported_member()
+    submit(unit, correction(identifier=ANOTHER_IDENTIFIER), moment(), has_four_eyes=True)
+    withdraw(unit)
     assert unit.correction is None
     with pytest.raises(NothingToConfirm):
-        take_back(unit)
+        withdraw(unit)
 
 
-def test_what_is_right_or_impossible_is_refused() -> None:
-    unit = listed()
-    for right in ({}, {"member_since": LISTED}, {"identifier": IDENTIFIER}):
+def test_unchanged_or_invalid_values_are_rejected() -> None:
+    unit = imported_member()
+    for corrected_values in ({}, {"member_since": LISTED}, {"identifier": IDENTIFIER}):
         with pytest.raises(NothingChanged):
-            enter(unit, correction(**right), moment(), has_four_eyes=True)
+            submit(unit, correction(**corrected_values), moment(), has_four_eyes=True)
     with pytest.raises(IdentifierNotValid):
-        enter(unit, correction(identifier="123"), moment(), has_four_eyes=True)
+        submit(unit, correction(identifier="123"), moment(), has_four_eyes=True)
     with pytest.raises(AccessionDayNotPossible):
         tomorrow = TODAY + timedelta(days=1)
-        enter(unit, correction(member_since=tomorrow), moment(), has_four_eyes=True)
+        submit(unit, correction(member_since=tomorrow), moment(), has_four_eyes=True)
 
 
-def test_the_day_of_a_signature_is_no_error_of_a_list() -> None:
+def test_join_date_cannot_be_corrected_if_the_member_joined_by_application() -> None:
     unit = Member("mem_1", IDENTIFIER)
     unit.accede("per_1", AccessionBasis.APPLICATION, moment(), particulars=PARTICULARS)
     with pytest.raises(AccessionDayNotPossible) as refusal:
-        enter(unit, correction(member_since=LISTED), moment(), has_four_eyes=True)
+        submit(unit, correction(member_since=LISTED), moment(), has_four_eyes=True)
     assert refusal.value.facts == {"earliest_on": f"{TODAY}", "latest_on": f"{TODAY}"}

@@ -5,7 +5,7 @@ from datetime import datetime
 import pytest
 
 from services.membership.endings.domain.expelling import annul, expel, stay
-from services.membership.endings.domain.reversing import reversible
+from services.membership.endings.domain.reversing import get_reversible_ending
 from services.membership.register.domain.facts import CancellationCounted, Fact
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import (
@@ -14,7 +14,7 @@ from services.membership.register.domain.period import (
     AnnulmentOutcome,
     Cancellation,
 )
-from shared.kernel.terms import Wait
+from shared.kernel.terms import WaitingPeriod
 from tests.unit.membership.examples import DAY, DECIDERS, NOW, member, moment
 
 
@@ -29,12 +29,12 @@ def annulled(unit: Member, case: int) -> tuple[Fact, ...]:
     return annul(unit, annulment, "per_9", moment(NOW + 2 * DAY, 5))
 
 
-def grounds(unit: Member) -> list[str | None]:
+def terminating_case_ids(unit: Member) -> list[str | None]:
     return [period.ended and period.ended.case_id for period in unit.periods]
 
 
 @pytest.mark.parametrize("order", [(1, 2, 3), (2, 1, 3), (3, 2, 1)])
-def test_a_unit_is_back_when_all_its_cancellations_are_annulled(order: tuple[int, ...]) -> None:
+def test_unit_is_reinstated_once_all_its_cancellations_are_annulled(order: tuple[int, ...]) -> None:
     unit, back = expelled(expelled(expelled(member(), 1), 2), 3), []
     for case in order:
         annulled(unit, case)
@@ -44,10 +44,10 @@ def test_a_unit_is_back_when_all_its_cancellations_are_annulled(order: tuple[int
 
 def test_the_repeated_annulment_of_a_moot_cancellation_changes_nothing() -> None:
     unit = expelled(expelled(member(), 1), 2)
-    assert [annulled(unit, 2), annulled(unit, 2), grounds(unit)] == [(), (), ["cas_1"]]
+    assert [annulled(unit, 2), annulled(unit, 2), terminating_case_ids(unit)] == [(), (), ["cas_1"]]
 
 
-def test_the_second_cancellation_keeps_its_day_if_that_has_not_come() -> None:
+def test_second_cancellation_keeps_its_future_date_if_the_first_is_annulled() -> None:
     unit = expelled(expelled(member(), 1), 2, NOW + 9 * DAY)
     annulled(unit, 1)
     assert (unit.is_member, unit.due_at) == (True, NOW + 9 * DAY)
@@ -57,7 +57,7 @@ def test_the_second_cancellation_does_not_end_a_new_membership() -> None:
     unit = expelled(expelled(member(), 1), 2, NOW + 9 * DAY)
     unit.accede("per_2", AccessionBasis.APPLICATION, moment(NOW + DAY, 3))
     assert [type(fact) for fact in annulled(unit, 1)] == [CancellationCounted]
-    assert (grounds(unit), unit.due_at) == (["cas_2", None], None)
+    assert (terminating_case_ids(unit), unit.due_at) == (["cas_2", None], None)
 
 
 @pytest.mark.parametrize("heard_at", [NOW, NOW + DAY], ids=["in time", "after midnight"])
@@ -67,11 +67,11 @@ def test_a_stayed_cancellation_has_no_effect_until_it_is_announced_again(
     unit = expelled(member(), 1, NOW + DAY)
     unit.apply_due(moment(heard_at, 2))
     stay(unit, "cas_1", moment(heard_at, 3))
-    assert (grounds(unit), unit.due_at) == ([None], None)
-    assert (grounds(expelled(unit, 1)), unit.settled) == (["cas_1"], [])
+    assert (terminating_case_ids(unit), unit.due_at) == ([None], None)
+    assert (terminating_case_ids(expelled(unit, 1)), unit.settled) == (["cas_1"], [])
 
 
-def test_a_stayed_cancellation_does_not_take_the_place_of_an_annulled_one() -> None:
+def test_stayed_cancellation_does_not_replace_an_annulled_one() -> None:
     unit = expelled(expelled(member(), 1), 2, NOW + DAY)
     stay(unit, "cas_2", moment())
     annulled(unit, 1)
@@ -87,6 +87,6 @@ def test_only_a_new_decision_expels_a_unit_after_an_annulment() -> None:
 
 def test_an_annulled_cancellation_does_not_hinder_the_reversal_of_a_withdrawal() -> None:
     unit = member()
-    unit.announce_withdrawal("end_w", None, Wait(), moment())
+    unit.announce_withdrawal("end_w", None, WaitingPeriod(), moment())
     annulled(expelled(unit, 1), 1)
-    assert reversible(unit, "end_w").id == "end_w"
+    assert get_reversible_ending(unit, "end_w").id == "end_w"

@@ -60,7 +60,7 @@ def test_a_merger_ends_the_membership_at_once_and_names_the_successor() -> None:
 
 
 @pytest.mark.parametrize("evidence", ["=cmd|' /C calc'!A0", "@SUM(1)", "", "2026\u202e118"])
-def test_the_reference_of_the_act_must_be_safe_to_export(evidence: str) -> None:
+def test_evidence_reference_must_be_safe_to_export(evidence: str) -> None:
     unit, before = member(), member()
     act = RegisteredAct(evidence)
     with pytest.raises(ParticularsNotValid) as merged:
@@ -129,7 +129,7 @@ def test_the_successor_must_not_leave_before_or_on_the_day_of_the_merger(days: i
 
 
 @pytest.mark.parametrize("days", [-1, 0, 1])
-def test_a_unit_cannot_end_while_another_is_due_to_merge_into_it(
+def test_successor_of_a_pending_merger_cannot_merge_or_dissolve_first(
     days: int,
 ) -> None:
     awaited_at = [START_OF_THAT_DAY + days * DAY]
@@ -156,7 +156,7 @@ def test_two_units_cannot_merge_into_each_other() -> None:
         merge(other, one, "end_2", act, [START_OF_THAT_DAY], moment())
 
 
-def test_a_merger_lapses_when_its_successor_has_ceased() -> None:
+def test_merger_lapses_when_the_successor_is_no_longer_a_member() -> None:
     unit = member()
     merge(unit, another_member(), "end_1", ACT_IN_A_WEEK, [], moment())
     facts = unit.let_merger_lapse("mem_2", NOW + DAY)
@@ -188,7 +188,7 @@ def test_a_cancellation_after_a_merger_is_moot() -> None:
     assert refusal.value.facts == {"ended_by": "merged", "ended_on": "2026-03-10"}
 
 
-def test_a_dissolved_unit_leaves_today_and_the_actual_day_is_recorded() -> None:
+def test_past_dissolution_ends_membership_today_and_records_the_actual_date() -> None:
     unit = member()
     facts = dissolve(unit, "end_1", ACT_TODAY, TODAY - 30 * DAY, [], moment(NOW + HOUR, 4))
     assert facts == (PeriodEnded("per_1", Ending.DISSOLVED, TODAY, None, 4),)

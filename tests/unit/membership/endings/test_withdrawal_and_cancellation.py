@@ -22,7 +22,7 @@ from services.membership.register.errors import (
     WithdrawalDayTooEarly,
 )
 from shared.kernel.actor import Scope
-from shared.kernel.terms import Term, Wait
+from shared.kernel.terms import Term, WaitingPeriod
 from tests.unit.membership.examples import (
     AT_ONCE,
     CHAIR,
@@ -53,7 +53,7 @@ def test_a_withdrawal_takes_effect_at_once(day: date | None) -> None:
     assert unit.period_at(NOW + HOUR) is None
 
 
-def test_a_withdrawal_on_a_later_day_takes_effect_at_midnight_in_the_organs_time_zone() -> None:
+def test_scheduled_withdrawal_takes_effect_at_local_midnight() -> None:
     unit = member()
     facts = unit.announce_withdrawal("end_1", IN_A_WEEK, AT_ONCE, moment())
     assert facts == (EndingAnnounced(Ending.WITHDRAWN, IN_A_WEEK),)
@@ -67,7 +67,7 @@ def test_a_withdrawal_on_a_later_day_takes_effect_at_midnight_in_the_organs_time
     assert unit.apply_due(moment(START_OF_THAT_DAY + 5 * DAY, 9)) == ()
 
 
-def test_a_later_day_begins_at_midnight_after_a_daylight_saving_change() -> None:
+def test_scheduled_withdrawal_accounts_for_daylight_saving_changes() -> None:
     new_york = Moment(NOW, ZoneInfo("America/New_York"), 2)
     unit = member()
     unit.announce_withdrawal("end_1", date(2026, 11, 2), AT_ONCE, new_york)
@@ -81,8 +81,8 @@ def test_a_withdrawal_cannot_take_effect_on_a_past_day() -> None:
     assert refusal.value.facts == {"earliest_on": "2026-03-10"}
 
 
-def test_a_notice_term_in_the_rulebook_delays_the_earliest_day() -> None:
-    unit, ten_days = member(), Wait(Term(days=10))
+def test_notice_period_delays_the_earliest_withdrawal_date() -> None:
+    unit, ten_days = member(), WaitingPeriod(Term(days=10))
     with pytest.raises(WithdrawalDayTooEarly):
         unit.announce_withdrawal("end_1", IN_A_WEEK, ten_days, moment())
     assert unit.announce_withdrawal("end_1", None, ten_days, moment()) == (
@@ -113,7 +113,7 @@ def test_a_new_withdrawal_replaces_the_pending_one() -> None:
     assert [(f.ending.id, f.outcome) for f in unit.settled] == [("end_1", EndingOutcome.REPLACED)]
 
 
-def test_a_unit_that_ceased_cannot_withdraw_and_learns_how_it_ceased() -> None:
+def test_withdrawal_by_former_member_fails_with_termination_details() -> None:
     unit = member()
     unit.decide_cancellation("end_1", cancellation(), moment())
     with pytest.raises(NotMember) as refusal:
@@ -187,7 +187,7 @@ def test_a_withdrawal_before_a_pending_cancellation_makes_it_moot() -> None:
     assert unit.pending == []
 
 
-def test_the_pending_ending_that_takes_effect_first_ends_the_membership() -> None:
+def test_earliest_pending_termination_ends_the_membership() -> None:
     unit = member()
     unit.announce_withdrawal("end_1", IN_A_WEEK, AT_ONCE, moment())
     decided_later = cancellation(effective_at=NOW + DAY)
@@ -202,7 +202,7 @@ def test_the_pending_ending_that_takes_effect_first_ends_the_membership() -> Non
     )
 
 
-def test_a_due_ending_is_effective_before_it_is_applied() -> None:
+def test_due_termination_is_effective_before_it_is_applied() -> None:
     unit = member()
     unit.announce_withdrawal("end_1", IN_A_WEEK, AT_ONCE, moment())
     assert may_act(unit, CHAIR, Scope.VOTE, START_OF_THAT_DAY - HOUR)

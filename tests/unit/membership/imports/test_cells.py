@@ -4,10 +4,16 @@ from datetime import date
 
 import pytest
 
-from services.membership.imports.domain.cells import day_in
-from services.membership.members.domain.cells import GARBLED, Cell, NotText, plain, text_of
+from services.membership.imports.domain.cells import parse_cell_date
+from services.membership.members.domain.cells import (
+    GARBLED,
+    Cell,
+    NotText,
+    cell_text,
+    unescape_cell,
+)
 from services.membership.register.errors import Problem
-from shared.kernel.list_columns import known_sectors
+from shared.kernel.list_columns import parse_sectors
 
 DAY = date(2014, 8, 21)
 
@@ -22,8 +28,8 @@ DAY = date(2014, 8, 21)
         *("8/21/2014", "21.8.2014"),
     ],
 )
-def test_a_day_is_read_in_every_spelling_that_leaves_no_doubt(text: str) -> None:
-    assert day_in(text) == DAY
+def test_unambiguous_date_formats_are_parsed(text: str) -> None:
+    assert parse_cell_date(text) == DAY
 
 
 @pytest.mark.parametrize(
@@ -33,13 +39,13 @@ def test_a_day_is_read_in_every_spelling_that_leaves_no_doubt(text: str) -> None
         *("41872", "2014-08-21 or 22", "8 Augustus 2014", "1 May 2 2014", "201408211"),
     ],
 )
-def test_no_day_is_guessed(text: str) -> None:
-    assert day_in(text) is None
+def test_ambiguous_or_invalid_dates_are_not_parsed(text: str) -> None:
+    assert parse_cell_date(text) is None
 
 
 def test_tens_in_chinese_numerals_are_read() -> None:
-    assert day_in("二〇二〇年十月十日") == date(2020, 10, 10)
-    assert day_in("二〇二〇年十二月三十日") == date(2020, 12, 30)
+    assert parse_cell_date("二〇二〇年十月十日") == date(2020, 10, 10)
+    assert parse_cell_date("二〇二〇年十二月三十日") == date(2020, 12, 30)
 
 
 @pytest.mark.parametrize(
@@ -54,10 +60,8 @@ def test_tens_in_chinese_numerals_are_read() -> None:
         ("'", "'"),
     ],
 )
-def test_the_protection_from_a_spreadsheet_program_is_no_part_of_a_text(
-    cell: str, text: str
-) -> None:
-    assert plain(cell) == text
+def test_spreadsheet_escaping_is_stripped_from_text(cell: str, text: str) -> None:
+    assert unescape_cell(cell) == text
 
 
 @pytest.mark.parametrize(
@@ -72,33 +76,33 @@ def test_the_protection_from_a_spreadsheet_program_is_no_part_of_a_text(
         ("group", NotText.FAULT, Problem("group", NotText.FAULT.value)),
     ],
 )
-def test_a_number_is_a_text_only_where_it_cannot_have_lost_digits(
+def test_numeric_cell_is_accepted_only_if_no_digits_can_have_been_lost(
     column: str, cell: Cell, text: str | Problem
 ) -> None:
     """Stored as a number, the phone number 010 6234 5678 loses its leading zero."""
-    assert text_of(column, cell) == text
+    assert cell_text(column, cell) == text
 
 
 @pytest.mark.parametrize(
     "text", ["接入服务、Access  makers", "接入服务,b", "接入服务;b", "a b", "A / B", "a\nb"]
 )
-def test_sectors_are_separated_in_every_usual_way(text: str) -> None:
+def test_sectors_are_split_on_all_common_separators(text: str) -> None:
     known = {"a": "a", "接入服务": "a", "b": "b", "accessmakers": "b"}
-    assert known_sectors(text, known) == ("a", "b")
-    assert known_sectors(f"{text};c", known) is None
+    assert parse_sectors(text, known) == ("a", "b")
+    assert parse_sectors(f"{text};c", known) is None
 
 
 @pytest.mark.parametrize("encoding", ["gb18030", "cp1252"])
 @pytest.mark.parametrize("name", ["张磊", "北京澄岚网络科技有限公司", "欧阳明月"])
-def test_garbled_names_do_not_replace_good_ones(name: str, encoding: str) -> None:
+def test_garbled_names_are_rejected(name: str, encoding: str) -> None:
     """Excel and LibreOffice open a CSV file that has no byte order mark in the locale's default encoding."""
     garbled = name.encode().decode(encoding, "replace")
-    assert text_of("legal_name_zh", garbled) == Problem("legal_name_zh", GARBLED)
-    assert text_of("legal_name_zh", name) == name
+    assert cell_text("legal_name_zh", garbled) == Problem("legal_name_zh", GARBLED)
+    assert cell_text("legal_name_zh", name) == name
 
 
 @pytest.mark.parametrize(
     "name", ["联通", "Müller & Söhne", "鑫淼", "São Paulo – Ações", "龘龘龘", "株式会社テスト"]
 )
 def test_unusual_names_are_not_taken_for_garbled_ones(name: str) -> None:
-    assert text_of("legal_name_zh", name) == name
+    assert cell_text("legal_name_zh", name) == name

@@ -6,13 +6,13 @@ from datetime import date
 import pytest
 
 from services.membership.imports.domain.change_list import (
-    READ,
+    CHANGE_LIST_COLUMNS,
     ListedChange,
-    changes_of,
-    checked_unit,
-    listed_units,
+    change_row_from_result,
+    diff_member_values,
+    parse_change_rows,
 )
-from services.membership.imports.domain.columns import found_table
+from services.membership.imports.domain.columns import find_table
 from services.membership.members.domain.cells import Cell, NotText
 from tests.unit.membership.examples import IDENTIFIER, PARTICULARS
 
@@ -21,16 +21,16 @@ SECTORS = {"access_service": "access_service", "接入服务": "access_service"}
 
 def read(*rows: tuple[Cell, ...]) -> list[object]:
     """Return each row's problems, or its values if it has no problems."""
-    units = listed_units(found_table(list(enumerate(rows, start=1))), SECTORS)
+    units = parse_change_rows(find_table(list(enumerate(rows, start=1))), SECTORS)
     return [[str(p) for p in unit.problems] or unit.values for unit in units]
 
 
-def test_columns_that_say_nothing_are_left_out() -> None:
+def test_read_only_and_unknown_columns_are_ignored() -> None:
     header = ("id", "member_since", "contact_phone", "sectors", "备注")
     row = ("mem_1", date(2005, 3, 9), "'+86 10 1234 5678", "接入服务", NotText.NUMBER)
     (values,) = read(header, row)
     assert values == {"contact_phone": "+86 10 1234 5678", "sectors": ("access_service",)}
-    assert found_table([(1, header), (2, row)]).left_out(READ) == [
+    assert find_table([(1, header), (2, row)]).left_out(CHANGE_LIST_COLUMNS) == [
         "备注",
     ]
 
@@ -46,23 +46,25 @@ def test_columns_that_say_nothing_are_left_out() -> None:
         ([("id", "group"), ("mem_1",)], ["too few columns"]),
     ],
 )
-def test_what_cannot_be_read_is_named(rows: list[tuple[Cell, ...]], problems: list[str]) -> None:
+def test_invalid_headers_and_cells_are_reported(
+    rows: list[tuple[Cell, ...]], problems: list[str]
+) -> None:
     assert read(*rows) == [problems]
 
 
-def test_a_unit_can_be_in_the_file_once() -> None:
+def test_duplicate_unit_in_the_file_is_reported() -> None:
     rows = [("identifier", "group"), (IDENTIFIER, ""), (f" {IDENTIFIER.lower()} ", "示例集团")]
     _, second = read(*rows)
     assert second == ["identifier: this unit is twice in the file"]
 
 
-def test_only_what_differs_from_the_register_changes() -> None:
+def test_only_values_that_differ_from_the_register_count_as_changes() -> None:
     values = {"legal_name_zh": PARTICULARS.legal_name_zh, "group": None, "contact_phone": "010-1"}
-    assert changes_of(PARTICULARS, values) == [ListedChange("contact_phone", "", "010-1")]
+    assert diff_member_values(PARTICULARS, values) == [ListedChange("contact_phone", "", "010-1")]
 
 
-def test_a_checked_row_has_the_values_that_it_changes() -> None:
+def test_checked_row_contains_the_changed_values() -> None:
     values = {"sectors": ("access_service", "venue_operator"), "group": None, "legal_name_en": "A"}
     known = replace(PARTICULARS, group="示例集团")
-    unit = checked_unit(2, "mem_1", tuple(changes_of(known, values)))
+    unit = change_row_from_result(2, "mem_1", tuple(diff_member_values(known, values)))
     assert unit.values == values

@@ -5,28 +5,28 @@ from typing import Any
 
 import pytest
 
-from services.membership.imports.domain.columns import found_table
-from services.membership.imports.domain.csv_files import filled_rows
-from services.membership.imports.domain.list_problems import explained
-from services.membership.imports.domain.member_list import CheckedRow, checked_rows
+from services.membership.imports.domain.columns import find_table
+from services.membership.imports.domain.csv_files import non_blank_rows
+from services.membership.imports.domain.list_problems import explain_problem
+from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.usecases.imports import READERS, media_type_of
-from tests.support.data import given
+from tests.support.data import read_data_file
 from tests.support.register import SECTORS
 from tests.unit.membership.imports.test_member_list import KNOWN, TODAY
 
-EXPECTED: dict[str, Any] = json.loads(given("lists/expected.json"))
+EXPECTED: dict[str, Any] = json.loads(read_data_file("lists/expected.json"))
 NAMES = [name for name in EXPECTED if not name.startswith("convention")]
 KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email"}
 
 
 def read(data: bytes) -> list[CheckedRow]:
     """Parse a file and return its validated rows."""
-    rows = list(filled_rows(READERS[media_type_of(data)](data, [])))
-    return list(checked_rows(found_table(rows), TODAY, KNOWN))
+    rows = list(non_blank_rows(READERS[media_type_of(data)](data, [])))
+    return list(validate_member_rows(find_table(rows), TODAY, KNOWN))
 
 
-def shown(row: CheckedRow) -> dict[str, str]:
+def entry_as_dict(row: CheckedRow) -> dict[str, str]:
     """Convert a row's entry to the format of ``expected.json``."""
     assert row.entry, row.problems
     particulars = row.entry.particulars
@@ -39,20 +39,20 @@ def shown(row: CheckedRow) -> dict[str, str]:
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_a_list_is_read_right_or_refused_with_the_cause(name: str) -> None:
+def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
     expected = EXPECTED[name]
     try:
-        rows = read(given(f"lists/{name}"))
+        rows = read(read_data_file(f"lists/{name}"))
         message = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
     except MemberListUnreadable as refusal:
         rows, message = [], {1: str(refusal.facts["reason"])}
     if expected["result"] == "read" or not message:
-        assert [shown(row) for row in rows] == expected["rows"]
+        assert [entry_as_dict(row) for row in rows] == expected["rows"]
         return
     (line, reason), *others = message.items()
     assert not others
     assert line == expected.get("line", line)
-    _, text = explained(reason)
+    _, text = explain_problem(reason)
     for language in text:
         assert any(word in language for word in expected["must_say"])
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.imports.domain.list_problems import explained
+from services.membership.imports.domain.list_problems import explain_problem
 from services.membership.register.domain.particulars import check_name
 
 
@@ -21,15 +21,13 @@ from services.membership.register.domain.particulars import check_name
         ("legal_name_zh: longer than 200 characters", "legal_name_zh", "最多200个字符"),
     ],
 )
-def test_each_problem_has_a_text_in_the_language_of_the_reader(
-    problem: str, column: str | None, zh: str
-) -> None:
-    found, text = explained(problem)
+def test_each_problem_has_a_translated_message(problem: str, column: str | None, zh: str) -> None:
+    found, text = explain_problem(problem)
     assert (found, text.zh) == (column, zh)
 
 
 @pytest.mark.parametrize("name", ["", "=1", "甲" * 201, "甲\x01", "a" + "\u0301" * 9])
-def test_the_problems_of_names_are_explained(name: str) -> None:
+def test_name_validation_errors_are_translated(name: str) -> None:
     for problem in check_name("group", name):
-        _, text = explained(str(problem))
+        _, text = explain_problem(str(problem))
         assert text.zh != text.en

@@ -7,15 +7,15 @@ from datetime import date
 
 import pytest
 
-from services.membership.imports.domain.columns import COLUMNS, found_table
+from services.membership.imports.domain.columns import COLUMNS, find_table
 from services.membership.imports.domain.csv_files import (
-    MOST_COLUMNS,
-    MOST_LINES,
+    MAX_COLUMNS,
+    MAX_LINES,
     csv_rows,
-    filled_rows,
+    non_blank_rows,
 )
 from services.membership.imports.domain.encodings import UNCLEAR_ENCODING
-from services.membership.imports.domain.member_list import CheckedRow, checked_rows
+from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.members.domain.cells import STRAY_QUOTE, Cell, NotText
 from services.membership.register.errors import Problem
@@ -32,7 +32,7 @@ OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,
 
 def read_member_list(data: bytes) -> Iterator[CheckedRow]:
     """The checked rows of a CSV file."""
-    return checked_rows(found_table(list(filled_rows(csv_rows(data)))), TODAY, KNOWN)
+    return validate_member_rows(find_table(list(non_blank_rows(csv_rows(data)))), TODAY, KNOWN)
 
 
 def read(*lines: str, encoding: str = "utf-8") -> list[CheckedRow]:
@@ -77,21 +77,21 @@ def test_columns_can_be_in_any_order() -> None:
         (HEADER.replace("sectors", "Branche"), ["sectors: missing column"]),
     ],
 )
-def test_missing_and_duplicate_columns_are_problems_of_the_header(
+def test_missing_and_duplicate_columns_are_reported_on_the_header_line(
     header: str, text: list[str]
 ) -> None:
     assert problems(header, GOOD) == {1: text}
 
 
 @pytest.mark.parametrize("lines", [[""], ["", "  ", ""], [HEADER], [HEADER, "", ",,,,,,"]])
-def test_a_list_without_rows_is_a_problem_of_its_first_line(lines: list[str]) -> None:
+def test_empty_list_is_reported_on_line_one(lines: list[str]) -> None:
     assert problems(*lines) == {1: ["no rows"]}
 
 
 @pytest.mark.parametrize(
     "day", ["2026-03-10", "2026-3-10", "2026/3/10", "2026年3月10日", "２０２６/３/１０"]
 )
-def test_a_day_can_be_written_in_several_formats(day: str) -> None:
+def test_date_can_be_written_in_several_formats(day: str) -> None:
     (row,) = read(HEADER, GOOD.replace("2005-03-09", day))
     assert row.entry is not None
     assert row.entry.acceded_on == TODAY
@@ -109,7 +109,7 @@ def test_a_sector_can_be_written_by_its_name() -> None:
     line = GOOD.replace("access_service", "Internet Access")
     known = {"internetaccess": "access_service"}
     rows = list(csv_rows(f"{HEADER}\n{line}\n".encode()))
-    (row,) = checked_rows(found_table(rows), TODAY, known)
+    (row,) = validate_member_rows(find_table(rows), TODAY, known)
     assert row.entry is not None
     assert row.entry.particulars.sectors == ("access_service",)
 
@@ -222,7 +222,7 @@ def test_names_in_another_encoding_are_refused_instead_of_garbled(encoding: str,
         assert read_row.entry
 
 
-def test_invisible_characters_are_left_out_of_all_cells() -> None:
+def test_invisible_characters_are_stripped_from_all_cells() -> None:
     copied = GOOD.replace("甲", "\u200b甲\u2060").replace("A Co.", "\ufeffA\xa0Co.")
     (row,) = read(f"\u200b{HEADER}", copied.replace(IDENTIFIER, f"{IDENTIFIER}\u200b"))
     assert row.entry is not None
@@ -232,17 +232,17 @@ def test_invisible_characters_are_left_out_of_all_cells() -> None:
 
 
 def test_a_list_with_content_after_the_last_allowed_line_is_refused() -> None:
-    longest = [HEADER, *["a"] * (MOST_LINES - 1), "", " "]
-    assert len(read(*longest)) == MOST_LINES - 1
+    longest = [HEADER, *["a"] * (MAX_LINES - 1), "", " "]
+    assert len(read(*longest)) == MAX_LINES - 1
     with pytest.raises(MemberListUnreadable) as refusal:
         read(*longest[:-1], "a")
-    assert refusal.value.facts == {"reason": f"more than {MOST_LINES} rows"}
+    assert refusal.value.facts == {"reason": f"more than {MAX_LINES} rows"}
 
 
 def test_a_row_with_too_many_columns_is_reported_without_keeping_all_cells() -> None:
     wide = f"{OTHER}{',' * 1_000}x"
     assert problems(HEADER, GOOD, wide) == {3: ["too many columns"]}
-    assert [len(cells or ()) for _, cells in csv_rows(wide.encode())] == [MOST_COLUMNS]
+    assert [len(cells or ()) for _, cells in csv_rows(wide.encode())] == [MAX_COLUMNS]
     assert problems(HEADER, "," * 200_000, GOOD) == {2: ["a cell is too long"]}
     many = '"\n",' * 100_000
     assert problems(HEADER, many, GOOD) == {2: ["a cell is too long"]}
@@ -264,7 +264,7 @@ def test_a_spreadsheet_cell_without_text_is_reported_with_its_type(
 ) -> None:
     cells: list[Cell] = [*GOOD.split(",")]
     cells[COLUMNS.index(column)] = cell
-    (row,) = checked_rows(found_table([(1, COLUMNS), (2, cells)]), TODAY, KNOWN)
+    (row,) = validate_member_rows(find_table([(1, COLUMNS), (2, cells)]), TODAY, KNOWN)
     assert [str(problem) for problem in row.problems] == [text]
 
 
@@ -286,7 +286,7 @@ def test_a_correct_list_of_1200_units_has_no_problems(mark: bytes) -> None:
     assert len({row.entry.identifier for row in rows if row.entry}) == 1200
 
 
-def test_a_list_can_name_representatives_by_address() -> None:
+def test_list_can_specify_representatives_by_email_address() -> None:
     """The column is optional, and so is each address."""
     lines = [
         f"{HEADER},representative_email",
@@ -294,8 +294,8 @@ def test_a_list_can_name_representatives_by_address() -> None:
         f"{OTHER},",
         f"{GOOD},zhang",
     ]
-    table = found_table(list(csv_rows("\n".join(lines).encode())))
-    one, other, wrong = checked_rows(table, TODAY, KNOWN, names_addresses=True)
+    table = find_table(list(csv_rows("\n".join(lines).encode())))
+    one, other, wrong = validate_member_rows(table, TODAY, KNOWN, names_addresses=True)
     assert (one.entry and one.entry.representative_email) == "Zhang@a.example"
     assert (other.entry and other.entry.representative_email) == ""
     assert Problem("representative_email", "not an address") in wrong.problems
@@ -304,6 +304,6 @@ def test_a_list_can_name_representatives_by_address() -> None:
     assert plain.entry.representative_email is None
 
 
-def test_where_an_address_names_nobody_the_column_is_refused() -> None:
+def test_representative_email_column_is_rejected_without_email_sign_in() -> None:
     ((problem,),) = problems(f"{HEADER},representative_email", f"{GOOD},a@b.example").values()
     assert "remove this column, and issue claim codes" in problem

@@ -9,21 +9,21 @@ from typing import Any
 
 import pytest
 
-from services.membership.imports.domain.columns import found_table
-from services.membership.imports.domain.csv_files import filled_rows
+from services.membership.imports.domain.columns import find_table
+from services.membership.imports.domain.csv_files import non_blank_rows
 from services.membership.imports.domain.extras import with_extras
-from services.membership.imports.domain.member_list import checked_rows
+from services.membership.imports.domain.member_list import validate_member_rows
 from services.membership.imports.usecases.imports import READERS, media_type_of
-from tests.support.data import given
+from tests.support.data import read_data_file
 
-EXPECTED: dict[str, Any] = json.loads(given("offices/expected.json"))
+EXPECTED: dict[str, Any] = json.loads(read_data_file("offices/expected.json"))
 
 
 @pytest.mark.parametrize("name", EXPECTED)
-def test_each_row_is_a_member_or_has_a_fault_or_is_named_as_left_out(name: str) -> None:
-    data, expected = given(f"offices/{name}"), EXPECTED[name]
-    table = with_extras(found_table(list(filled_rows(READERS[media_type_of(data)](data, [])))))
-    rows = list(checked_rows(table, date(2026, 12, 31), {}))
+def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> None:
+    data, expected = read_data_file(f"offices/{name}"), EXPECTED[name]
+    table = with_extras(find_table(list(non_blank_rows(READERS[media_type_of(data)](data, [])))))
+    rows = list(validate_member_rows(table, date(2026, 12, 31), {}))
     assert [
         {
             "name": row.entry.particulars.legal_name_zh,

@@ -13,9 +13,9 @@ from openpyxl import Workbook
 from openpyxl.styles import PatternFill
 
 from services.membership.imports.domain.cells import NumberedCells
-from services.membership.imports.domain.columns import COLUMNS, found_table
-from services.membership.imports.domain.csv_files import MOST_LINES, filled_rows
-from services.membership.imports.domain.member_list import CheckedRow, checked_rows
+from services.membership.imports.domain.columns import COLUMNS, find_table
+from services.membership.imports.domain.csv_files import MAX_LINES, non_blank_rows
+from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
 from services.membership.imports.errors import MemberListUnreadable
 from services.membership.imports.usecases.limited_archive import NO_WORKBOOK, TOO_LARGE
 from services.membership.imports.usecases.workbooks import SEVERAL_SHEETS, workbook_rows
@@ -47,10 +47,12 @@ def read(data: bytes) -> list[NumberedCells]:
 
 def check(data: bytes) -> list[CheckedRow]:
     """Parse a workbook and return its validated rows."""
-    return list(checked_rows(found_table(list(filled_rows(workbook_rows(data)))), TODAY, KNOWN))
+    return list(
+        validate_member_rows(find_table(list(non_blank_rows(workbook_rows(data)))), TODAY, KNOWN)
+    )
 
 
-def refusal(data: bytes) -> str:
+def rejection_reason(data: bytes) -> str:
     """Assert that the file is rejected, and return the reason."""
     with pytest.raises(MemberListUnreadable) as refused:
         read(data)
@@ -80,7 +82,7 @@ def test_rows_keep_their_numbers_and_are_as_wide_as_the_header() -> None:
         "2005年3月9日",
     ],
 )
-def test_a_day_is_a_date_cell_or_text_in_one_of_three_formats(day: object) -> None:
+def test_date_is_read_from_a_date_cell_or_from_text(day: object) -> None:
     (row,) = check(workbook(COLUMNS, [*GOOD[:-1], day]))
     assert row.entry is not None
     assert row.entry.acceded_on == date(2005, 3, 9)
@@ -107,7 +109,7 @@ def test_an_identifier_must_be_text(identifier: object, text: str) -> None:
     assert problems([*row[:2], identifier, *row[3:]]) == {2: [text]}
 
 
-def test_a_cell_that_is_too_long_is_a_problem_of_its_own_row_only() -> None:
+def test_oversized_cell_invalidates_only_its_own_row() -> None:
     rows = [xml_row(1, *COLUMNS), xml_row(2, "名" * 40_000, *GOOD[1:]), xml_row(3, *GOOD)]
     crafted = with_parts(workbook(), {SHEET: sheet_of(rows)})
     checked = check(crafted)
@@ -118,7 +120,7 @@ def test_a_cell_that_is_too_long_is_a_problem_of_its_own_row_only() -> None:
 def test_control_and_bidi_characters_are_reported() -> None:
     assert problems(["甲\u202e公司", *GOOD[1:]]) == {2: ["legal_name_zh: control characters"]}
     broken = with_parts(workbook(), {SHEET: sheet_of([xml_row(1, "&#1;")])})
-    assert refusal(broken) == NO_WORKBOOK
+    assert rejection_reason(broken) == NO_WORKBOOK
 
 
 def test_a_formula_counts_as_its_stored_value() -> None:
@@ -142,7 +144,7 @@ def test_lists_on_several_visible_sheets_are_refused() -> None:
             for row in rows:
                 sheet.append(row)
 
-        assert refusal(workbook(COLUMNS, GOOD, shaped=shaped)) == SEVERAL_SHEETS
+        assert rejection_reason(workbook(COLUMNS, GOOD, shaped=shaped)) == SEVERAL_SHEETS
 
 
 def test_only_the_first_visible_sheet_is_read() -> None:
@@ -209,8 +211,8 @@ def test_the_declared_dimensions_of_a_sheet_are_ignored(size: str) -> None:
 @pytest.mark.parametrize(
     ("rows", "why"),
     [
-        ([xml_row(10**12, "x")], f"more than {MOST_LINES} rows"),
-        ([xml_row(MOST_LINES + 1, "x")], f"more than {MOST_LINES} rows"),
+        ([xml_row(10**12, "x")], f"more than {MAX_LINES} rows"),
+        ([xml_row(MAX_LINES + 1, "x")], f"more than {MAX_LINES} rows"),
         (['<row r="1">', "<c/>" * 60_000, "</row>"], TOO_LARGE),
         (["<row/>"] * 1_048_577, TOO_LARGE),
         ([xml_row(2, "x"), xml_row(1, "y")], NO_WORKBOOK),
@@ -221,7 +223,7 @@ def test_the_declared_dimensions_of_a_sheet_are_ignored(size: str) -> None:
     ],
 )
 def test_a_malformed_or_oversized_sheet_is_refused(rows: list[str], why: str) -> None:
-    assert refusal(with_parts(workbook(), {SHEET: sheet_of(rows)})) == why
+    assert rejection_reason(with_parts(workbook(), {SHEET: sheet_of(rows)})) == why
 
 
 LONG = "".join(random.Random(1).choices("abcdefghij", k=100_000)) * 12
@@ -239,12 +241,12 @@ LONG = "".join(random.Random(1).choices("abcdefghij", k=100_000)) * 12
 )
 def test_oversized_shared_strings_are_refused(xml: str) -> None:
     strings = f'<sst xmlns="{NAMESPACE}">{xml}</sst>'.encode()
-    assert refusal(with_shared_strings(workbook(GOOD), strings)) == TOO_LARGE
+    assert rejection_reason(with_shared_strings(workbook(GOOD), strings)) == TOO_LARGE
 
 
-def test_a_part_that_is_read_whole_must_be_small() -> None:
+def test_oversized_styles_part_is_rejected() -> None:
     styles = b"<styleSheet>" + b"<row/>" * 250_000 + b"</styleSheet>"
-    assert refusal(with_parts(workbook(GOOD), {"xl/styles.xml": styles})) == TOO_LARGE
+    assert rejection_reason(with_parts(workbook(GOOD), {"xl/styles.xml": styles})) == TOO_LARGE
 
 
 def test_a_large_sheet_that_is_referenced_a_thousand_times_is_refused() -> None:
@@ -256,7 +258,7 @@ def test_a_large_sheet_that_is_referenced_a_thousand_times_is_refused() -> None:
         "xl/workbook.xml": book.replace(sheet, sheet * 1_000).encode(),
         SHEET: sheet_of([xml_row(1, "a")], after=" " * 900_000),
     }
-    assert refusal(with_parts(data, crafted)) == TOO_LARGE
+    assert rejection_reason(with_parts(data, crafted)) == TOO_LARGE
 
 
 def test_columns_far_to_the_right_are_not_read() -> None:
@@ -277,7 +279,7 @@ def test_columns_far_to_the_right_are_not_read() -> None:
     ],
 )
 def test_a_file_that_is_not_a_workbook_is_refused(data: bytes) -> None:
-    assert refusal(data) == NO_WORKBOOK
+    assert rejection_reason(data) == NO_WORKBOOK
 
 
 def _entities(sheet: bool) -> bytes:
@@ -290,7 +292,7 @@ def _entities(sheet: bool) -> bytes:
 
 @pytest.mark.parametrize("sheet", [True, False])
 def test_xml_entities_are_refused(sheet: bool) -> None:
-    assert refusal(_entities(sheet)) == NO_WORKBOOK
+    assert rejection_reason(_entities(sheet)) == NO_WORKBOOK
 
 
 @pytest.mark.parametrize(
@@ -309,7 +311,7 @@ def test_a_zip_bomb_is_refused_before_it_is_unpacked(
     data = with_parts(workbook(GOOD), parts)
     del parts
     tracemalloc.start()
-    assert refusal(data) == TOO_LARGE
+    assert rejection_reason(data) == TOO_LARGE
     _, most = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     assert most < 4 * 1024 * 1024
@@ -321,10 +323,10 @@ def test_a_part_larger_than_its_declared_size_is_refused() -> None:
         (real,) = (i.file_size for i in archive.infolist() if i.filename == SHEET)
     assert data.count(struct.pack("<L", real)) >= 1
     lying = bytes(data).replace(struct.pack("<L", real), struct.pack("<L", 1000))
-    assert refusal(lying) == NO_WORKBOOK
+    assert rejection_reason(lying) == NO_WORKBOOK
 
 
-def test_a_number_beyond_all_dates_stays_a_number() -> None:
+def test_number_outside_the_date_range_stays_a_number() -> None:
     row = [xml_row(1, *COLUMNS), f'<row r="2"><c s="1"><v>{10**9}</v></c></row>']
 
     def shaped(book: Workbook) -> None:

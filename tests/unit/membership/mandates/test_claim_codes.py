@@ -70,12 +70,12 @@ def test_a_newer_code_invalidates_an_unused_one() -> None:
 
 
 @pytest.mark.parametrize("registrar", [REGISTRAR, OTHER_REGISTRAR])
-def test_the_registrars_of_a_code_cannot_redeem_it(registrar: Subject) -> None:
+def test_issuing_and_approving_registrars_cannot_redeem_the_code(registrar: Subject) -> None:
     with pytest.raises(ClaimedByIssuer):
         code().redeem(registrar, NOW)
 
 
-def test_a_code_works_only_after_another_registrar_has_released_it() -> None:
+def test_code_works_only_after_a_second_registrar_approves_it() -> None:
     with pytest.raises(ClaimCodeNotValid) as refusal:
         code(released_by=None).redeem(CHAIR, NOW)
     assert refusal.value.facts == {"reason": "not_released"}

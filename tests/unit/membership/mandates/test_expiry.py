@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.mandates.domain import NEWS, Expiry, expiry_of
+from services.membership.mandates.domain import MAX_EXPIRY_AGE, Expiry, expiry_of
 from services.membership.register.domain.mandate import Mandate
 from services.membership.register.domain.member import Member
 from shared.kernel.actor import Scope
@@ -17,21 +17,21 @@ def with_deputy() -> tuple[Member, Mandate]:
     return unit, unit.mandates[-1]
 
 
-def test_it_is_news_before_and_after_but_not_much_later() -> None:
+def test_expiry_is_reported_before_and_shortly_after_the_end_date() -> None:
     unit, mandate = with_deputy()
     assert expiry_of(unit, mandate, END - DAY) == Expiry(END, is_over=False, leaves_nobody=False)
     assert expiry_of(unit, mandate, END) == Expiry(END, is_over=True, leaves_nobody=False)
-    assert expiry_of(unit, mandate, END + NEWS + DAY) is None
+    assert expiry_of(unit, mandate, END + MAX_EXPIRY_AGE + DAY) is None
 
 
-def test_a_mandate_that_was_removed_does_not_run_out() -> None:
+def test_expiry_is_not_reported_for_a_removed_mandate() -> None:
     unit, mandate = with_deputy()
     mandate.removed_at = END - 20 * DAY
     assert expiry_of(unit, mandate, END - DAY) is None
 
 
 @pytest.mark.parametrize(("scope", "is_news"), [(Scope.ALL, False), (Scope.VOTE, True)])
-def test_a_mandate_is_continued_only_by_one_that_covers_as_much(
+def test_expiry_is_reported_unless_a_new_mandate_covers_the_same_scopes(
     scope: Scope, is_news: bool
 ) -> None:
     unit, mandate = with_deputy()
@@ -39,7 +39,7 @@ def test_a_mandate_is_continued_only_by_one_that_covers_as_much(
     assert (expiry_of(unit, mandate, END - DAY) is not None) is is_news
 
 
-def test_the_news_says_that_no_full_mandate_is_left() -> None:
+def test_expiry_indicates_when_no_full_mandate_remains() -> None:
     unit = member()
     (chair,) = unit.mandates
     chair.valid_until = END

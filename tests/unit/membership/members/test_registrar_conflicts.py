@@ -1,14 +1,14 @@
 """A registrar who represents a unit cannot be the second approver of actions that concern it."""
 
-from services.membership.register.domain.rules import withheld_from_concerned
+from services.membership.register.domain.rules import withhold_on_conflict_of_interest
 from shared.kernel.pending import OfficerIsConcerned
 
 BOTH = ["confirmation", "retraction"]
 
 
-def test_a_concerned_registrar_loses_only_the_act_of_the_second_and_learns_why() -> None:
+def test_conflict_of_interest_withholds_only_the_approval_and_gives_the_reason() -> None:
     earlier = OfficerIsConcerned()
-    allowed, withheld = withheld_from_concerned(
+    allowed, withheld = withhold_on_conflict_of_interest(
         "confirmation", BOTH, {"other": earlier}, is_concerned=True
     )
     assert allowed == ["retraction"]
@@ -16,10 +16,13 @@ def test_a_concerned_registrar_loses_only_the_act_of_the_second_and_learns_why()
     assert withheld["other"] is earlier
 
 
-def test_a_registrar_without_an_interest_keeps_all_acts() -> None:
-    assert withheld_from_concerned("confirmation", BOTH, {}, is_concerned=False) == (BOTH, {})
+def test_registrar_without_a_conflict_of_interest_keeps_all_actions() -> None:
+    assert withhold_on_conflict_of_interest("confirmation", BOTH, {}, is_concerned=False) == (
+        BOTH,
+        {},
+    )
 
 
-def test_an_act_that_is_not_possible_anyway_is_not_called_withheld() -> None:
-    found = withheld_from_concerned("confirmation", ["retraction"], {}, is_concerned=True)
+def test_unavailable_action_is_not_reported_as_withheld() -> None:
+    found = withhold_on_conflict_of_interest("confirmation", ["retraction"], {}, is_concerned=True)
     assert found == (["retraction"], {})

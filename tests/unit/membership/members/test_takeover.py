@@ -13,12 +13,12 @@ from shared.kernel.actor import Scope
 from tests.unit.membership.examples import CHAIR, DAY, DEPUTY, NOW, entrusting, member
 
 
-def test_another_name_in_the_register_is_no_handover() -> None:
+def test_missing_handover_is_detected_when_register_and_mandate_names_differ() -> None:
     assert not_handed_over_by(member(), "张 三", NOW) is None
     assert not_handed_over_by(member(), "李四", NOW) == "张三"
 
 
-def test_a_successor_is_asked_from_its_first_day_until_it_has_answered() -> None:
+def test_takeover_is_pending_from_the_successors_start_date_until_confirmed() -> None:
     unit, legal = member(), MandateKind.LEGAL_REPRESENTATIVE
     unit.appoint("rep_2", entrusting(DEPUTY, Scope.ALL, kind=legal, valid_from=NOW + DAY), NOW)
     assert not any(awaits_takeover(unit, person, NOW) for person in (CHAIR, DEPUTY))

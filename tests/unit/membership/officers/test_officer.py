@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from services.membership.officers.domain import address_typed, check_change, given_roles
+from services.membership.officers.domain import check_change, parse_officer_address, validate_roles
 from services.membership.officers.errors import (
     AccountTaken,
     KeptInSettings,
@@ -15,9 +15,9 @@ from services.membership.officers.errors import (
 )
 from shared.kernel.actor import Role, Subject
 from shared.kernel.officer import Officer
-from shared.settings import officers_in
+from shared.settings import parse_officers
 
-SET = officers_in("li@a.cn secretary operator, wang@a.cn mediator, gov@a.cn authority")
+SET = parse_officers("li@a.cn secretary operator, wang@a.cn mediator, gov@a.cn authority")
 NO_ROLES = frozenset[Role]()
 
 
@@ -31,31 +31,33 @@ MOVED = replace(LI, account="min@a.cn", roles=frozenset({Role.REGISTRAR}))
 
 
 @pytest.mark.parametrize("decided", [MOVED, replace(LI, roles=NO_ROLES)])
-def test_what_two_officers_decided_counts_until_the_entry_changes(decided: Officer) -> None:
-    assert decided.following(officers_in("x@a.cn mediator, LI@a.cn operator secretary")) == decided
-    changed = decided.following(officers_in("li@a.cn mediator"))
+def test_approved_change_overrides_the_settings_until_their_entry_changes(decided: Officer) -> None:
+    assert (
+        decided.following(parse_officers("x@a.cn mediator, LI@a.cn operator secretary")) == decided
+    )
+    changed = decided.following(parse_officers("li@a.cn mediator"))
     assert (changed.account, changed.roles) == ("li@a.cn", {Role.MEDIATOR})
 
 
-def test_who_is_removed_from_the_setting_is_out_but_who_never_stood_there_stays() -> None:
+def test_removal_from_settings_deactivates_only_officers_configured_there() -> None:
     assert not MOVED.following({}).is_in_office
     appointed = replace(MOVED, set_as=None)
     assert appointed.following({}) == appointed
 
 
-def test_a_new_address_in_the_setting_is_the_same_person() -> None:
+def test_officer_keeps_identity_when_settings_list_their_new_address() -> None:
     for text in ("min@a.cn secretary", "li@a.cn mediator, min@a.cn secretary"):
-        moved = MOVED.following(officers_in(text))
+        moved = MOVED.following(parse_officers(text))
         assert (moved.subject, moved.account, moved.roles) == (
             LI.subject,
             "min@a.cn",
             {"secretary"},
         )
         again = replace(moved, account="third@a.cn")
-        assert again.following(officers_in(text)) == again
+        assert again.following(parse_officers(text)) == again
 
 
-def test_the_people_of_a_trial_are_no_officers_once_people_sign_in_by_mail() -> None:
+def test_trial_accounts_are_deactivated_once_email_sign_in_is_used() -> None:
     assert not replace(officer("dev:secretary"), roles=None).following(SET).is_in_office
 
 
@@ -71,7 +73,7 @@ def test_the_people_of_a_trial_are_no_officers_once_people_sign_in_by_mail() -> 
         (WANG, {"account": "min@a.cn"}, AccountTaken),
     ],
 )
-def test_two_officers_cannot_decide_everything(
+def test_forbidden_changes_to_an_officer_are_rejected(
     before: Officer, change: dict[str, Any], refusal: type[Exception]
 ) -> None:
     others = [one for one in (MOVED, WANG, GOV) if one.id != before.id]
@@ -80,17 +82,17 @@ def test_two_officers_cannot_decide_everything(
         check_change(before, replace(before, **change), others, by_mail=True)
 
 
-def test_an_own_provider_keeps_roles_and_accounts() -> None:
-    assert given_roles([], None, by_mail=False) is None
+def test_roles_and_accounts_are_read_only_with_an_external_identity_provider() -> None:
+    assert validate_roles([], None, by_mail=False) is None
     with pytest.raises(KeptInSettings):
-        given_roles([Role.SECRETARY], None, by_mail=False)
+        validate_roles([Role.SECRETARY], None, by_mail=False)
     with pytest.raises(KeptInSettings):
         check_change(LI, MOVED, [], by_mail=False)
 
 
-def test_an_officer_who_signs_in_by_mail_needs_an_address_and_an_office() -> None:
-    assert address_typed(" Ｌi@A.cn") == "li@a.cn"
+def test_email_sign_in_requires_a_valid_address_and_a_role() -> None:
+    assert parse_officer_address(" Ｌi@A.cn") == "li@a.cn"
     with pytest.raises(NotAnAddress):
-        address_typed("李敏")
+        parse_officer_address("李敏")
     with pytest.raises(NoOffice):
-        given_roles([], None, by_mail=True)
+        validate_roles([], None, by_mail=True)

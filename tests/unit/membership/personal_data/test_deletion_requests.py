@@ -4,10 +4,15 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from services.membership.personal_data.domain import DeletionRequest, Held, Place, RequestAction
+from services.membership.personal_data.domain import (
+    DataLocation,
+    DeletionRequest,
+    HeldData,
+    RequestAction,
+)
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.lifecycle import NotAllowedNow
-from shared.kernel.personal import EXPLAINED, Finding, KeptBecause, PlaceKind
+from shared.kernel.personal import RETENTION_EXPLANATIONS, Finding, KeptBecause, PlaceKind
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
 LEFT_ON, LAST_DAY, LATER = date(2026, 3, 10), date(2028, 3, 10), date(2028, 3, 11)
@@ -26,11 +31,11 @@ PERSON, REGISTRAR = BY_MAIL.subject("li@unit.example"), BY_MAIL.subject("wang@of
         (LEFT_ON, True, False, LATER, (None, None)),
     ],
 )
-def test_a_contact_stays_while_the_unit_must_be_reached_there(
+def test_contact_details_are_retained_while_needed_to_reach_the_unit(
     over_on: date | None, is_last: bool, is_open: bool, today: date, kept: object
 ) -> None:
-    held = Held(
-        place=Place(PlaceKind.CONTACT, "mem_1", 1),
+    held = HeldData(
+        place=DataLocation(PlaceKind.CONTACT, "mem_1", 1),
         path="members/mem_1",
         unit_zh="甲",
         unit_en="A",
@@ -43,8 +48,8 @@ def test_a_contact_stays_while_the_unit_must_be_reached_there(
     assert (finding.kept_because, finding.kept_until) == kept
 
 
-def test_every_reason_to_keep_is_explained() -> None:
-    assert EXPLAINED.keys() == set(KeptBecause)
+def test_every_retention_reason_has_an_explanation() -> None:
+    assert RETENTION_EXPLANATIONS.keys() == set(KeptBecause)
 
 
 def a_request(entered_by: Subject) -> DeletionRequest:
@@ -58,14 +63,14 @@ def a_request(entered_by: Subject) -> DeletionRequest:
     )
 
 
-def test_an_address_is_an_account_only_where_people_sign_in_by_mail() -> None:
+def test_address_identifies_an_account_only_with_email_sign_in() -> None:
     request, other = a_request(PERSON), "li@home.example"
     assert request.identities(BY_MAIL) == [(PERSON, PERSON.sub), (BY_MAIL.subject(other), other)]
     assert request.identities(Issuer(BY_MAIL.address)) == [(PERSON, None), (None, other)]
 
 
 @pytest.mark.parametrize(("entered_by", "stays"), [(PERSON, PERSON), (REGISTRAR, None)])
-def test_an_answered_request_keeps_only_the_account_of_who_asked_in_person(
+def test_completed_request_retains_only_the_account_and_only_if_self_submitted(
     entered_by: Subject, stays: Subject | None
 ) -> None:
     request = a_request(entered_by)

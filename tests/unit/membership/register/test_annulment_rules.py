@@ -34,7 +34,7 @@ def try_annulment(annulment: Annulment, *periods: Period) -> None:
         rule(annulment, periods)
 
 
-def test_an_annulment_needs_a_period_that_the_same_case_ended() -> None:
+def test_annulment_requires_a_membership_period_ended_by_the_same_case() -> None:
     never = Annulment(CASE, AnnulmentOutcome.NEVER_CEASED)
     with pytest.raises(CaseEndedNoPeriod):
         try_annulment(never, a_period(an_ending("cas_2")))

@@ -48,7 +48,7 @@ def test_an_invalid_identifier_is_refused_with_a_reason_but_without_the_input(
 
 
 @pytest.mark.parametrize("department", ["1", "5", "9", "A", "N", "Y"])
-def test_any_department_can_have_registered_the_unit(department: str) -> None:
+def test_identifiers_of_all_registration_departments_are_accepted(department: str) -> None:
     """The first character identifies the registration department (GB 32100-2015)."""
     for begun in (department + "1", department + "A"):
         number = f"{begun}110000600037341"

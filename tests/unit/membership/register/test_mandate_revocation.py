@@ -14,7 +14,7 @@ FIRST, SECOND = Subject("https://issuer.test", "first"), Subject("https://issuer
 LETTER = "来函〔2026〕第 8 号"
 
 
-def test_the_mandate_ends_when_a_second_registrar_agrees() -> None:
+def test_mandate_is_revoked_when_a_second_registrar_approves() -> None:
     unit = member()
     (mandate, *_) = unit.mandates
     assert revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=True) == ()
@@ -31,13 +31,13 @@ def test_the_mandate_ends_when_a_second_registrar_agrees() -> None:
         revoke(unit, mandate.id, Revocation(LETTER, SECOND), moment(), has_four_eyes=True)
 
 
-def test_an_association_with_one_registrar_needs_no_second_one() -> None:
+def test_mandate_is_revoked_immediately_without_two_person_approval() -> None:
     unit = member()
     (mandate, *_) = unit.mandates
     assert revoke(unit, mandate.id, Revocation(LETTER, FIRST), moment(), has_four_eyes=False)
 
 
-def test_a_revocation_needs_its_evidence_and_a_mandate() -> None:
+def test_revocation_requires_evidence_and_an_existing_mandate() -> None:
     unit = member()
     (mandate, *_) = unit.mandates
     with pytest.raises(ParticularsNotValid):

@@ -4,7 +4,7 @@ from datetime import datetime
 
 import pytest
 
-from services.membership.members.domain.allowed_actions import may_act, withheld_on_mandate
+from services.membership.members.domain.allowed_actions import may_act, withheld_mandate_actions
 from services.membership.register.domain.facts import MandateGiven, MandateRemoved
 from services.membership.register.domain.mandate import Appointment, Mandate, MandateKind
 from services.membership.register.errors import (
@@ -41,7 +41,7 @@ def test_a_legal_representative_has_every_scope(scope: Scope) -> None:
     assert not may_act(member(), STRANGER, scope, NOW)
 
 
-def test_an_entrusted_representative_can_act_only_within_its_scopes_and_term() -> None:
+def test_an_entrusted_mandate_is_limited_to_its_scopes_and_validity_period() -> None:
     unit = member()
     appointment = entrusting(
         DEPUTY, Scope.VOTE, Scope.CASES, valid_from=NOW + HOUR, valid_until=NOW + DAY
@@ -161,7 +161,7 @@ def test_only_the_legal_representative_ends_or_hands_over_its_own_mandate() -> N
     unit.remove("rep_3", NOW, CHAIR)
 
 
-def test_a_removed_representative_cannot_act_but_earlier_acts_stay_valid() -> None:
+def test_a_removed_representative_cannot_act_but_earlier_actions_stay_valid() -> None:
     unit = member()
     unit.appoint("rep_2", entrusting(), NOW)
     assert unit.remove("rep_2", NOW + HOUR) == (MandateRemoved("rep_2", "per_1", NOW + HOUR),)
@@ -189,7 +189,9 @@ def test_a_future_legal_representative_cannot_be_removed_without_a_replacement()
     unit = member()
     unit.appoint("rep_2", entrusting(DEPUTY, Scope.ALL, kind=LEGAL, valid_from=NOW + DAY), NOW)
     (deputy,) = (mandate for mandate in unit.mandates if mandate.id == "rep_2")
-    assert isinstance(withheld_on_mandate(unit, deputy, DEPUTY, NOW)["removal"], LastFullMandate)
+    assert isinstance(
+        withheld_mandate_actions(unit, deputy, DEPUTY, NOW)["removal"], LastFullMandate
+    )
     with pytest.raises(LastFullMandate):
         unit.remove("rep_2", NOW)
     unit.appoint("rep_3", entrusting(CHAIR, Scope.ALL, kind=LEGAL), NOW + HOUR)
@@ -213,7 +215,7 @@ def test_a_mandate_that_expires_does_not_replace_one_without_an_end() -> None:
     unit.remove("rep_2", NOW + HOUR)
 
 
-def test_a_claim_makes_the_holder_of_the_code_the_legal_representative() -> None:
+def test_redeeming_a_claim_code_makes_its_holder_the_legal_representative() -> None:
     unit = member()
     removed, given = unit.claim("rep_2", DEPUTY, "李四", NOW + HOUR)
     assert removed == MandateRemoved("rep_chair", "per_1", NOW + HOUR)

@@ -9,13 +9,13 @@ import pytest
 from services.membership.register.domain.particulars import (
     Particulars,
     ParticularsRow,
-    begun_anew,
-    changed,
     check_email,
     check_name,
     check_phone,
-    in_effect,
-    row_of,
+    effective_rows,
+    history_after_joining,
+    history_with_changes,
+    particulars_row_on,
 )
 from services.membership.register.errors import (
     NothingChanged,
@@ -162,33 +162,37 @@ HISTORY = [
         (TODAY, 9),
     ],
 )
-def test_the_register_of_a_day_shows_the_particulars_of_that_day(day: date, version: int) -> None:
-    assert row_of(day, HISTORY).entered_version == version
-    assert row_of(day, HISTORY[::-1]).entered_version == version
+def test_the_register_shows_the_details_valid_on_the_given_date(day: date, version: int) -> None:
+    assert particulars_row_on(day, HISTORY).entered_version == version
+    assert particulars_row_on(day, HISTORY[::-1]).entered_version == version
 
 
 def change(valid_from: date, **changes: Any) -> list[ParticularsRow]:
     """Return ``HISTORY`` with ``changes`` applied as register version 12."""
-    return changed(HISTORY, changes, valid_from=valid_from, today=TODAY, register_version=12)
+    return history_with_changes(
+        HISTORY, changes, valid_from=valid_from, today=TODAY, register_version=12
+    )
 
 
-def test_the_change_entered_last_for_a_day_is_valid() -> None:
-    row = row_of(TODAY, change(date(2026, 2, 1), contact_phone="010-1"))
+def test_the_latest_change_wins_among_changes_for_the_same_date() -> None:
+    row = particulars_row_on(TODAY, change(date(2026, 2, 1), contact_phone="010-1"))
     assert (row.entered_version, row.particulars.contact_phone) == (12, "010-1")
 
 
 def test_a_correction_applies_until_the_field_was_changed_again() -> None:
     """The name was changed later, the telephone number was not."""
     corrected = change(date(2026, 1, 15), legal_name_zh="更正公司", contact_phone="010-1")
-    shown = {day: row_of(day, corrected).particulars for day in (date(2026, 1, 20), TODAY)}
+    shown = {
+        day: particulars_row_on(day, corrected).particulars for day in (date(2026, 1, 20), TODAY)
+    }
     assert [p.legal_name_zh for p in shown.values()] == ["更正公司", RENAMED.legal_name_zh]
     assert [p.contact_phone for p in shown.values()] == ["010-1", "010-1"]
-    assert row_of(date(2026, 1, 14), corrected).particulars == HISTORY[0].particulars
+    assert particulars_row_on(date(2026, 1, 14), corrected).particulars == HISTORY[0].particulars
 
 
 def test_a_change_can_take_effect_on_a_future_day() -> None:
     corrected = change(date(2026, 3, 11), contact_phone="010-1")
-    assert row_of(TODAY, corrected).particulars == RENAMED
+    assert particulars_row_on(TODAY, corrected).particulars == RENAMED
     assert [row.is_pending for row in corrected] == [False, False, True]
 
 
@@ -199,27 +203,27 @@ def test_a_change_cannot_take_effect_before_the_first_entry() -> None:
     assert refusal.value.facts == {"earliest_on": first.isoformat()}
 
 
-def test_a_plan_that_was_corrected_before_its_day_never_becomes_valid() -> None:
+def test_a_scheduled_change_corrected_before_its_date_never_takes_effect() -> None:
     planned = change(date(2026, 3, 11), legal_name_zh="错名公司")
-    corrected = changed(
+    corrected = history_with_changes(
         planned,
         {"legal_name_zh": "正名公司"},
         valid_from=date(2026, 3, 11),
         today=TODAY,
         register_version=13,
     )
-    assert [row.entered_version for row in in_effect(corrected)] == [3, 9, 13]
+    assert [row.entered_version for row in effective_rows(corrected)] == [3, 9, 13]
 
 
-def test_plans_end_with_the_membership() -> None:
+def test_scheduled_changes_are_dropped_when_the_membership_ends() -> None:
     """The unit left on 31 March, before its change scheduled for June, and rejoined in May."""
     planned = change(date(2026, 6, 1), legal_name_zh="未来公司")
     again = ParticularsRow(date(2026, 5, 1), 15, PARTICULARS)
-    history = begun_anew(planned, again, date(2026, 3, 31))
-    assert row_of(date(2026, 6, 1), history) == again
-    assert list(in_effect(history)) == [*HISTORY, again]
+    history = history_after_joining(planned, again, date(2026, 3, 31))
+    assert particulars_row_on(date(2026, 6, 1), history) == again
+    assert list(effective_rows(history)) == [*HISTORY, again]
 
 
-def test_unchanged_particulars_are_refused() -> None:
+def test_an_update_that_changes_nothing_is_rejected() -> None:
     with pytest.raises(NothingChanged):
         change(TODAY, legal_name_zh=RENAMED.legal_name_zh)

@@ -64,7 +64,7 @@ def test_accession_opens_a_period_with_its_register_version() -> None:
     assert unit.periods[0].opened_at == NOW
 
 
-def test_an_initiating_unit_is_a_member_from_the_day_the_convention_became_valid() -> None:
+def test_a_founding_unit_is_a_member_from_the_day_the_convention_took_effect() -> None:
     """Art. 26."""
     unit = Member("mem_1", IDENTIFIER)
     unit.accede("per_1", AccessionBasis.FOUNDING, moment(), from_day=date(2026, 3, 1))
@@ -106,7 +106,7 @@ def test_a_new_period_cannot_begin_before_the_last_one_ended() -> None:
     assert unit.periods[1].opened_at == NOW + HOUR
 
 
-def test_a_unit_that_never_ceased_keeps_its_period_and_representatives() -> None:
+def test_a_retroactive_annulment_restores_the_period_and_representatives() -> None:
     """Art. 23."""
     unit = cancelled_member()
     facts = unit.annul_cancellation(NEVER_CEASED, "per_2", moment(NOW + DAY, 3))
@@ -130,7 +130,7 @@ def test_a_readmitted_unit_gets_a_new_period_from_the_given_day() -> None:
     assert unit.period_at(NOW + 3 * DAY) is unit.periods[1]
 
 
-def test_a_readmission_needs_a_day_between_the_ending_and_today() -> None:
+def test_a_readmission_needs_a_date_between_the_termination_and_today() -> None:
     unit = cancelled_member()
     with pytest.raises(ReadmissionDayMissing):
         unit.annul_cancellation(readmitted(None), "per_2", moment(NOW + DAY))

@@ -69,14 +69,14 @@ class MemberLife(RuleBasedStateMachine):
         """The simulated time and the next register version."""
         return moment(self.now, 1 + self.opened.total() + self.ended.total())
 
-    def attempt(self, verb: Callable[[], tuple[Fact, ...]]) -> None:
+    def attempt(self, action: Callable[[], tuple[Fact, ...]]) -> None:
         """Run an action and count the periods that it opens and ends.
 
         A rejected action must leave the member unchanged.
         """
         before = deepcopy(self.unit)
         try:
-            facts = verb()
+            facts = action()
         except Refusal:
             assert self.unit == before
             return
@@ -164,10 +164,10 @@ class MemberLife(RuleBasedStateMachine):
     ) -> None:
         valid_from = self.now + begins * HOUR
         valid_until = None if lasts is None else valid_from + lasts * HOUR
-        asked = entrusting(
+        appointment = entrusting(
             subject, scope, kind=kind, valid_from=valid_from, valid_until=valid_until
         )
-        self.attempt(lambda: self.unit.appoint(self.fresh("rep"), asked, self.now))
+        self.attempt(lambda: self.unit.appoint(self.fresh("rep"), appointment, self.now))
 
     @rule(data=st.data())
     def remove_a_representative(self, data: st.DataObject) -> None:
@@ -220,12 +220,12 @@ class MemberLife(RuleBasedStateMachine):
 
     @invariant()
     def every_ending_is_recorded_once(self) -> None:
-        kept = [
+        ending_ids = [
             *(period.ended.id for period in self.unit.periods if period.ended),
             *(ending.id for ending in self.unit.pending),
             *(fact.ending.id for fact in self.unit.settled),
         ]
-        assert len(kept) == len(set(kept))
+        assert len(ending_ids) == len(set(ending_ids))
 
     @invariant()
     def one_legal_representative_and_one_mandate_per_subject(self) -> None:

@@ -4,7 +4,7 @@ import pytest
 
 from services.membership.mandates.domain import may_set_reading, set_reading
 from services.membership.mandates.errors import NotASystem, ReadingNotAllowed
-from services.membership.register.domain.mandate import MandateKind, powers_of
+from services.membership.register.domain.mandate import MandateKind, effective_scopes
 from services.membership.register.domain.member import Member
 from services.membership.register.errors import MandateOver
 from shared.kernel.actor import Scope, Subject
@@ -13,18 +13,18 @@ from tests.unit.membership.examples import CHAIR, DAY, DEPUTY, NOW, entrusting, 
 SYSTEM = Subject(CHAIR.issuer, "office-system")
 
 
-def with_a_system() -> Member:
+def member_with_machine_mandate() -> Member:
     unit = member()
     unit.appoint("rep_deputy", entrusting(DEPUTY, Scope.ALL), NOW)
-    term = {"valid_from": NOW + DAY, "valid_until": NOW + 9 * DAY}
+    validity = {"valid_from": NOW + DAY, "valid_until": NOW + 9 * DAY}
     unit.appoint(
-        "rep_a", entrusting(SYSTEM, Scope.CIRCULARS, kind=MandateKind.MACHINE, **term), NOW
+        "rep_a", entrusting(SYSTEM, Scope.CIRCULARS, kind=MandateKind.MACHINE, **validity), NOW
     )
     return unit
 
 
-def test_the_legal_representative_allows_reading_and_a_deputy_can_only_take_it_back() -> None:
-    unit = with_a_system()
+def test_legal_representative_grants_read_access_and_a_deputy_can_only_revoke_it() -> None:
+    unit = member_with_machine_mandate()
     assert [may_set_reading(unit, unit.mandates[-1], by, NOW) for by in (CHAIR, DEPUTY)] == [
         True,
         False,
@@ -41,14 +41,14 @@ def test_the_legal_representative_allows_reading_and_a_deputy_can_only_take_it_b
     assert held == [("rep_c", False)]
 
 
-def test_what_holds_already_changes_nothing() -> None:
-    unit = with_a_system()
+def test_setting_read_access_to_its_current_value_changes_nothing() -> None:
+    unit = member_with_machine_mandate()
     held, happened = set_reading(unit, "rep_a", "rep_b", CHAIR, NOW, reads_all=False)
     assert (held.id, held.removed_at, happened) == ("rep_a", None, ())
 
 
-def test_neither_a_person_nor_an_ended_mandate_gets_the_permission() -> None:
-    unit = with_a_system()
+def test_read_access_cannot_be_granted_to_a_person_or_an_ended_mandate() -> None:
+    unit = member_with_machine_mandate()
     with pytest.raises(NotASystem):
         set_reading(unit, "rep_deputy", "rep_b", CHAIR, NOW, reads_all=True)
     unit.remove("rep_a", NOW, CHAIR)
@@ -58,6 +58,6 @@ def test_neither_a_person_nor_an_ended_mandate_gets_the_permission() -> None:
 
 def test_a_former_member_has_no_vote_and_an_officer_acts_for_no_unit() -> None:
     held = [Scope.VOTE, Scope.CASES]
-    former = powers_of(held, reads_all=False, is_member=False, is_officer=False)
+    former = effective_scopes(held, reads_all=False, is_member=False, is_officer=False)
     assert former == ([Scope.CASES, Scope.VOTE], [Scope.CASES])
-    assert powers_of(held, reads_all=False, is_member=True, is_officer=True) == ([], [])
+    assert effective_scopes(held, reads_all=False, is_member=True, is_officer=True) == ([], [])

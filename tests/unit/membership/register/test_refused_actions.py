@@ -131,7 +131,7 @@ def test_an_action_follows_the_lifecycle_or_changes_nothing(
 @pytest.mark.parametrize("status", list(S))
 @pytest.mark.parametrize("action", list(A))
 @given(PEOPLE, st.data())
-def test_an_action_outside_the_lifecycle_is_refused_with_the_allowed_ones(
+def test_a_disallowed_action_raises_an_error_that_lists_the_allowed_actions(
     status: ApplicationStatus, action: ApplicationAction, by: Subject, data: st.DataObject
 ) -> None:
     offered = APPLICATION.allowed(status)

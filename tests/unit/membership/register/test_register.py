@@ -4,14 +4,18 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from services.membership.register.domain.register import NO_MEMBERS_YET, RegisterHead, why_empty
+from services.membership.register.domain.register import (
+    NO_MEMBERS_YET,
+    RegisterHead,
+    empty_register_message,
+)
 from services.membership.register.errors import DayInTheFuture
 from shared.contracts.membership import RepresentativeRemoved
 from shared.kernel.chain import EMPTY_HEAD
 from tests.unit.membership.examples import TODAY
 
 
-def test_the_head_equals_the_one_computed_from_the_published_event() -> None:
+def test_the_head_hash_matches_the_hash_computed_from_the_published_event() -> None:
     event = RepresentativeRemoved(
         member_id="mem_" + "0" * 32,
         register_version=1,
@@ -34,7 +38,7 @@ def test_a_change_must_have_the_next_version(version: int) -> None:
 
 def test_a_future_day_is_refused() -> None:
     with pytest.raises(DayInTheFuture) as refusal:
-        why_empty(date(2026, 3, 11), first_change_on=TODAY, today=TODAY)
+        empty_register_message(date(2026, 3, 11), first_change_on=TODAY, today=TODAY)
     assert refusal.value.facts == {"latest_on": "2026-03-10"}
 
 
@@ -51,5 +55,5 @@ def test_a_future_day_is_refused() -> None:
 def test_an_empty_register_before_the_first_change_is_explained(
     as_of: date, first_change_on: date | None, explained: bool
 ) -> None:
-    why = why_empty(as_of, first_change_on=first_change_on, today=TODAY)
+    why = empty_register_message(as_of, first_change_on=first_change_on, today=TODAY)
     assert why == (NO_MEMBERS_YET if explained else None)

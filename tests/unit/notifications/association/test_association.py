@@ -8,7 +8,7 @@ import pytest
 
 from services.notifications.association.domain import check_seal, media_type_of
 from services.notifications.association.errors import SealRefused
-from services.notifications.mail.domain.email_layout import laid_out
+from services.notifications.mail.domain.email_layout import render_email
 from shared.kernel.association import Association, Sender, from_header
 
 MAILBOX = "Office <office@x.example>"
@@ -18,24 +18,24 @@ JPEG = b"\xff\xd8\xff\xe0...\xff\xd9"
 
 def email_from(association: Association) -> EmailMessage:
     sender = Sender(MAILBOX, association, "https://x.example")
-    sent = laid_out([("通知", "正文")], "https://x.example/zh/", sender)
+    sent = render_email([("通知", "正文")], "https://x.example/zh/", sender)
     read = message_from_bytes(sent, policy=policy.default)
     assert isinstance(read, EmailMessage)
     return read
 
 
-def test_a_picture_is_recognised_by_its_bytes() -> None:
+def test_image_type_is_detected_from_the_content() -> None:
     assert (media_type_of(PNG), media_type_of(JPEG)) == ("image/png", "image/jpeg")
 
 
 @pytest.mark.parametrize("content", [b"", b"<svg/>", b"GIF89a", b"%PDF" + PNG, PNG[:10], JPEG[:-2]])
-def test_other_files_and_broken_pictures_are_no_seal(content: bytes) -> None:
+def test_emblem_must_be_a_complete_png_or_jpeg(content: bytes) -> None:
     with pytest.raises(SealRefused) as refusal:
         check_seal(content)
     assert "no complete PNG or JPEG" in refusal.value.explained("en")
 
 
-def test_a_seal_has_at_most_the_size_that_the_refusal_names() -> None:
+def test_emblem_larger_than_500_kb_is_rejected() -> None:
     check_seal(PNG.ljust(500 * 1024))
     with pytest.raises(SealRefused) as refusal:
         check_seal(PNG.ljust(500 * 1024 + 1))
@@ -53,7 +53,7 @@ def test_a_seal_has_at_most_the_size_that_the_refusal_names() -> None:
         "中国互联网行业自律公约执行机构" * 13,
     ],
 )
-def test_any_name_arrives_as_the_name_of_the_one_sender(name: str) -> None:
+def test_association_name_is_safely_encoded_in_the_from_header(name: str) -> None:
     association = Association(name)
     email = email_from(association)
     assert [one.addr_spec for one in email["From"].addresses] == ["office@x.example"]
@@ -64,7 +64,7 @@ def test_any_name_arrives_as_the_name_of_the_one_sender(name: str) -> None:
     assert read == f"{' '.join(name.split())} <office@x.example>"
 
 
-def test_an_email_is_signed_with_names_office_and_seal() -> None:
+def test_email_signature_has_names_contact_details_and_emblem() -> None:
     association = Association("协会", "A & <B>", "示例路1号", "123", seal_sha256="ab")
     text, html = (part.get_content() for part in email_from(association).iter_parts())
     assert text.splitlines()[-5:] == ["-- ", "协会", "A & <B>", "示例路1号", "电话 Telephone: 123"]
@@ -72,7 +72,7 @@ def test_an_email_is_signed_with_names_office_and_seal() -> None:
     assert "协会<br>A &amp; &lt;B&gt;<br>" in html
 
 
-def test_an_association_without_a_name_writes_as_the_settings_say() -> None:
+def test_unnamed_association_uses_the_configured_sender_and_no_signature() -> None:
     email = email_from(Association())
     text, html = (part.get_content() for part in email.iter_parts())
     assert email["From"] == MAILBOX

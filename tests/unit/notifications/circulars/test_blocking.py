@@ -6,8 +6,8 @@ import pytest
 
 from services.notifications.circulars.domain.blocking import (
     Block,
+    blocked_text_placeholder,
     check_not_blocked,
-    instead_of_text,
 )
 from services.notifications.circulars.errors import ContentBlocked
 
@@ -17,7 +17,7 @@ FILE = Block(sha256="b" * 64, reasons="Salaries.", blocked_at=NOW, document_id="
 
 
 @pytest.mark.parametrize("block", [TEXT, FILE], ids=["text", "file"])
-def test_what_is_blocked_is_refused_with_its_own_hash(block: Block) -> None:
+def test_reading_blocked_content_raises_an_error_with_its_hash(block: Block) -> None:
     with pytest.raises(ContentBlocked) as refusal:
         check_not_blocked([TEXT, FILE], block.document_id)
     assert refusal.value.facts == {"sha256": block.sha256}
@@ -29,7 +29,7 @@ def test_a_block_leaves_the_rest_of_the_circular_readable() -> None:
     check_not_blocked([TEXT], "doc_1")
 
 
-def test_the_reason_stands_in_the_place_of_a_text_in_both_languages() -> None:
-    text = instead_of_text("A draft.")
+def test_blocked_text_is_replaced_by_the_reason_in_both_languages() -> None:
+    text = blocked_text_placeholder("A draft.")
     assert text.zh.endswith("理由：A draft.")
     assert (text.en or "").endswith("Reason: A draft.")

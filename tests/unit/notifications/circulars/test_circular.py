@@ -235,7 +235,7 @@ def test_correction_of_an_untranslated_title_is_untranslated() -> None:
     )
 
 
-def test_a_scheduled_copy_of_a_blocked_text_does_not_go_out_by_itself() -> None:
+def test_blocking_the_text_of_a_scheduled_circular_reverts_it_to_a_draft() -> None:
     circular = scheduled()
     circular.block_text("误发。", NOW)
     assert circular.status is CircularStatus.DRAFT

@@ -5,18 +5,18 @@ from datetime import UTC, datetime
 import pytest
 
 from services.notifications.circulars.domain.reply import (
-    MOST_FILES,
+    MAX_REPLY_FILES,
     Answers,
     ReplyFile,
-    check_takes_file,
-    reply_of,
+    build_reply,
+    check_can_add_file,
 )
 from services.notifications.circulars.errors import ReplyIncorrect, TooManyReplyFiles
-from services.notifications.notices.domain.reply_slip import AnswerKind, Question, questions_of
+from services.notifications.notices.domain.reply_slip import AnswerKind, Question, parse_questions
 
 SLIP = "来否：来／不来\n人数：数字\n盖章/签字：文件\n发票抬头：____\n\n每人：\n姓名"
 CHOICE = AnswerKind.CHOICE
-ASKED = (
+QUESTIONS = (
     Question("来否", CHOICE, ("来", "不来")),
     Question("人数", AnswerKind.NUMBER),
     Question("盖章/签字", AnswerKind.FILE),
@@ -28,9 +28,9 @@ NOW = datetime(2026, 10, 9, tzinfo=UTC)
 
 
 def test_each_line_is_a_question() -> None:
-    assert questions_of(SLIP) == ASKED
-    assert questions_of(" \n每人\n____") is None
-    assert questions_of("电话\n每人\n电话") == (
+    assert parse_questions(SLIP) == QUESTIONS
+    assert parse_questions(" \n每人\n____") is None
+    assert parse_questions("电话\n每人\n电话") == (
         Question("电话"),
         Question("电话 (2)", repeated=True),
     )
@@ -47,13 +47,13 @@ def test_each_line_is_a_question() -> None:
         ('是否同意"草案"', Question("是否同意“草案”")),
     ],
 )
-def test_what_people_write_is_understood(line: str, question: Question) -> None:
-    assert questions_of(line) == (question,)
+def test_common_question_formats_are_parsed(line: str, question: Question) -> None:
+    assert parse_questions(line) == (question,)
 
 
-def test_a_reply_has_a_row_for_each_person_and_only_the_files_that_it_names() -> None:
+def test_a_reply_drops_empty_rows_and_unreferenced_files() -> None:
     given: Answers = [{"来否": "来", "人数": "２", "盖章/签字": "doc_2"}, {}, {"姓名": "doc_1"}]
-    reply = reply_of(ASKED, given, FILES, NOW, by_office=False)
+    reply = build_reply(QUESTIONS, given, FILES, NOW, by_office=False)
     assert reply.answers == [{"来否": "来", "人数": 2, "盖章/签字": "doc_2"}, {"姓名": "doc_1"}]
     assert reply.files == (FILES[1],)
 
@@ -70,14 +70,16 @@ def test_a_reply_has_a_row_for_each_person_and_only_the_files_that_it_names() ->
         ([{"来否": "来"}, {"人数": 2}], "/answers/1", "question_unknown"),
     ],
 )
-def test_what_does_not_fit_is_refused(given: Answers, pointer: str, code: str) -> None:
+def test_an_invalid_answer_is_rejected_with_a_pointer_and_code(
+    given: Answers, pointer: str, code: str
+) -> None:
     with pytest.raises(ReplyIncorrect) as refused:
-        reply_of(ASKED, given, FILES, NOW, by_office=False)
+        build_reply(QUESTIONS, given, FILES, NOW, by_office=False)
     assert refused.value.errors == [{"pointer": pointer, "code": code}]
 
 
-def test_files_are_limited_and_need_a_question() -> None:
-    check_takes_file(ASKED, MOST_FILES - 1)
-    for questions, count in ((ASKED, MOST_FILES), (ASKED[:2], 0)):
+def test_uploads_are_limited_in_number_and_require_a_file_question() -> None:
+    check_can_add_file(QUESTIONS, MAX_REPLY_FILES - 1)
+    for questions, count in ((QUESTIONS, MAX_REPLY_FILES), (QUESTIONS[:2], 0)):
         with pytest.raises(TooManyReplyFiles):
-            check_takes_file(questions, count)
+            check_can_add_file(questions, count)

@@ -91,7 +91,7 @@ def test_public_address_is_allowed(address: str) -> None:
 
 
 @pytest.mark.parametrize("address", PRIVATE.values(), ids=PRIVATE.keys())
-def test_other_address_is_denied(address: str) -> None:
+def test_non_public_address_is_denied(address: str) -> None:
     assert is_denied(ip_address(address))
 
 

@@ -10,19 +10,19 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.notifications.endpoints.domain.endpoint import (
-    CHECKS_AN_HOUR,
-    ENDPOINTS_A_MEMBER,
-    FORMER_SECRETS,
-    OVERLAP,
+    MAX_CHECKS_PER_HOUR,
+    MAX_ENDPOINTS_PER_MEMBER,
+    MAX_PREVIOUS_SECRETS,
+    SECRET_OVERLAP,
     Check,
     DisabledReason,
     Endpoint,
     Secret,
-    chosen_filters,
+    check_endpoint_limit,
+    check_verification_rate,
     filters_matching,
-    refuse_one_more,
-    refuse_too_many_checks,
-    rotated,
+    rotate_secrets,
+    validate_filters,
 )
 from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.domain.target import ROBOTS
@@ -92,7 +92,7 @@ def test_returned_challenge_activates_the_endpoint() -> None:
 
 
 @pytest.mark.parametrize("robot", ROBOTS)
-def test_only_the_latest_code_from_the_group_activates_a_robot(robot: str) -> None:
+def test_only_the_latest_confirmation_code_activates_a_chat_bot(robot: str) -> None:
     endpoint = Endpoint.register("whe_1", "mem_1", robot, "", (), "first", NOW)
     endpoint.verify("first", NOW)
     assert endpoint.status is EndpointStatus.UNVERIFIED, "that it was posted proves nothing"
@@ -106,7 +106,7 @@ def test_only_the_latest_code_from_the_group_activates_a_robot(robot: str) -> No
             act()
 
 
-def test_a_system_cannot_be_confirmed_by_hand() -> None:
+def test_ordinary_webhook_endpoint_cannot_be_confirmed_with_a_code() -> None:
     with pytest.raises(NotAllowedNow):
         registered().confirm("first", NOW)
 
@@ -248,12 +248,12 @@ def test_event_type_matches_itself_and_its_prefixes() -> None:
 )
 def test_filter_without_matching_event_type_is_refused(unknown: str) -> None:
     with pytest.raises(EventTypeUnknown) as refused:
-        chosen_filters(["membership.*", unknown], SUBSCRIBABLE)
+        validate_filters(["membership.*", unknown], SUBSCRIBABLE)
     assert [error["pointer"] for error in refused.value.errors] == ["/event_types/1"]
 
 
 def test_duplicate_filters_are_removed() -> None:
-    assert chosen_filters(["membership.*"] * 2, SUBSCRIBABLE) == ("membership.*",)
+    assert validate_filters(["membership.*"] * 2, SUBSCRIBABLE) == ("membership.*",)
 
 
 def test_ownership_check_cannot_be_sent_as_a_test_event() -> None:
@@ -265,20 +265,20 @@ def test_ownership_check_cannot_be_sent_as_a_test_event() -> None:
 
 
 def test_eleventh_endpoint_is_refused() -> None:
-    refuse_one_more(ENDPOINTS_A_MEMBER - 1)
+    check_endpoint_limit(MAX_ENDPOINTS_PER_MEMBER - 1)
     with pytest.raises(TooManyEndpoints) as refused:
-        refuse_one_more(ENDPOINTS_A_MEMBER)
+        check_endpoint_limit(MAX_ENDPOINTS_PER_MEMBER)
     assert refused.value.facts == {"most": 10}
 
 
 def test_sixth_ownership_check_within_an_hour_is_refused() -> None:
-    asked = [NOW - 50 * MINUTE + n * MINUTE for n in range(CHECKS_AN_HOUR)]
-    refuse_too_many_checks(asked[1:], NOW)
+    asked = [NOW - 50 * MINUTE + n * MINUTE for n in range(MAX_CHECKS_PER_HOUR)]
+    check_verification_rate(asked[1:], NOW)
     with pytest.raises(ChecksTooOften) as refused:
-        refuse_too_many_checks(asked, NOW)
+        check_verification_rate(asked, NOW)
     assert refused.value.retry_after == 600
     with pytest.raises(ChecksTooOften) as refused:
-        refuse_too_many_checks([NOW - 55 * MINUTE, *asked], NOW)
+        check_verification_rate([NOW - 55 * MINUTE, *asked], NOW)
     assert refused.value.retry_after == 600
 
 
@@ -286,33 +286,33 @@ SOME_SECRETS = [Secret(b"new"), Secret(b"old", NOW + 5 * HOUR), Secret(b"older",
 
 
 def test_replaced_secret_stays_valid_for_a_day() -> None:
-    assert rotated([Secret(b"a")], b"b", NOW, compromised=False) == [
+    assert rotate_secrets([Secret(b"a")], b"b", NOW, compromised=False) == [
         Secret(b"b"),
-        Secret(b"a", NOW + OVERLAP),
+        Secret(b"a", NOW + SECRET_OVERLAP),
     ]
 
 
 def test_rotation_of_a_compromised_secret_ends_all_old_secrets() -> None:
-    assert rotated(SOME_SECRETS, b"b", NOW, compromised=True) == [Secret(b"b")]
+    assert rotate_secrets(SOME_SECRETS, b"b", NOW, compromised=True) == [Secret(b"b")]
 
 
 def test_rotation_keeps_two_old_secrets_and_does_not_extend_them() -> None:
-    assert rotated(SOME_SECRETS, b"b", NOW, compromised=False) == [
+    assert rotate_secrets(SOME_SECRETS, b"b", NOW, compromised=False) == [
         Secret(b"b"),
-        Secret(b"new", NOW + OVERLAP),
+        Secret(b"new", NOW + SECRET_OVERLAP),
         Secret(b"old", NOW + 5 * HOUR),
     ]
 
 
 @given(st.lists(st.integers(0, 40), max_size=12), st.integers(0, 2**32))
 def test_old_secrets_expire_a_day_after_their_replacement(pauses: list[int], seed: int) -> None:
-    draw, now, secrets = random.Random(seed), NOW, [Secret(b"0")]
+    rng, now, secrets = random.Random(seed), NOW, [Secret(b"0")]
     replaced = {}
     for count, pause in enumerate(pauses, 1):
         now += pause * HOUR
         replaced[secrets[0].key] = now
-        secrets = rotated(secrets, str(count).encode(), now, compromised=draw.random() < 0.2)
+        secrets = rotate_secrets(secrets, str(count).encode(), now, compromised=rng.random() < 0.2)
         current, *former = secrets
         assert current == Secret(str(count).encode())
-        assert len(former) <= FORMER_SECRETS
-        assert all(s.until and now < s.until <= replaced[s.key] + OVERLAP for s in former)
+        assert len(former) <= MAX_PREVIOUS_SECRETS
+        assert all(s.until and now < s.until <= replaced[s.key] + SECRET_OVERLAP for s in former)

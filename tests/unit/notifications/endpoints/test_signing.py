@@ -10,7 +10,7 @@ from standardwebhooks import Webhook, WebhookVerificationError
 
 from services.notifications.endpoints.domain.signing import (
     SECRET_BYTES,
-    shown_secret,
+    format_secret,
     signed_headers,
     webhook_id,
 )
@@ -19,7 +19,7 @@ KEY = bytes(range(SECRET_BYTES))
 ID = webhook_id("whm_1", "mem_1")
 
 
-def machine_time() -> int:
+def current_timestamp() -> int:
     return int(datetime.now(UTC).timestamp())  # noqa: TID251 - the library compares with its own clock
 
 
@@ -37,14 +37,14 @@ def test_signature_matches_the_example_of_the_specification() -> None:
 @given(st.text(min_size=1).filter(lambda text: text.isprintable()))
 def test_reference_library_accepts_the_signature_with_the_shown_secret(text: str) -> None:
     body = text.encode()
-    headers = dict(signed_headers(ID, machine_time(), body, [KEY]))
-    Webhook(shown_secret(KEY)).verify(body, headers, json_parse=False)
+    headers = dict(signed_headers(ID, current_timestamp(), body, [KEY]))
+    Webhook(format_secret(KEY)).verify(body, headers, json_parse=False)
 
 
 def test_changed_body_id_or_timestamp_is_refused() -> None:
-    now = machine_time()
+    now = current_timestamp()
     headers = dict(signed_headers(ID, now, b"{}", [KEY]))
-    library = Webhook(shown_secret(KEY))
+    library = Webhook(format_secret(KEY))
     for body, changes in (
         (b"{ }", {}),
         (b"{}", {"webhook-id": "msg_other"}),
@@ -57,12 +57,12 @@ def test_changed_body_id_or_timestamp_is_refused() -> None:
 
 def test_webhook_is_signed_with_every_given_secret() -> None:
     keys = [secrets.token_bytes(SECRET_BYTES) for _ in range(3)]
-    headers = dict(signed_headers(ID, machine_time(), b"{}", keys))
+    headers = dict(signed_headers(ID, current_timestamp(), b"{}", keys))
     assert headers["webhook-signature"].count("v1,") == 3
     for key in keys:
-        Webhook(shown_secret(key)).verify(b"{}", headers)
+        Webhook(format_secret(key)).verify(b"{}", headers)
     with pytest.raises(WebhookVerificationError):
-        Webhook(shown_secret(KEY)).verify(b"{}", headers)
+        Webhook(format_secret(KEY)).verify(b"{}", headers)
 
 
 def test_webhook_id_depends_only_on_message_and_member() -> None:
@@ -72,6 +72,6 @@ def test_webhook_id_depends_only_on_message_and_member() -> None:
     assert "." not in ID
 
 
-def test_shown_secret_has_the_prefix() -> None:
-    assert shown_secret(KEY).startswith("whsec_")
-    assert Webhook(shown_secret(KEY))._whsecret == KEY
+def test_displayed_secret_has_the_whsec_prefix() -> None:
+    assert format_secret(KEY).startswith("whsec_")
+    assert Webhook(format_secret(KEY))._whsecret == KEY

@@ -15,7 +15,7 @@ from services.notifications.endpoints.domain.target import (
     Target,
     TargetRules,
     parse_target,
-    robot_at,
+    robot_prefix,
     robot_target,
 )
 from services.notifications.endpoints.errors import TargetRefused
@@ -186,9 +186,9 @@ def test_accepted_url_is_ascii_and_unambiguous(
 
 
 @pytest.mark.parametrize("robot", ROBOTS)
-def test_a_robot_is_known_by_its_complete_url(robot: str) -> None:
+def test_chat_bot_is_recognized_by_its_complete_url(robot: str) -> None:
     url = f"{robot}693a91f6-7bc4_97a0"
-    assert robot_at(url) == robot
+    assert robot_prefix(url) == robot
     assert robot_target(url).url == url
 
 
@@ -203,13 +203,13 @@ def test_a_robot_is_known_by_its_complete_url(robot: str) -> None:
         "https://QYAPI.weixin.qq.com:8443/",
     ],
 )
-def test_other_urls_at_the_hosts_of_robots_are_refused(url: str) -> None:
-    assert robot_at(url) is None
+def test_other_urls_on_chat_bot_hosts_are_rejected(url: str) -> None:
+    assert robot_prefix(url) is None
     with pytest.raises(TargetRefused):
         parse_target(url, DEVELOPMENT)
 
 
-def test_hosts_that_look_like_those_of_robots_are_systems() -> None:
+def test_lookalike_of_a_chat_bot_host_is_an_ordinary_webhook() -> None:
     url = "https://oapi.dingtalk.com.unit.example/robot/send?access_token=a"
-    assert robot_at(url) is None
+    assert robot_prefix(url) is None
     assert parse_target(url, PRODUCTION).url == url

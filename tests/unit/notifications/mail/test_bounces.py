@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.notifications.mail.domain.bounces import returned_by, suggests_no_such_address
+from services.notifications.mail.domain.bounces import parse_bounces, suggests_no_such_address
 
 REPORT = """\
 MIME-Version: 1.0
@@ -23,7 +23,7 @@ Diagnostic-Code: {diagnostic}
 FINAL = "Final-Recipient: rfc822; A@unit.example"
 
 
-def report_of(
+def bounce_report(
     status: str, diagnostic: str, action: str = "failed", recipient: str = FINAL
 ) -> bytes:
     report = REPORT.format(action=action, status=status, diagnostic=diagnostic, recipient=recipient)
@@ -57,7 +57,7 @@ def report_of(
 def test_only_some_codes_mean_that_an_address_does_not_exist(
     status: str, diagnostic: str, no_such_address: bool
 ) -> None:
-    (returned,) = returned_by(report_of(status, diagnostic))
+    (returned,) = parse_bounces(bounce_report(status, diagnostic))
     assert (returned.address, returned.no_such_address) == ("A@unit.example", no_such_address)
     assert returned.is_missing >= no_such_address
 
@@ -80,11 +80,11 @@ def test_only_some_codes_mean_that_an_address_does_not_exist(
         "delivery error: dd This user doesn't have a yahoo.com account (…) [-5]",
     ],
 )
-def test_words_without_a_precise_code_can_suggest_that_an_address_does_not_exist(
+def test_diagnostic_text_without_a_precise_code_can_suggest_an_unknown_address(
     words: str,
 ) -> None:
     assert suggests_no_such_address(words)
-    (returned,) = returned_by(report_of("5.0.0", f"smtp; 550 {words}"))
+    (returned,) = parse_bounces(bounce_report("5.0.0", f"smtp; 550 {words}"))
     assert (returned.no_such_address, returned.is_missing) == (False, True)
 
 
@@ -103,16 +103,16 @@ def test_words_without_a_precise_code_can_suggest_that_an_address_does_not_exist
         "5.2.2 This account is over quota, so it is unavailable",
     ],
 )
-def test_other_words_suggest_nothing(words: str) -> None:
+def test_other_diagnostic_text_does_not_suggest_an_unknown_address(words: str) -> None:
     assert not suggests_no_such_address(words)
-    (returned,) = returned_by(report_of("5.0.0", f"smtp; 550 {words}"))
+    (returned,) = parse_bounces(bounce_report("5.0.0", f"smtp; 550 {words}"))
     assert not returned.is_missing
 
 
-def test_an_address_that_looks_like_a_reason_is_none() -> None:
+def test_keywords_inside_the_recipient_address_are_ignored() -> None:
     recipient = "Final-Recipient: rfc822; unknown.user@unit.example"
     text = "smtp; 550 <unknown.user@unit.example>: refused"
-    (returned,) = returned_by(report_of("5.0.0", text, recipient=recipient))
+    (returned,) = parse_bounces(bounce_report("5.0.0", text, recipient=recipient))
     assert not returned.is_missing
 
 
@@ -125,25 +125,25 @@ def test_an_address_that_looks_like_a_reason_is_none() -> None:
         ("x400; /S=contact/", "A@unit.example"),
     ],
 )
-def test_a_forwarded_email_comes_back_from_the_address_that_it_was_sent_to(
+def test_bounce_of_a_forwarded_email_is_attributed_to_the_original_recipient(
     original: str, address: str
 ) -> None:
     recipient = f"Original-Recipient: {original}\n{FINAL}"
-    (returned,) = returned_by(report_of("5.1.1", "x", recipient=recipient))
+    (returned,) = parse_bounces(bounce_report("5.1.1", "x", recipient=recipient))
     assert returned.address == address
 
 
-def test_words_are_one_short_line_without_the_address() -> None:
+def test_diagnostic_text_is_shortened_to_one_line_with_the_address_redacted() -> None:
     text = "smtp; 550 5.7.1 <a@UNIT.example>\n  refused" + " x" * 500
-    (returned,) = returned_by(report_of("5.7.1", text))
+    (returned,) = parse_bounces(bounce_report("5.7.1", text))
     assert returned.words.startswith("5.7.1 smtp; 550 5.7.1 <…> refused x x")
     assert len(returned.words) <= 300
 
 
 @pytest.mark.parametrize("report", [b"", b"Action: failed", b"\xff\x00", b"Final-Recipient: x"])
-def test_other_content_reports_nothing(report: bytes) -> None:
-    assert returned_by(report) == []
+def test_content_that_is_not_a_delivery_report_yields_no_bounces(report: bytes) -> None:
+    assert parse_bounces(report) == []
 
 
-def test_a_delay_is_not_a_return() -> None:
-    assert returned_by(report_of("4.4.1", "", action="delayed")) == []
+def test_a_delay_report_is_not_a_bounce() -> None:
+    assert parse_bounces(bounce_report("4.4.1", "", action="delayed")) == []

@@ -9,7 +9,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.notifications.mail.domain.email_layout import MailingList, addressed, email_about
+from services.notifications.mail.domain.email_layout import (
+    MailingList,
+    add_recipient_headers,
+    render_notice_email,
+)
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
 from shared.kernel.association import Sender
 from tests.unit.notifications.examples import draft, issue
@@ -19,12 +23,12 @@ ENCODED_WORD = re.compile(rb"=\?utf-8\?[bq]\?[^?\s]*\?=")
 
 
 def content_of(notice: Notice) -> bytes:
-    return email_about(notice, "https://x.example/n", Sender("x@x.example"), ZONE)
+    return render_notice_email(notice, "https://x.example/n", Sender("x@x.example"), ZONE)
 
 
 def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage:
     """Return the parsed e-mail about ``notice`` for one recipient."""
-    sent = addressed(content_of(notice), "a@unit.example", "1@x.example", part_of)
+    sent = add_recipient_headers(content_of(notice), "a@unit.example", "1@x.example", part_of)
     read = message_from_bytes(sent, policy=policy.default)
     assert isinstance(read, EmailMessage)
     return read
@@ -53,13 +57,13 @@ def test_html_is_escaped() -> None:
     assert "<p>&lt;script&gt;&amp;</p>" in html
 
 
-def test_the_text_says_on_which_day_the_notice_was_issued_in_the_zone_of_the_organ() -> None:
+def test_issue_date_is_shown_in_the_associations_time_zone() -> None:
     late = datetime(2027, 10, 2, 0, 30, tzinfo=ZONE)
     for part in email_of(replace(issue(draft()), issued_at=late)).iter_parts():
         assert "Issued on: 2027-10-02" in part.get_content()
 
 
-def test_who_can_unsubscribe_also_learns_from_which_list() -> None:
+def test_mailing_list_email_has_list_id_and_list_unsubscribe_headers() -> None:
     email = email_of(issue(draft()), MailingList("register", "https://x.example/leave"))
     assert email["List-Id"] == "<register.x.example>"
     assert email["List-Unsubscribe"] == "<https://x.example/leave>"
@@ -79,7 +83,7 @@ def test_who_can_unsubscribe_also_learns_from_which_list() -> None:
         "两行\r\nBcc: all@unit.example",
     ],
 )
-def test_a_subject_arrives_as_it_was_written(title: str) -> None:
+def test_subject_survives_header_encoding(title: str) -> None:
     """The header must also comply with RFC 2047, because some servers reject overlong or unseparated encoded words."""
     notice = replace(issue(draft()), number="C-2027-031", title=Wording(title, None))
     header = content_of(notice).partition(b"\r\nFrom")[0]

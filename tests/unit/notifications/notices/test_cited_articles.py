@@ -4,11 +4,13 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.amendments.convention.domain.rules import based_on_text
-from services.notifications.notices.wording import RULEBOOK, compiled
+from services.amendments.convention.domain.rules import entries_for_text
+from services.notifications.notices.wording import RULEBOOK_VARIABLE, compile_template
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 
-OF_A_SHORT_TEXT = Rulebook(2, based_on_text(REFERENCE_RULEBOOK, {}, {"1", "2"}, are_stated=True))
+TWO_ARTICLE_RULEBOOK = Rulebook(
+    2, entries_for_text(REFERENCE_RULEBOOK, {}, {"1", "2"}, are_stated=True)
+)
 
 
 @pytest.mark.parametrize(
@@ -20,8 +22,13 @@ OF_A_SHORT_TEXT = Rulebook(2, based_on_text(REFERENCE_RULEBOOK, {}, {"1", "2"}, 
         ("'art_2-1_3_1' | provision", "第2条之1第3项第1项", "Art. 2-1(3)(1)"),
     ],
 )
-def test_a_phrase_has_only_numbers_of_the_text(source: str, zh: str, en: str) -> None:
-    fields = {RULEBOOK: OF_A_SHORT_TEXT, "basis": OF_A_SHORT_TEXT.basis("amendment.adoption")}
+def test_citation_filters_render_only_article_numbers_of_the_convention(
+    source: str, zh: str, en: str
+) -> None:
+    fields = {
+        RULEBOOK_VARIABLE: TWO_ARTICLE_RULEBOOK,
+        "basis": TWO_ARTICLE_RULEBOOK.basis("amendment.adoption"),
+    }
     template, zone = f"{{{{ {source} }}}}", ZoneInfo("UTC")
-    assert compiled(template, "zh", zone).render(fields) == zh
-    assert compiled(template, "en", zone).render(fields) == en
+    assert compile_template(template, "zh", zone).render(fields) == zh
+    assert compile_template(template, "en", zone).render(fields) == en

@@ -6,16 +6,16 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.notifications.notices.wording import EVENT_TYPES, TEMPLATES, announcement_of
+from services.notifications.notices.wording import EVENT_TYPES, TEMPLATES, render_announcement
 from shared.contracts.amendments import ProposalOpened
 from shared.contracts.base import Event
 from shared.contracts.cases import MatterUpdated
 from shared.contracts.membership import MemberEndingNotified
-from tests.support.announcements import ANNOUNCED, announced
+from tests.support.announcements import NOTICE_EVENTS, example_event
 
 ZONE = ZoneInfo("Asia/Shanghai")
 UNIT = f"mem_{'a' * 32}"
-NO_TERM = {
+NON_DEADLINE_FIELDS = {
     *("effective_on", "leaves_on", "valid_on", "in_force_on", "joined_on", "from_day", "to_day"),
     *("confirmed_at", "erased_at", "published_at"),
 }
@@ -23,18 +23,18 @@ NO_TERM = {
 
 
 @pytest.mark.parametrize(
-    "type_", [event for event in ANNOUNCED if event.type in EVENT_TYPES], ids=lambda e: e.type
+    "type_", [event for event in NOTICE_EVENTS if event.type in EVENT_TYPES], ids=lambda e: e.type
 )
-def test_each_webhook_about_a_term_has_its_last_day(type_: type[Event]) -> None:
+def test_every_webhook_about_a_deadline_includes_last_day(type_: type[Event]) -> None:
     fields = type_.model_json_schema()["properties"]
     days = {name for name, schema in fields.items() if "'format': 'date" in str(schema)}
     expression = TEMPLATES[type_.type].last_day
-    assert expression or days <= NO_TERM
+    assert expression or days <= NON_DEADLINE_FIELDS
     if expression:
         field = expression.split()[0]
         assert field in days
-        event = announced(type_, UNIT)
-        has_day = announcement_of(event, ZONE).last_day is not None
+        event = example_event(type_, UNIT)
+        has_day = render_announcement(event, ZONE).last_day is not None
         assert has_day == (getattr(event, field) is not None)
 
 
@@ -53,7 +53,7 @@ def test_each_webhook_about_a_term_has_its_last_day(type_: type[Event]) -> None:
         (MemberEndingNotified, {"stage": "called_off"}, None),
     ],
 )
-def test_the_last_day_is_the_last_one_on_which_a_unit_can_act(
+def test_last_day_is_the_final_date_on_which_a_unit_can_act(
     type_: type[Event], fields: dict[str, Any], last_day: date | None
 ) -> None:
-    assert announcement_of(announced(type_, UNIT, **fields), ZONE).last_day == last_day
+    assert render_announcement(example_event(type_, UNIT, **fields), ZONE).last_day == last_day

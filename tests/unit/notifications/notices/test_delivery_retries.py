@@ -11,13 +11,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.notifications.notices.domain.attempt import (
-    LONGEST_RETRY_AFTER,
-    SCHEDULE,
-    Answer,
+    MAX_RETRY_AFTER,
+    RETRY_SCHEDULE,
     AttemptOutcome,
-    WayOut,
+    AttemptResponse,
+    NetworkMonitor,
     failing_since,
-    pause_after,
+    retry_delay,
 )
 
 NOW = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)
@@ -26,11 +26,11 @@ MINUTE = timedelta(minutes=1)
 BUCKET = timedelta(seconds=10)
 ENDPOINTS = 1000
 
-FAILED = Answer.of(500)
-LOTS = st.floats(-1, 1)
-FAILURES = st.integers(1, len(SCHEDULE))
+FAILED = AttemptResponse.of(500)
+JITTERS = st.floats(-1, 1)
+FAILURES = st.integers(1, len(RETRY_SCHEDULE))
 
-WITHOUT_ANSWER = [
+OUTCOMES_WITHOUT_RESPONSE = [
     AttemptOutcome.UNREACHABLE,
     AttemptOutcome.UNRESOLVED,
     AttemptOutcome.FORBIDDEN_ADDRESS,
@@ -41,30 +41,30 @@ WITHOUT_ANSWER = [
 ]
 
 
-def pause(answer: Answer, failures: int = 1, lot: float = 0) -> timedelta:
+def delay_after(answer: AttemptResponse, failures: int = 1, lot: float = 0) -> timedelta:
     """Return the delay before the next attempt, and assert that there is a next attempt."""
-    found = pause_after(answer, failures, now=NOW, lot=lot)
+    found = retry_delay(answer, failures, now=NOW, random_factor=lot)
     assert found is not None
     return found
 
 
 def delay_for(retry_after: str, status: int = 503) -> timedelta:
     """Return the delay after a first failure with this ``Retry-After``: 5 seconds if the header has no effect."""
-    return pause(Answer.of(status, retry_after))
+    return delay_after(AttemptResponse.of(status, retry_after))
 
 
 def retry_times(failures: int, lots: Iterable[float]) -> list[timedelta]:
     """Return the retry delays of endpoints that failed at the same time, one for each jitter value."""
-    return [pause(FAILED, failures, lot) for lot in lots]
+    return [delay_after(FAILED, failures, lot) for lot in lots]
 
 
-def crowding(due: list[timedelta], failures: int) -> float:
+def peak_to_average_ratio(due: list[timedelta], failures: int) -> float:
     """Group the retry times into buckets and return the ratio of the fullest bucket to the average.
 
     A bucket is ten seconds, or a hundredth of the jitter window if that is longer. Smaller buckets would make the
     result too noisy.
     """
-    window = SCHEDULE[failures - 1] * 2 / 5
+    window = RETRY_SCHEDULE[failures - 1] * 2 / 5
     bucket = max(BUCKET, window / 100)
     fullest = max(Counter(at // bucket for at in due).values())
     return fullest / (len(due) / max(1, window / bucket))
@@ -86,66 +86,66 @@ def crowding(due: list[timedelta], failures: int) -> float:
     ],
 )
 def test_http_status_determines_the_outcome(status: int, outcome: AttemptOutcome) -> None:
-    assert Answer.of(status).outcome is outcome
+    assert AttemptResponse.of(status).outcome is outcome
 
 
 def test_ten_attempts_take_seventy_five_and_a_half_hours() -> None:
-    pauses = [pause(FAILED, failures) for failures in range(1, 10)]
-    assert pauses == list(SCHEDULE)
+    pauses = [delay_after(FAILED, failures) for failures in range(1, 10)]
+    assert pauses == list(RETRY_SCHEDULE)
     assert sum(pauses, timedelta(0)) == timedelta(hours=75, minutes=35, seconds=5)
-    assert pause_after(FAILED, 10, now=NOW, lot=0) is None
+    assert retry_delay(FAILED, 10, now=NOW, random_factor=0) is None
 
 
-@given(failures=FAILURES, lot=LOTS)
+@given(failures=FAILURES, lot=JITTERS)
 def test_jitter_is_at_most_20_percent(failures: int, lot: float) -> None:
-    scheduled = SCHEDULE[failures - 1]
-    assert abs(pause(FAILED, failures, lot) - scheduled) <= scheduled / 5
-    assert pause(FAILED, failures, 1) == scheduled * 1.2
-    assert pause(FAILED, failures, -1) == scheduled * 0.8
+    scheduled = RETRY_SCHEDULE[failures - 1]
+    assert abs(delay_after(FAILED, failures, lot) - scheduled) <= scheduled / 5
+    assert delay_after(FAILED, failures, 1) == scheduled * 1.2
+    assert delay_after(FAILED, failures, -1) == scheduled * 0.8
 
 
-@pytest.mark.parametrize("outcome", WITHOUT_ANSWER)
+@pytest.mark.parametrize("outcome", OUTCOMES_WITHOUT_RESPONSE)
 def test_attempt_without_response_is_retried_on_schedule(
     outcome: AttemptOutcome,
 ) -> None:
-    assert pause(Answer(outcome)) == SCHEDULE[0]
+    assert delay_after(AttemptResponse(outcome)) == RETRY_SCHEDULE[0]
 
 
 @pytest.mark.parametrize(
     "answer",
-    [Answer(AttemptOutcome.TIMED_OUT), *(Answer.of(s) for s in (502, 504))],
+    [AttemptResponse(AttemptOutcome.TIMED_OUT), *(AttemptResponse.of(s) for s in (502, 504))],
     ids=str,
 )
-@given(failures=FAILURES, lot=LOTS)
+@given(failures=FAILURES, lot=JITTERS)
 def test_overloaded_receiver_is_retried_after_at_least_a_minute(
-    answer: Answer, failures: int, lot: float
+    answer: AttemptResponse, failures: int, lot: float
 ) -> None:
-    assert pause(answer, failures, lot) == max(MINUTE, pause(FAILED, failures, lot))
+    assert delay_after(answer, failures, lot) == max(MINUTE, delay_after(FAILED, failures, lot))
 
 
-@given(failures=FAILURES, lot=LOTS)
+@given(failures=FAILURES, lot=JITTERS)
 def test_delivery_is_not_retried_after_410(failures: int, lot: float) -> None:
-    assert pause_after(Answer.of(410), failures, now=NOW, lot=lot) is None
+    assert retry_delay(AttemptResponse.of(410), failures, now=NOW, random_factor=lot) is None
 
 
 @given(
     status=st.sampled_from([429, 503]),
     seconds=st.integers(0, 10**12),
     failures=FAILURES,
-    lot=LOTS,
+    lot=JITTERS,
 )
 def test_retry_after_in_seconds_is_respected_up_to_a_day(
     status: int, seconds: int, failures: int, lot: float
 ) -> None:
-    waited = pause(Answer.of(status, str(seconds)), failures, lot)
+    waited = delay_after(AttemptResponse.of(status, str(seconds)), failures, lot)
     assert waited >= timedelta(seconds=min(seconds, 24 * 3600))
-    assert waited <= max(LONGEST_RETRY_AFTER, SCHEDULE[failures - 1] * 1.2)
+    assert waited <= max(MAX_RETRY_AFTER, RETRY_SCHEDULE[failures - 1] * 1.2)
 
 
 @given(st.timedeltas(timedelta(0), DAY))
 def test_retry_after_with_a_date_is_respected(ahead: timedelta) -> None:
     until = (NOW + ahead).replace(microsecond=0)
-    assert delay_for(format_datetime(until, usegmt=True)) == max(SCHEDULE[0], until - NOW)
+    assert delay_for(format_datetime(until, usegmt=True)) == max(RETRY_SCHEDULE[0], until - NOW)
 
 
 FORMS = ("%a, %d %b %Y %H:%M:%S GMT", "%A, %d-%b-%y %H:%M:%S GMT", "%a %b %e %H:%M:%S %Y")
@@ -161,41 +161,41 @@ def test_retry_after_is_understood_in_all_forms_of_a_date(form: str) -> None:
     ("now", "date", "waited"),
     [
         (2026, "Sunday, 01-Jan-75 00:00:00 GMT", DAY),
-        (2026, "Sunday, 01-Jan-77 00:00:00 GMT", SCHEDULE[0]),
-        (2026, "Thursday, 31-Dec-76 00:00:00 GMT", SCHEDULE[0]),
-        (2026, "Tuesday, 29-Feb-00 00:00:00 GMT", SCHEDULE[0]),
+        (2026, "Sunday, 01-Jan-77 00:00:00 GMT", RETRY_SCHEDULE[0]),
+        (2026, "Thursday, 31-Dec-76 00:00:00 GMT", RETRY_SCHEDULE[0]),
+        (2026, "Tuesday, 29-Feb-00 00:00:00 GMT", RETRY_SCHEDULE[0]),
         (2099, "Saturday, 01-Jan-00 00:00:00 GMT", DAY),
     ],
 )
 def test_a_year_of_two_digits_is_at_most_fifty_years_ahead(
     now: int, date: str, waited: timedelta
 ) -> None:
-    answer = Answer.of(503, date)
-    assert pause_after(answer, 1, now=NOW.replace(year=now), lot=0) == waited
+    answer = AttemptResponse.of(503, date)
+    assert retry_delay(answer, 1, now=NOW.replace(year=now), random_factor=0) == waited
 
 
 RETRY_AFTER = {
-    "negative": ("-1", SCHEDULE[0]),
+    "negative": ("-1", RETRY_SCHEDULE[0]),
     "a billion": ("1000000000", DAY),
     "forty nines": ("9" * 40, DAY),
-    "a megabyte of nines": ("9" * 2**20, SCHEDULE[0]),
-    "an exponent": ("1e9", SCHEDULE[0]),
-    "a fraction": ("120.5", SCHEDULE[0]),
-    "full-width digits": ("１２０", SCHEDULE[0]),
-    "superscript": ("²", SCHEDULE[0]),
-    "empty": ("", SCHEDULE[0]),
+    "a megabyte of nines": ("9" * 2**20, RETRY_SCHEDULE[0]),
+    "an exponent": ("1e9", RETRY_SCHEDULE[0]),
+    "a fraction": ("120.5", RETRY_SCHEDULE[0]),
+    "full-width digits": ("１２０", RETRY_SCHEDULE[0]),
+    "superscript": ("²", RETRY_SCHEDULE[0]),
+    "empty": ("", RETRY_SCHEDULE[0]),
     "surrounding spaces": ("  120  ", 2 * MINUTE),
-    "not a date": ("tomorrow", SCHEDULE[0]),
-    "impossible date": ("Fri, 32 Feb 2026 25:61:61 GMT", SCHEDULE[0]),
+    "not a date": ("tomorrow", RETRY_SCHEDULE[0]),
+    "impossible date": ("Fri, 32 Feb 2026 25:61:61 GMT", RETRY_SCHEDULE[0]),
     "no zone": ("Tue, 10 Mar 2026 05:00:00", 60 * MINUTE),
     "unknown zone": ("Tue, 10 Mar 2026 05:00:00 -0000", 60 * MINUTE),
-    "invalid zone": ("Tue, 10 Mar 2026 05:00:00 +9999", SCHEDULE[0]),
-    "the past": ("Tue, 10 Mar 2020 05:00:00 GMT", SCHEDULE[0]),
+    "invalid zone": ("Tue, 10 Mar 2026 05:00:00 +9999", RETRY_SCHEDULE[0]),
+    "the past": ("Tue, 10 Mar 2020 05:00:00 GMT", RETRY_SCHEDULE[0]),
     "year 9999": ("Fri, 31 Dec 9999 23:59:59 GMT", DAY),
     "year 9999, zone -2359": ("Fri, 31 Dec 9999 23:59:59 -2359", DAY),
-    "year 0": ("Fri, 31 Dec 0000 23:59:59 GMT", SCHEDULE[0]),
-    "year 99999": ("Fri, 31 Dec 99999 23:59:59 GMT", SCHEDULE[0]),
-    "NUL": ("120\0", SCHEDULE[0]),
+    "year 0": ("Fri, 31 Dec 0000 23:59:59 GMT", RETRY_SCHEDULE[0]),
+    "year 99999": ("Fri, 31 Dec 99999 23:59:59 GMT", RETRY_SCHEDULE[0]),
+    "NUL": ("120\0", RETRY_SCHEDULE[0]),
 }
 
 
@@ -206,29 +206,29 @@ def test_unusual_retry_after_is_limited_or_ignored(retry_after: str, waited: tim
 
 @given(st.text(max_size=50))
 def test_any_retry_after_keeps_the_scheduled_delay_and_the_limit_of_a_day(retry_after: str) -> None:
-    assert SCHEDULE[0] <= delay_for(retry_after) <= LONGEST_RETRY_AFTER
+    assert RETRY_SCHEDULE[0] <= delay_for(retry_after) <= MAX_RETRY_AFTER
 
 
 def test_retry_after_counts_only_with_429_and_503() -> None:
     assert delay_for("7200", status=429) == delay_for("7200", status=503) == timedelta(hours=2)
-    assert delay_for("7200", status=500) == SCHEDULE[0]
-    assert delay_for("7200", status=301) == SCHEDULE[0]
+    assert delay_for("7200", status=500) == RETRY_SCHEDULE[0]
+    assert delay_for("7200", status=301) == RETRY_SCHEDULE[0]
 
 
-@pytest.mark.parametrize("failures", range(1, len(SCHEDULE) + 1))
+@pytest.mark.parametrize("failures", range(1, len(RETRY_SCHEDULE) + 1))
 def test_jitter_spreads_the_retries_of_many_endpoints(failures: int) -> None:
     lots = Random(failures)
     due = retry_times(failures, (lots.uniform(-1, 1) for _ in range(ENDPOINTS)))
-    assert crowding(due, failures) <= 3
+    assert peak_to_average_ratio(due, failures) <= 3
 
 
-@pytest.mark.parametrize("failures", range(2, len(SCHEDULE) + 1))
+@pytest.mark.parametrize("failures", range(2, len(RETRY_SCHEDULE) + 1))
 def test_retries_are_not_spread_without_jitter(failures: int) -> None:
-    assert crowding(retry_times(failures, [0] * ENDPOINTS), failures) > 3
+    assert peak_to_average_ratio(retry_times(failures, [0] * ENDPOINTS), failures) > 3
 
 
-def test_silence_is_blamed_on_a_receiver_only_if_some_receiver_has_just_answered() -> None:
-    way_out = WayOut()
+def test_no_response_counts_against_a_receiver_only_if_any_responded_recently() -> None:
+    way_out = NetworkMonitor()
     assert not way_out.blames_receiver(None, NOW)
     assert way_out.blames_receiver(500, NOW)
     assert way_out.blames_receiver(None, NOW + timedelta(seconds=59))
@@ -237,7 +237,7 @@ def test_silence_is_blamed_on_a_receiver_only_if_some_receiver_has_just_answered
     assert way_out.blames_receiver(200, NOW + DAY)
 
 
-def test_failures_count_until_a_success_but_errors_of_gongyue_do_not() -> None:
+def test_failing_since_is_reset_by_a_success_and_ignores_internal_errors() -> None:
     refused, delivered, error = (
         AttemptOutcome.REFUSED,
         AttemptOutcome.DELIVERED,

@@ -14,7 +14,7 @@ from services.notifications.notices.domain.event_types import EventType
 from services.notifications.notices.domain.message import (
     VERIFICATION_REQUESTED,
     message_of_notice,
-    verification,
+    verification_message,
 )
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED
 from services.notifications.notices.wording import EVENT_TYPES
@@ -59,12 +59,12 @@ def test_message_of_a_notice_matches_its_schema() -> None:
 
 def test_ownership_check_matches_its_schema() -> None:
     ids = (f"mem_{'a' * 32}", f"whe_{'a' * 32}")
-    sent = verification("whm_1", *ids, "the-challenge", NOW)
+    sent = verification_message("whm_1", *ids, "the-challenge", NOW)
     validator(EVENT_TYPES[VERIFICATION_REQUESTED]).validate(json.loads(sent.body(HOST, MEMBER)))
 
 
 @each_type
-def test_schema_requires_every_field_that_all_releases_have_stored(event_type: EventType) -> None:
+def test_schema_requires_every_data_field_except_last_day(event_type: EventType) -> None:
     sent = message.test_event("whm_1", "whe_1", event_type.type, event_type.example, NOW)
     body = json.loads(sent.body(HOST, MEMBER))
     for name in list(body["data"]):

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from services.notifications.notices.domain.numbering import CIRCULARS, Number, numbers_meant
+from services.notifications.notices.domain.numbering import CIRCULARS, Number, number_search_pattern
 
 
 def test_first_number_of_a_year_is_one() -> None:
@@ -36,7 +36,7 @@ def test_number_can_have_more_than_three_digits() -> None:
         (".*", ""),
     ],
 )
-def test_a_number_is_understood_as_people_write_it(typed: str, meant: str) -> None:
+def test_number_search_accepts_informal_notations(typed: str, meant: str) -> None:
     numbers = ["C-2026-031", "R-2026-031", "C-2025-031", "B-000031", "C-2026-131", "C-2026-310"]
-    pattern = numbers_meant(typed)
+    pattern = number_search_pattern(typed)
     assert [one for one in numbers if pattern and re.search(pattern, one)] == meant.split()

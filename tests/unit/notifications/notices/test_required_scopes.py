@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.notifications.notices.domain.coverage import URGENT, scope_for
+from services.notifications.notices.domain.coverage import URGENT_KINDS, scope_for
 from services.notifications.notices.wording import TEMPLATES
 from shared.kernel.actor import Scope
 
@@ -20,10 +20,10 @@ from shared.kernel.actor import Scope
         ("notifications.circular.issued.v1", Scope.CIRCULARS),
     ],
 )
-def test_a_notice_is_for_those_who_can_act_on_it(kind: str, scope: Scope) -> None:
+def test_notice_requires_the_scope_needed_to_act_on_it(kind: str, scope: Scope) -> None:
     assert scope_for(kind) is scope
 
 
 def test_urgent_notices_exist_and_are_for_the_legal_representative() -> None:
-    assert {scope_for(kind) for kind in URGENT} == {Scope.ALL}
-    assert URGENT.issubset(TEMPLATES)
+    assert {scope_for(kind) for kind in URGENT_KINDS} == {Scope.ALL}
+    assert URGENT_KINDS.issubset(TEMPLATES)

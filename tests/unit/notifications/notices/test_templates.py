@@ -21,12 +21,12 @@ from services.notifications.notices.domain.notice import (
 from services.notifications.notices.wording import (
     FOLDER,
     TEMPLATES,
-    Background,
-    announcement_of,
+    NoticeRenderData,
     audience_of,
-    compiled,
-    digest_of,
+    compile_template,
+    legacy_event_digest,
     read_template,
+    render_announcement,
 )
 from services.notifications.optional.own_words.checking import variants
 from shared.contracts import amendments, cases
@@ -34,21 +34,21 @@ from shared.contracts.base import Classification, Event
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.text import Language, Text
 from tests.architecture.source_code import SERVICES
-from tests.support.announcements import ANNOUNCED, TO_OFFICERS, announced
+from tests.support.announcements import NOTICE_EVENTS, TO_OFFICERS, example_event
 
 ZONE = ZoneInfo("Asia/Shanghai")
 UNIT = f"mem_{'1' * 32}"
 INTERNAL = re.compile(r"None|True|False|[a-z]{3}_\w|art_|\n\n|^$")
 PATH = re.compile(r"/v1/[\w/?=-]{1,196}")
 
-each_event = pytest.mark.parametrize("type_", ANNOUNCED, ids=lambda type_: type_.type)
+each_event = pytest.mark.parametrize("type_", NOTICE_EVENTS, ids=lambda type_: type_.type)
 
 
 @each_event
 def test_notice_has_readable_text_for_each_variant_of_its_event(type_: type[Event]) -> None:
-    event = announced(type_, UNIT)
+    event = example_event(type_, UNIT)
     for variant in (event, *variants(event)):
-        notice = announcement_of(variant, ZONE)
+        notice = render_announcement(variant, ZONE)
         assert not [
             text for text in (*notice.title, *notice.body) if INTERNAL.search(PATH.sub("", text))
         ]
@@ -64,7 +64,7 @@ def test_notice_of_a_confidential_event_goes_only_to_the_members_concerned(
         Classification.CONFIDENTIAL,
         Classification.RESTRICTED,
     )
-    notice = announcement_of(announced(type_, UNIT), ZONE)
+    notice = render_announcement(example_event(type_, UNIT), ZONE)
     if type_ in TO_OFFICERS:
         assert notice.audience.kind is AudienceKind.ROLE
     elif is_confidential or TEMPLATES[type_.type].to:
@@ -88,20 +88,20 @@ def test_only_register_and_proposal_notices_can_be_muted() -> None:
 
 def test_notice_of_an_imported_convention_has_no_number() -> None:
     """The convention was promulgated outside Gongyue, possibly before any member existed."""
-    imported = announced(amendments.ConventionPromulgated, occasion="import")
-    assert announcement_of(imported, ZONE).series == ""
+    imported = example_event(amendments.ConventionPromulgated, occasion="import")
+    assert render_announcement(imported, ZONE).series == ""
 
 
-def test_digest_of_an_event_leaves_out_fields_that_it_did_not_have() -> None:
+def test_event_digest_ignores_fields_added_later() -> None:
     """The digest must match the one that the first release stored, even if the event type gains fields."""
 
     class ProposalExtendedLater(amendments.ProposalExtended):
         more: str = "x"
 
-    stored = announced(amendments.ProposalExtended).model_dump_json()
+    stored = example_event(amendments.ProposalExtended).model_dump_json()
     digest = hashlib.sha256(stored.encode()).hexdigest()
     for type_ in (amendments.ProposalExtended, ProposalExtendedLater):
-        assert digest_of(type_.model_validate_json(stored)) == digest
+        assert legacy_event_digest(type_.model_validate_json(stored)) == digest
 
 
 @pytest.mark.parametrize(
@@ -119,12 +119,14 @@ def test_digest_of_an_event_leaves_out_fields_that_it_did_not_have() -> None:
     ],
 )
 def test_filters_format_values_for_the_language(source: str, language: Language, text: str) -> None:
-    assert compiled(source, language, ZONE).render() == text
+    assert compile_template(source, language, ZONE).render() == text
 
 
 def test_times_are_shown_in_the_time_zone_of_the_organ() -> None:
-    event = announced(amendments.ProposalReminderDue, UNIT)
-    in_shanghai, in_utc = (announcement_of(event, zone).body for zone in (ZONE, ZoneInfo("UTC")))
+    event = example_event(amendments.ProposalReminderDue, UNIT)
+    in_shanghai, in_utc = (
+        render_announcement(event, zone).body for zone in (ZONE, ZoneInfo("UTC"))
+    )
     assert in_shanghai.zh.startswith("可投票至2026年4月25日00:00。")
     assert in_shanghai.en.startswith("You can vote until 2026-04-25 00:00 (Asia/Shanghai).")
     assert in_utc.en.startswith("You can vote until 2026-04-24 16:00 (UTC).")
@@ -133,15 +135,15 @@ def test_times_are_shown_in_the_time_zone_of_the_organ() -> None:
 @pytest.mark.parametrize("value", [None, date(2026, 1, 1), ["art_27"], True])
 def test_dates_lists_and_other_objects_need_a_filter(value: object) -> None:
     with pytest.raises(TypeError, match="without a filter"):
-        compiled("{{ value }}", "zh", ZONE).render(value=value)
+        compile_template("{{ value }}", "zh", ZONE).render(value=value)
 
 
 def test_unknown_event_field_is_an_error() -> None:
     with pytest.raises(UndefinedError, match="reasons"):
-        compiled("{{ reasons }}", "zh", ZONE).render(reason="停电")
+        compile_template("{{ reasons }}", "zh", ZONE).render(reason="停电")
 
 
-def test_unknown_key_in_the_head_is_an_error(tmp_path: Path) -> None:
+def test_unknown_key_in_the_template_header_is_an_error(tmp_path: Path) -> None:
     text = (FOLDER / "amendments.proposal.called.v1.md").read_text(encoding="utf-8")
     file = tmp_path / "amendments.proposal.called.v1.md"
     file.write_text(text.replace("category:", "urgent: yes\ncategory:"), encoding="utf-8")
@@ -165,10 +167,10 @@ def test_event_can_determine_its_audience(kind: str, audience: Audience) -> None
     assert audience_of(event, "asked") == audience
 
 
-def test_reminders_and_receipts_of_a_ballot_name_it() -> None:
-    ballot = Background(ballot=Text("提高比例", "A higher majority"))
+def test_reminders_and_vote_receipts_include_the_ballot_title() -> None:
+    ballot = NoticeRenderData(ballot=Text("提高比例", "A higher majority"))
     for type_ in (amendments.ProposalReminderDue, amendments.ProposalVotesCast):
-        title = announcement_of(announced(type_, UNIT), ZONE, background=ballot).title
+        title = render_announcement(example_event(type_, UNIT), ZONE, background=ballot).title
         assert (title.zh[-4:], title.en[-17:]) == ("提高比例", "A higher majority")
 
 
@@ -176,9 +178,9 @@ def test_notices_cite_the_article_of_the_rulebook() -> None:
     """Other conventions number their articles differently."""
     entries = REFERENCE_RULEBOOK.entries.values()
     others = tuple(replace(entry, article="4") for entry in entries)
-    background = Background(Rulebook(2, others))
-    body = announcement_of(
-        announced(cases.InspectionAnnounced, UNIT), ZONE, background=background
+    background = NoticeRenderData(Rulebook(2, others))
+    body = render_announcement(
+        example_event(cases.InspectionAnnounced, UNIT), ZONE, background=background
     ).body
     assert "第4条" in body.zh
     assert "Art. 4" in body.en
@@ -191,5 +193,7 @@ def test_no_template_cites_a_fixed_article() -> None:
 
 
 def test_notices_about_two_matters_of_a_unit_have_different_titles() -> None:
-    first, second = (announcement_of(announced(cases.MatterUpdated, UNIT), ZONE) for _ in range(2))
+    first, second = (
+        render_announcement(example_event(cases.MatterUpdated, UNIT), ZONE) for _ in range(2)
+    )
     assert set(first.title).isdisjoint(second.title)

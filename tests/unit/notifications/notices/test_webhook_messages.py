@@ -7,21 +7,21 @@ from typing import Any
 import pytest
 
 from services.notifications.notices.domain import message
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from services.notifications.notices.domain.message import (
     CHECK_SCHEDULE,
     Message,
-    echoes,
+    echoes_challenge,
     message_of_member_change,
     message_of_notice,
-    verification,
+    verification_message,
 )
 from tests.unit.notifications.examples import NOW, draft, issue
 
 HOST = "https://suite.example"
 MEMBER = f"mem_{'b' * 32}"
 ENDED = "membership.member.ended.v1"
-CHECK = verification("whm_1", "mem_1", "whe_1", "the-challenge", NOW)
+CHECK = verification_message("whm_1", "mem_1", "whe_1", "the-challenge", NOW)
 
 
 def body_of(sent: Message) -> dict[str, Any]:
@@ -66,10 +66,10 @@ def test_change_to_a_members_data_is_sent_to_that_member() -> None:
 
 def test_timestamp_is_in_utc() -> None:
     in_shanghai = NOW.astimezone(timezone(timedelta(hours=8)))
-    sent = verification("whm_1", "mem_1", "whe_1", "c", in_shanghai)
+    sent = verification_message("whm_1", "mem_1", "whe_1", "c", in_shanghai)
     assert body_of(sent)["timestamp"] == "2026-03-10T04:00:00Z"
     precise = datetime(2026, 3, 10, 4, 0, 0, 537120, tzinfo=UTC)
-    sent = verification("whm_1", "mem_1", "whe_1", "c", precise)
+    sent = verification_message("whm_1", "mem_1", "whe_1", "c", precise)
     assert body_of(sent)["timestamp"] == "2026-03-10T04:00:00.537120Z"
 
 
@@ -89,8 +89,8 @@ def test_delivery_log_hides_the_challenge() -> None:
     shown = CHECK.shown_body(HOST, MEMBER)
     assert "the-challenge" not in shown
     assert json.loads(shown)["data"]["challenge"] == "…"
-    affair = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
-    assert affair.shown_body(HOST, MEMBER).encode() == affair.body(HOST, MEMBER)
+    member_change = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
+    assert member_change.shown_body(HOST, MEMBER).encode() == member_change.body(HOST, MEMBER)
 
 
 @pytest.mark.parametrize(
@@ -113,20 +113,20 @@ def test_delivery_log_hides_the_challenge() -> None:
 )
 def test_challenge_is_accepted_as_text_or_json_field(body: bytes, *, is_echo: bool) -> None:
     """A receiver that only echoes the whole request, such as a debugging page, does not pass."""
-    assert echoes(body, "the-challenge") is is_echo
+    assert echoes_challenge(body, "the-challenge") is is_echo
 
 
 def test_ownership_check_without_returned_challenge_is_unconfirmed() -> None:
-    assert CHECK.judged(Answer.of(204)).outcome is AttemptOutcome.UNCONFIRMED
-    echoed = Answer.of(200, body=b"the-challenge")
+    assert CHECK.judged(AttemptResponse.of(204)).outcome is AttemptOutcome.UNCONFIRMED
+    echoed = AttemptResponse.of(200, body=b"the-challenge")
     assert CHECK.judged(echoed) is echoed
-    failed = Answer.of(500, body=b"the-challenge")
+    failed = AttemptResponse.of(500, body=b"the-challenge")
     assert CHECK.judged(failed) is failed
 
 
 def test_other_messages_are_delivered_with_any_2xx() -> None:
-    affair = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
-    assert affair.judged(Answer.of(204)).outcome is AttemptOutcome.DELIVERED
+    member_change = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
+    assert member_change.judged(AttemptResponse.of(204)).outcome is AttemptOutcome.DELIVERED
 
 
 def test_unverified_url_gets_at_most_three_requests() -> None:

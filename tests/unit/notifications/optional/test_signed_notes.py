@@ -15,13 +15,13 @@ TEXT = (
 SIGNATURE = "— PeterNeumann x08go/ZJkuBS9UG/SffcvIAQxVBtiFupLLr8pAcElZInNIuGUgYN1FFYC2pZSNXgKvqfqdngotpRZb6KE6RyyBwJnAM="
 
 
-def test_a_note_is_signed_as_other_programs_do() -> None:
+def test_signature_matches_the_reference_implementation() -> None:
     key = LogKey("PeterNeumann", SEED)
     assert key.verifier == VERIFIER
     assert key.signature(TEXT) == f"{SIGNATURE}\n"
 
 
-def test_a_signature_of_another_program_is_found() -> None:
+def test_signature_from_the_reference_implementation_is_verified() -> None:
     assert Verifier.parse(VERIFIER).signature_in(f"{TEXT}\n{SIGNATURE}\n") == SIGNATURE
 
 
@@ -36,7 +36,7 @@ def test_a_signature_of_another_program_is_found() -> None:
         f"{TEXT}\n— PeterNeumann ?\n",
     ],
 )
-def test_no_other_note_counts_as_signed(note: str) -> None:
+def test_unsigned_or_altered_note_fails_verification(note: str) -> None:
     assert Verifier.parse(VERIFIER).signature_in(note) is None
 
 
@@ -44,6 +44,6 @@ def test_no_other_note_counts_as_signed(note: str) -> None:
     "key",
     ["", "PeterNeumann", VERIFIER.replace("c7", "c8"), VERIFIER[:-4], f"x+00000000+{'A' * 44}"],
 )
-def test_a_wrong_public_key_is_refused(key: str) -> None:
+def test_malformed_public_key_is_rejected(key: str) -> None:
     with pytest.raises(ValueError, match=r"no public key|no Ed25519 key|has an error"):
         Verifier.parse(key)

@@ -11,7 +11,7 @@ from shared.kernel.lifecycle import NotAllowedNow
 NOW = datetime(2026, 12, 1, tzinfo=UTC)
 
 
-def test_a_petition_can_be_forwarded_several_times_until_its_answer() -> None:
+def test_petition_can_be_forwarded_repeatedly_until_it_is_answered() -> None:
     petition = Petition("pet_1", "mem_1", "Title", "Text", NOW, NOW)
     forwarding, answer = (
         Step(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind

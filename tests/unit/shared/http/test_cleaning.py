@@ -17,12 +17,12 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 from deploy.declared import services
 from services.amendments.convention.domain.version import Version
 from services.amendments.optional.formats.akoma_ntoso import as_akoma_ntoso
-from services.membership.members.domain.cells import plain
-from services.notifications.circulars.domain.reply import reply_of
-from services.notifications.notices.domain.reply_slip import questions_of
-from shared.http.spreadsheet import MOST_CHARACTERS, SHORTENED, as_csv, as_xlsx
+from services.membership.members.domain.cells import unescape_cell
+from services.notifications.circulars.domain.reply import build_reply
+from services.notifications.notices.domain.reply_slip import parse_questions
+from shared.http.spreadsheet import MAX_CELL_LENGTH, SHORTENED, as_csv, as_xlsx
 from shared.kernel.text import IGNORABLE, clean_text
-from tests.support.convention import made_up_text
+from tests.support.convention import example_convention_text
 
 COPIED = "\u202aa\uffffb\ufffe\u200b\u202c"
 NOT_CLEANED = {
@@ -80,17 +80,17 @@ def test_every_field_that_accepts_free_text_cleans_it() -> None:
     ]
 
 
-def test_cleaning_removes_only_what_cannot_be_seen() -> None:
+def test_cleaning_removes_only_invisible_characters() -> None:
     assert clean_text(f"网{IGNORABLE}络\xa0❤\ufe0f\u3000\n\u202e") == "网络 ❤\u3000\n\u202e"
     assert clean_text("1\xa0000\uffff", keep_spaces=True) == "1\xa0000"
-    assert plain(COPIED) == "ab"
+    assert unescape_cell(COPIED) == "ab"
 
 
 @pytest.mark.parametrize(("slip", "key"), [("\uffff", "\uffff"), ("\uffff", ""), ("", "\uffff")])
-def test_a_slip_of_an_earlier_release_can_be_answered(slip: str, key: str) -> None:
-    questions = questions_of(f"是否{slip}参加：参{slip}加/不参加") or ()
+def test_reply_slip_stored_with_invisible_characters_can_be_answered(slip: str, key: str) -> None:
+    questions = parse_questions(f"是否{slip}参加：参{slip}加/不参加") or ()
     given = [{f"是否{key}参加": "参加"}]
-    reply = reply_of(questions, given, [], datetime(2026, 3, 9, tzinfo=UTC), by_office=False)
+    reply = build_reply(questions, given, [], datetime(2026, 3, 9, tzinfo=UTC), by_office=False)
     assert reply.answers == [{questions[0].text: questions[0].options[0]}]
 
 
@@ -105,7 +105,7 @@ def cells_of(*values: object) -> list[Any]:
 def test_exports_leave_out_stored_invisible_characters() -> None:
     assert [cell.value for cell in cells_of(COPIED, "a\x1bb")] == ["ab", "a_x001B_b"]
     assert as_csv(["\u200b=a"], [["\uffff=1", COPIED]]) == "'=a\r\n'=1,ab\r\n"
-    text = replace(made_up_text(), titles={"zh": f"公{COPIED}约", "en": None})
+    text = replace(example_convention_text(), titles={"zh": f"公{COPIED}约", "en": None})
     version = Version(
         number=1, text=text, rulebook_version=1, valid_on=None, in_force_on=None, changed=()
     )
@@ -124,7 +124,7 @@ def test_text_never_becomes_a_formula_a_link_or_a_number() -> None:
     ]
 
 
-def test_a_cell_is_shortened_by_the_length_that_excel_counts() -> None:
+def test_cell_is_truncated_by_its_utf16_length() -> None:
     (cell,) = cells_of("𠮷" * 20_000)
     assert cell.value.endswith(SHORTENED)
-    assert len(cell.value.encode("utf-16-le")) <= 2 * MOST_CHARACTERS
+    assert len(cell.value.encode("utf-16-le")) <= 2 * MAX_CELL_LENGTH

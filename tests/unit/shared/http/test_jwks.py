@@ -14,10 +14,10 @@ from tests.support.issuing import (
     NOW,
     RSA,
     SHORT_RSA,
-    STRANGER,
-    Bench,
+    UNTRUSTED_KEY,
     KeyServer,
     SigningKey,
+    VerifierHarness,
     token,
     with_header,
 )
@@ -48,7 +48,7 @@ HOSTILE: dict[str, KeyServer] = {
     "duplicate name keys": KeyServer(b'{"keys": [], "keys": [' + json.dumps(ED.jwk()).encode() + b"]}"),
     "private keys": KeyServer({"keys": [ED.private_jwk(), EC.private_jwk(), RSA.private_jwk()]}),
     "symmetric key": KeyServer({"keys": [OCT]}),
-    "duplicate kid": KeyServer({"keys": [ED.jwk(), STRANGER.jwk()]}),
+    "duplicate kid": KeyServer({"keys": [ED.jwk(), UNTRUSTED_KEY.jwk()]}),
     "key without kid": KeyServer({"keys": [ED.jwk(kid=None)]}),
     "encryption key": KeyServer({"keys": [ED.jwk(use="enc")]}),
     "key only for signing": KeyServer({"keys": [ED.jwk(key_ops=["sign"])]}),
@@ -62,14 +62,14 @@ HOSTILE: dict[str, KeyServer] = {
 
 @pytest.mark.parametrize("server", HOSTILE.values(), ids=list(HOSTILE))
 async def test_no_key_is_accepted_from_an_invalid_response(server: KeyServer) -> None:
-    bench = Bench(server)
+    bench = VerifierHarness(server)
     for key in (ED, EC, RSA, SHORT_RSA):
         assert await bench.cannot_tell(token(key))
 
 
 @pytest.mark.parametrize("server", HOSTILE.values(), ids=list(HOSTILE))
 async def test_an_invalid_response_does_not_remove_cached_keys(server: KeyServer) -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(bench.token())
     bench.server.become(server)
     bench.clock.now += 11 * MINUTE
@@ -78,7 +78,7 @@ async def test_an_invalid_response_does_not_remove_cached_keys(server: KeyServer
 
 async def test_unusable_keys_in_a_key_set_are_ignored() -> None:
     keys = [EC.private_jwk(), OCT | {"kid": "oct"}, SHORT_RSA.jwk(), None, ED.jwk()]
-    bench = Bench(KeyServer({"keys": keys}))
+    bench = VerifierHarness(KeyServer({"keys": keys}))
     assert await bench.verify(token(ED))
     assert await bench.refuses(token(EC))
     assert await bench.refuses(token(SHORT_RSA))
@@ -86,27 +86,27 @@ async def test_unusable_keys_in_a_key_set_are_ignored() -> None:
 
 async def test_keys_of_different_kinds_can_have_the_same_id() -> None:
     keys = [OCT, ED.jwk(use="enc"), ED.jwk(), EC.jwk(kid="ed"), RSA.jwk(kid="ed")]
-    bench = Bench(KeyServer({"keys": keys}))
+    bench = VerifierHarness(KeyServer({"keys": keys}))
     for key in (ED, EC, RSA):
         assert await bench.verify(token(SigningKey("ed", key.algorithm, key.private)))
 
 
-async def test_two_keys_of_one_kind_with_the_same_id_are_ignored_and_others_work() -> None:
-    bench = Bench(KeyServer({"keys": [ED.jwk(), STRANGER.jwk(), EC.jwk()]}))
+async def test_only_keys_with_duplicate_type_and_id_are_ignored() -> None:
+    bench = VerifierHarness(KeyServer({"keys": [ED.jwk(), UNTRUSTED_KEY.jwk(), EC.jwk()]}))
     assert await bench.refuses(token(ED))
-    assert await bench.refuses(token(STRANGER))
+    assert await bench.refuses(token(UNTRUSTED_KEY))
     assert await bench.verify(token(EC))
 
 
-async def test_after_an_error_of_the_transport_a_token_is_neither_accepted_nor_refused() -> None:
-    assert await Bench(KeyServer(answer=object())).cannot_tell(token())
+async def test_token_is_neither_accepted_nor_rejected_after_a_transport_error() -> None:
+    assert await VerifierHarness(KeyServer(answer=object())).cannot_tell(token())
 
 
 async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(jwks, "FETCH_SECONDS", 0.01)
     server = KeyServer()
     server.is_stuck = True
-    bench = Bench(server)
+    bench = VerifierHarness(server)
     assert await bench.cannot_tell(token())
     server.is_stuck = False
     bench.clock.now += 5
@@ -114,13 +114,13 @@ async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def test_concurrent_requests_fetch_the_keys_once() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await asyncio.gather(*(bench.verify(token(sub=f"u{number}")) for number in range(50)))
     assert bench.server.fetches == 1
 
 
 async def test_unknown_key_ids_cause_at_most_one_fetch_per_minute() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(token())
     flood = [with_header(kid=f"k{number}") for number in range(1000)]
     for minutes in range(3):
@@ -130,7 +130,7 @@ async def test_unknown_key_ids_cause_at_most_one_fetch_per_minute() -> None:
 
 
 async def test_without_any_keys_the_fetch_is_retried_every_five_seconds() -> None:
-    bench = Bench(KeyServer(status=500))
+    bench = VerifierHarness(KeyServer(status=500))
     for second in range(10):
         bench.clock.now = NOW + second
         assert await bench.cannot_tell(token(sub=f"u{second}"))
@@ -138,7 +138,7 @@ async def test_without_any_keys_the_fetch_is_retried_every_five_seconds() -> Non
 
 
 async def test_keys_are_fetched_again_after_ten_minutes() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     for minute, fetches in ((0, 1), (9, 1), (10, 2), (19, 2), (20, 3)):
         bench.clock.now = NOW + minute * MINUTE
         assert await bench.verify(bench.token())
@@ -146,7 +146,7 @@ async def test_keys_are_fetched_again_after_ten_minutes() -> None:
 
 
 async def test_cached_keys_are_used_for_one_day_if_the_issuer_fails() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(bench.token())
     bench.server.status = 500
     bench.clock.now = NOW + DAY - 1
@@ -159,9 +159,9 @@ async def test_cached_keys_are_used_for_one_day_if_the_issuer_fails() -> None:
 
 
 async def test_after_a_key_rotation_only_the_new_key_is_accepted() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(bench.token(ED))
-    new = SigningKey("new", "EdDSA", STRANGER.private)
+    new = SigningKey("new", "EdDSA", UNTRUSTED_KEY.private)
     bench.server.answer = {"keys": [new.jwk()]}
     bench.clock.now += MINUTE
     assert await bench.verify(bench.token(new))
@@ -171,7 +171,7 @@ async def test_after_a_key_rotation_only_the_new_key_is_accepted() -> None:
 async def test_the_next_request_succeeds_after_a_fetch_was_cancelled() -> None:
     server = KeyServer()
     server.is_stuck = True
-    bench = Bench(server)
+    bench = VerifierHarness(server)
     caller = asyncio.create_task(bench.verify(token()))
     await server.is_asked.wait()
     caller.cancel()

@@ -10,8 +10,8 @@ import openpyxl
 import pytest
 from pydantic import BaseModel
 
-from shared.http.lists_as_sheets import FOR_PROGRAMS, MARK, _table
-from shared.http.spreadsheet import MOST_CHARACTERS, as_xlsx
+from shared.http.lists_as_sheets import API_ONLY_FIELDS, BYTE_ORDER_MARK, _build_spreadsheet
+from shared.http.spreadsheet import MAX_CELL_LENGTH, as_xlsx
 
 ITEM = {
     "id": "mem_1",
@@ -46,7 +46,9 @@ def rows(
     kind: str, *items: dict[str, Any], first: tuple[str, ...] = (), released: str = ".*"
 ) -> list[list[Any]]:
     """Export ``items`` in the media type ``kind`` and return the file's rows, including the header."""
-    table = _table(json.dumps({"items": items}).encode(), kind, Item, first, re.compile(released))
+    table = _build_spreadsheet(
+        json.dumps({"items": items}).encode(), kind, Item, first, re.compile(released)
+    )
     if kind == "text/csv":
         return list(csv.reader(io.StringIO(table.decode(), newline="")))
     sheet = openpyxl.load_workbook(io.BytesIO(table)).active
@@ -54,7 +56,7 @@ def rows(
     return [list(row) for row in sheet.iter_rows(values_only=True)]
 
 
-def test_each_field_is_a_column_and_inner_objects_have_several() -> None:
+def test_fields_become_columns_and_nested_objects_are_flattened() -> None:
     header, cells = rows("text/csv", ITEM, first=("version", "ceased_on"))
     assert dict(zip(header, cells, strict=True)) == {
         "version": "v3",
@@ -73,8 +75,8 @@ def test_each_field_is_a_column_and_inner_objects_have_several() -> None:
     assert header[0] == "version"
 
 
-def test_a_csv_file_begins_with_a_byte_order_mark_unless_programs_know_it_without() -> None:
-    assert rows("text/csv", ITEM)[0][0] == f"{MARK}id"
+def test_csv_starts_with_a_bom_unless_leading_columns_are_specified() -> None:
+    assert rows("text/csv", ITEM)[0][0] == f"{BYTE_ORDER_MARK}id"
     assert rows("text/csv", ITEM, first=("id", "at"))[0][0] == "id"
 
 
@@ -82,21 +84,27 @@ def test_an_empty_list_has_all_columns_that_an_item_can_have() -> None:
     assert rows("text/csv", first=("id",)) == [["id", "at", "by", "people", "by_sub"]]
 
 
-def test_the_columns_are_the_same_whatever_the_rows_hold() -> None:
+def test_columns_do_not_depend_on_row_contents() -> None:
     item = {"at": "", "url": "", "people": [], "id": "1"}
     lists: list[list[dict[str, Any]]] = [[], [item | {"by": None}], [item | {"by": {"sub": "a"}}]]
     for items in lists:
-        assert set(rows("text/csv", *items)[0]) == {f"{MARK}at", "by", "by_sub", "people", "id"}
+        assert set(rows("text/csv", *items)[0]) == {
+            f"{BYTE_ORDER_MARK}at",
+            "by",
+            "by_sub",
+            "people",
+            "id",
+        }
 
 
-def test_new_columns_follow_also_those_that_only_a_later_row_has() -> None:
+def test_new_columns_follow_released_ones_even_if_the_first_row_omits_those() -> None:
     items = {"id": 1, "new": 1, "by": None}, {"id": 2, "new": 2, "by": {"sub": "a"}}
     header, *_ = rows("text/csv", *items, first=("id",), released="id|by|by_sub")
     assert header == ["id", "by", "by_sub", "new"]
 
 
 @pytest.mark.parametrize("text", ["=1+1", "911100006000373410", "#N/A", "@SUM(1)", "-1", "TRUE"])
-def test_texts_stay_texts_in_a_workbook(text: str) -> None:
+def test_strings_are_written_as_text_cells(text: str) -> None:
     """Excel would otherwise convert such strings to numbers or formulas."""
     sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(["name"], [[text]]))).active
     assert sheet is not None
@@ -104,11 +112,11 @@ def test_texts_stay_texts_in_a_workbook(text: str) -> None:
     assert (cell.value, cell.data_type, cell.number_format) == (text, "s", "@")
 
 
-def test_a_text_that_is_too_long_for_a_cell_says_so() -> None:
+def test_text_too_long_for_a_cell_is_truncated_with_a_note() -> None:
     sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(["x"], [["名" * 40_000]]))).active
     assert sheet is not None
     text = str(sheet["A2"].value)
-    assert len(text) == MOST_CHARACTERS
+    assert len(text) == MAX_CELL_LENGTH
     assert text.endswith("the CSV file has the whole text]")
 
 
@@ -117,8 +125,10 @@ class Replied(BaseModel):
     answers: list[dict[str, str | int]] | None
 
 
-@pytest.mark.parametrize("question", ["contact", "extras", "version", *sorted(FOR_PROGRAMS)])
-def test_keys_and_texts_of_users_are_exported_as_they_are(question: str) -> None:
+@pytest.mark.parametrize("question", ["contact", "extras", "version", *sorted(API_ONLY_FIELDS)])
+def test_user_defined_keys_and_values_are_exported_unchanged(question: str) -> None:
     item = {"version": 3, "answers": [{question: 2, "when": "at 2026-03-09T01:02:03Z"}]}
-    table = _table(json.dumps({"items": [item]}).encode(), "text/csv", Replied, (), None)
+    table = _build_spreadsheet(
+        json.dumps({"items": [item]}).encode(), "text/csv", Replied, (), None
+    )
     assert table.decode().splitlines()[1] == "v3,2 at 2026-03-09T01:02:03Z"

@@ -169,7 +169,7 @@ REFUSED_BODIES: list[tuple[str, bytes, int, dict[str, str]]] = [
     [row[1:] for row in REFUSED_BODIES],
     ids=[row[0] for row in REFUSED_BODIES],
 )
-async def test_invalid_body_is_refused_with_the_place_of_the_error(
+async def test_invalid_body_is_rejected_with_the_error_location(
     body: bytes, status: int, errors: dict[str, str]
 ) -> None:
     answer = await send(body)
@@ -238,7 +238,7 @@ REFUSED_FIELDS: dict[str, dict[str, list[str]]] = {
 
 @pytest.mark.timeout(20)
 @pytest.mark.parametrize("place", REFUSED_FIELDS)
-async def test_invalid_value_is_refused_with_its_place(place: str) -> None:
+async def test_invalid_value_is_rejected_with_its_field_path(place: str) -> None:
     name, _, _ = place.partition("/")
     for code, values in REFUSED_FIELDS[place].items():
         for raw in values:
@@ -325,7 +325,7 @@ def test_the_maximum_number_of_items_can_be_lowered() -> None:
 
 
 @pytest.mark.timeout(20)
-def test_bodies_that_are_slow_to_parse_are_refused_quickly() -> None:
+def test_bodies_that_are_slow_to_parse_are_rejected_quickly() -> None:
     digits, quotes, marks = "9" * 1_000_000, '"' + '\\"' * 500_000, "\u0301\u0316" * 170_000
     for body in (f"[{digits}]", quotes, "[" * 1_000_000):
         with pytest.raises(UnreadableBody):
@@ -355,7 +355,7 @@ def test_json_within_the_limits_is_parsed_without_changes(value: object) -> None
 
 @settings(deadline=None)
 @given(st.binary() | st.text(alphabet='[]{}",:\\u0dE-+.ntf \n').map(str.encode))
-def test_any_other_input_is_refused_or_parsed_like_the_standard_library(body: bytes) -> None:
+def test_arbitrary_input_is_rejected_or_parsed_like_the_standard_library(body: bytes) -> None:
     try:
         value = parse_json(body)
     except UnreadableBody:

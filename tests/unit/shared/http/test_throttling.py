@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.http.throttling import Limits
+from shared.http.throttling import RateLimiter
 from shared.kernel.errors import TooOften
 
 
@@ -15,9 +15,9 @@ class Clock:
         return self.now
 
 
-def test_a_caller_can_use_its_allowance_at_once_and_gets_it_back_over_time() -> None:
+def test_quota_allows_a_burst_and_refills_over_time() -> None:
     clock = Clock()
-    limits = Limits(clock)
+    limits = RateLimiter(clock)
     for _ in range(3):
         limits.check("zhang", 3, 60)
     with pytest.raises(TooOften) as refusal:
@@ -30,9 +30,9 @@ def test_a_caller_can_use_its_allowance_at_once_and_gets_it_back_over_time() -> 
         limits.check("zhang", 3, 60)
 
 
-def test_a_use_can_be_given_back() -> None:
+def test_counted_request_can_be_refunded() -> None:
     clock = Clock()
-    limits = Limits(clock)
+    limits = RateLimiter(clock)
     for _ in range(10):
         limits.check("zhang", 1, 60)
         limits.give_back("zhang", 1, 60)
@@ -48,9 +48,9 @@ def test_a_use_can_be_given_back() -> None:
 
 
 def test_old_counts_are_dropped(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("shared.http.throttling.MOST_TRACKED", 2)
+    monkeypatch.setattr("shared.http.throttling.MAX_TRACKED_KEYS", 2)
     clock = Clock()
-    limits = Limits(clock)
+    limits = RateLimiter(clock)
     for caller in range(10):
         limits.check(caller, 1, 60)
         clock.now += 60

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from jwt.utils import base64url_encode
 
 from shared.http.strict import SubjectBody
-from shared.http.tokens import REMEMBERED_TOKENS
+from shared.http.tokens import MAX_CACHED_TOKENS
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from tests.support.issuing import (
     EC,
@@ -23,16 +23,16 @@ from tests.support.issuing import (
     NOW,
     RSA,
     SHORT_RSA,
-    STRANGER,
-    Bench,
+    UNTRUSTED_KEY,
     SigningKey,
+    VerifierHarness,
     claims_of,
+    encode_segment,
     header_of,
-    part,
     token,
+    token_with_raw_claims,
     with_header,
     without_header,
-    written,
 )
 
 
@@ -49,15 +49,17 @@ def rsa_pem() -> bytes:
 
 
 def hs256(secret: bytes) -> str:
-    signed = part(json.dumps(header_of(alg="HS256"))) + "." + part(json.dumps(claims_of()))
+    signed = (
+        encode_segment(json.dumps(header_of(alg="HS256")))
+        + "."
+        + encode_segment(json.dumps(claims_of()))
+    )
     mac = hmac.new(secret, signed.encode(), hashlib.sha256).digest()
     return signed + "." + base64url_encode(mac).decode()
 
 
 def unsigned(algorithm: str, signature: str = "") -> str:
-    return (
-        f"{part(json.dumps(header_of(alg=algorithm)))}.{part(json.dumps(claims_of()))}.{signature}"
-    )
+    return f"{encode_segment(json.dumps(header_of(alg=algorithm)))}.{encode_segment(json.dumps(claims_of()))}.{signature}"
 
 
 GOOD = token()
@@ -80,7 +82,7 @@ FORGERIES: dict[str, Callable[[], str]] = {
     "no alg": lambda: without_header("alg"),
     "alg is a list": lambda: with_header(alg=["EdDSA"]),
     "alg is null": lambda: with_header(alg=None),
-    "signed with another key": lambda: token(STRANGER),
+    "signed with another key": lambda: token(UNTRUSTED_KEY),
     "RSA key is too short": lambda: token(SHORT_RSA),
     # expiry and issue time
     "no exp": lambda: token(exp=None),
@@ -123,9 +125,9 @@ FORGERIES: dict[str, Callable[[], str]] = {
     "logout token": lambda: with_header(typ="logout+jwt"),
     "token for another service": lambda: token(aud="https://other.test/api"),
     # keys and key ids in the header
-    "jwk": lambda: with_header(STRANGER, jwk=STRANGER.jwk()),
-    "jku": lambda: with_header(STRANGER, jku="https://evil.test/jwks"),
-    "x5u": lambda: with_header(STRANGER, x5u="https://evil.test/cert"),
+    "jwk": lambda: with_header(UNTRUSTED_KEY, jwk=UNTRUSTED_KEY.jwk()),
+    "jku": lambda: with_header(UNTRUSTED_KEY, jku="https://evil.test/jwks"),
+    "x5u": lambda: with_header(UNTRUSTED_KEY, x5u="https://evil.test/cert"),
     "kid is a path": lambda: with_header(kid="../../../../dev/null"),
     "kid is SQL": lambda: with_header(kid="x' UNION SELECT 'key"),
     "kid is empty": lambda: with_header(kid=""),
@@ -134,8 +136,8 @@ FORGERIES: dict[str, Callable[[], str]] = {
     "kid is an object": lambda: with_header(kid={}),
     "no kid": lambda: without_header("kid"),
     # subject and other claims
-    "duplicate sub": lambda: written('"sub": "u2"'),
-    "duplicate sub, once escaped": lambda: written(r'"\u0073ub": "u2"'),
+    "duplicate sub": lambda: token_with_raw_claims('"sub": "u2"'),
+    "duplicate sub, once escaped": lambda: token_with_raw_claims(r'"\u0073ub": "u2"'),
     "no sub": lambda: token(sub=None),
     "sub is a number": lambda: token(sub=1),
     "sub is empty": lambda: token(sub=""),
@@ -146,10 +148,10 @@ FORGERIES: dict[str, Callable[[], str]] = {
     "sub with a bidi override": lambda: token(sub="\u202eu1"),
     "sub with a lone surrogate": lambda: token(sub="\ud800"),
     "sub of 201 characters": lambda: token(sub="u" * 201),
-    "duplicate roles": lambda: written('"roles": [], "roles": ["authority"]'),
+    "duplicate roles": lambda: token_with_raw_claims('"roles": [], "roles": ["authority"]'),
     "claims are a list": lambda: ED.sign(json.dumps(header_of()), "[]"),
     "claims are not JSON": lambda: ED.sign(json.dumps(header_of()), "{"),
-    "claims with 1000 levels": lambda: written('"x": ' + "[" * 1000 + "]" * 1000),
+    "claims with 1000 levels": lambda: token_with_raw_claims('"x": ' + "[" * 1000 + "]" * 1000),
     # not valid yet, and extensions
     "nbf in the future": lambda: token(nbf=NOW + 31),
     "nbf is a string": lambda: token(nbf="0"),
@@ -167,7 +169,7 @@ FORGERIES: dict[str, Callable[[], str]] = {
     "slightly more than 8 KiB": lambda: token(x="a" * 6_000),
     "two parts": lambda: GOOD.rpartition(".")[0],
     "five parts": lambda: f"{GOOD}.AAAA.AAAA",
-    "JWE": lambda: ".".join([part('{"alg":"dir","enc":"A256GCM"}'), *["AAAA"] * 4]),
+    "JWE": lambda: ".".join([encode_segment('{"alg":"dir","enc":"A256GCM"}'), *["AAAA"] * 4]),
     "padding": lambda: GOOD + "=",
     "surrounding spaces": lambda: f" {GOOD} ",
     "trailing line feed": lambda: GOOD + "\n",
@@ -186,13 +188,13 @@ FORGERIES: dict[str, Callable[[], str]] = {
 
 @pytest.mark.parametrize("forge", FORGERIES.values(), ids=list(FORGERIES))
 async def test_invalid_token_raises_bad_token(forge: Callable[[], str]) -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(token(sub="a valid token is accepted"))
     assert await bench.refuses(forge())
 
 
 async def test_changing_any_character_makes_a_token_invalid() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     for place, letter in enumerate(GOOD):
         changed = "A" if letter != "A" else "B"
         assert await bench.refuses(GOOD[:place] + changed + GOOD[place + 1 :])
@@ -200,14 +202,14 @@ async def test_changing_any_character_makes_a_token_invalid() -> None:
 
 @pytest.mark.parametrize("shown", [None, 5, b"bytes", ["list"]])
 async def test_a_value_that_is_not_a_string_raises_bad_token(shown: Any) -> None:
-    assert await Bench().refuses(shown)
+    assert await VerifierHarness().refuses(shown)
 
 
 @settings(deadline=None)
 @given(st.text() | st.text("eyJ.-_", max_size=40), st.text(), st.text())
 def test_random_text_raises_bad_token(noise: str, header: str, claims: str) -> None:
     async def refused() -> bool:
-        bench = Bench()
+        bench = VerifierHarness()
         signed = ED.sign(header, claims) if (header + claims).isprintable() else noise
         return await bench.refuses(noise) and await bench.refuses(signed)
 
@@ -257,17 +259,17 @@ VALID: dict[str, tuple[Callable[[], str], Actor]] = {
 
 @pytest.mark.parametrize(("make", "actor"), VALID.values(), ids=list(VALID))
 async def test_valid_token_identifies_the_caller(make: Callable[[], str], actor: Actor) -> None:
-    assert await Bench().verify(make()) == actor
+    assert await VerifierHarness().verify(make()) == actor
 
 
 async def test_only_configured_algorithms_are_accepted() -> None:
-    bench = Bench(algorithms=("ES256",))
+    bench = VerifierHarness(algorithms=("ES256",))
     assert await bench.refuses(token(ED))
     assert await bench.verify(token(EC)) == Actor(U1)
 
 
 async def test_the_audience_can_be_configured() -> None:
-    bench = Bench(audience="archive")
+    bench = VerifierHarness(audience="archive")
     assert await bench.refuses(GOOD)
     assert await bench.verify(token(aud="archive")) == Actor(U1)
 
@@ -280,14 +282,14 @@ async def test_the_audience_can_be_configured() -> None:
     ],
 )
 async def test_roles_can_be_in_another_claim(claim: str, claims: dict[str, Any]) -> None:
-    bench = Bench(roles_claim=claim)
+    bench = VerifierHarness(roles_claim=claim)
     assert await bench.verify(token(**claims)) == Actor(U1, frozenset({Role.REGISTRAR}))
     assert await bench.verify(token(roles=["operator"])) == Actor(U1)
     assert await bench.verify(token(realm_access="text", sub="u2")) == Actor(Subject(ISSUER, "u2"))
 
 
 async def test_a_cached_token_expires() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     for bench.clock.now in (NOW, NOW + 900, NOW + 929):
         assert await bench.verify(GOOD) == Actor(U1)
     bench.clock.now = NOW + 930
@@ -295,15 +297,15 @@ async def test_a_cached_token_expires() -> None:
 
 
 async def test_a_cached_token_does_not_affect_other_tokens() -> None:
-    bench = Bench()
+    bench = VerifierHarness()
     await bench.verify(GOOD)
-    assert await bench.refuses(token(STRANGER))
+    assert await bench.refuses(token(UNTRUSTED_KEY))
     assert await bench.verify(token(sub="u2")) == Actor(Subject(ISSUER, "u2"))
 
 
 async def test_the_least_recently_used_token_is_removed_from_the_cache() -> None:
-    bench = Bench()
-    shown = [token(sub=f"u{number}") for number in range(REMEMBERED_TOKENS + 1)]
+    bench = VerifierHarness()
+    shown = [token(sub=f"u{number}") for number in range(MAX_CACHED_TOKENS + 1)]
     for each in shown[:-1]:
         await bench.verify(each)
     await bench.verify(shown[0])
@@ -318,10 +320,10 @@ async def test_the_least_recently_used_token_is_removed_from_the_cache() -> None
 FORMER = "https://former.test"
 
 
-async def test_people_stay_who_they_were_when_the_issuer_moves() -> None:
+async def test_identity_is_preserved_when_the_issuer_url_changes() -> None:
     """The identity is also preserved if a request body names the user with the new issuer URL."""
     trusted = Issuer(ISSUER, FORMER)
-    bench = Bench(issuer=trusted)
+    bench = VerifierHarness(issuer=trusted)
     actor = await bench.verify(bench.token(sub="u1"))
     assert actor.subject == Subject(FORMER, "u1")
     for named in (None, ISSUER, FORMER):
@@ -346,7 +348,7 @@ async def test_people_stay_who_they_were_when_the_issuer_moves() -> None:
         ({}, U1),
     ],
 )
-async def test_people_stay_who_they_were_when_a_provider_replaces_sign_in_by_mail(
+async def test_identity_is_preserved_when_a_provider_replaces_email_sign_in(
     claims: dict[str, Any], subject: Subject
 ) -> None:
     """Only a verified e-mail address maps to the former identity.
@@ -354,6 +356,6 @@ async def test_people_stay_who_they_were_when_a_provider_replaces_sign_in_by_mai
     A user without one gets a new identity, both in tokens and in request bodies that name the new issuer.
     """
     trusted = Issuer(ISSUER, FORMER, claim="email", names_addresses=True)
-    assert await Bench(issuer=trusted).verify(token(**claims)) == Actor(subject)
+    assert await VerifierHarness(issuer=trusted).verify(token(**claims)) == Actor(subject)
     assert SubjectBody(sub="Li@Unit.example").within(trusted).sub == "li@unit.example"
     assert SubjectBody(sub="u1", issuer=ISSUER).within(trusted) == U1

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime, timedelta
 
-from shared.kernel.agenda import Due, Span
+from shared.kernel.agenda import AgendaQuery, Due
 from shared.kernel.rulebook import Basis
 
 NOW = datetime(2026, 12, 31, 16, tzinfo=UTC)
@@ -21,13 +21,13 @@ def due(days: int, *, is_mine: bool = True) -> Due:
     )
 
 
-def test_what_ends_together_stays_together_and_the_next_page_goes_on_from_there() -> None:
+def test_pagination_keeps_items_with_the_same_deadline_on_one_page() -> None:
     found = [due(3), due(2), due(1), due(2), due(91)]
-    first, until = Span(NOW + YEAR_END, 2).first_of(found)
+    first, until = AgendaQuery(NOW + YEAR_END, 2).first_of(found)
     assert (first, until) == ([due(1), due(2), due(2)], NOW + timedelta(days=2))
-    assert Span(NOW + YEAR_END, 2, after=until).first_of(found) == ([due(3)], NOW + YEAR_END)
+    assert AgendaQuery(NOW + YEAR_END, 2, after=until).first_of(found) == ([due(3)], NOW + YEAR_END)
 
 
-def test_an_agenda_can_leave_out_what_binds_others() -> None:
+def test_agenda_can_be_filtered_to_the_callers_own_deadlines() -> None:
     found = [due(1, is_mine=False), due(2)]
-    assert Span(NOW + YEAR_END, 1, mine=True).first_of(found) == ([due(2)], NOW + YEAR_END)
+    assert AgendaQuery(NOW + YEAR_END, 1, mine=True).first_of(found) == ([due(2)], NOW + YEAR_END)

@@ -16,7 +16,7 @@ ALL = {refusal for service in services() for refusal in service.all_refusals()}
 
 
 @pytest.mark.parametrize("refusal", sorted(ALL, key=str))
-def test_refusals_have_a_title_and_an_explanation_in_both_languages(
+def test_errors_have_a_title_and_a_message_in_both_languages(
     refusal: type[Refusal],
 ) -> None:
     own = vars(refusal)
@@ -26,7 +26,7 @@ def test_refusals_have_a_title_and_an_explanation_in_both_languages(
     assert set(NAME.findall(own["zh"])) <= set(NAME.findall(english))
 
 
-def test_an_explanation_contains_the_limit() -> None:
+def test_placeholders_in_error_messages_are_filled_in() -> None:
     early = WithdrawalDayTooEarly(earliest_on="2026-12-20")
     assert early.explained("zh") == "退出最早于 2026-12-20 生效。"
     assert early.explained("en") == "The withdrawal cannot take effect before 2026-12-20."
@@ -34,7 +34,7 @@ def test_an_explanation_contains_the_limit() -> None:
     assert refused.explained("en").endswith("Possible now: approval, refusal.")
 
 
-def test_a_known_reason_is_explained_on_its_own() -> None:
+def test_known_reason_has_its_own_message() -> None:
     assert ClaimCodeNotValid(reason="expired").explained("en") == "This code has expired."
 
 
@@ -51,11 +51,11 @@ def test_a_known_reason_is_explained_on_its_own() -> None:
         ("zh;q=high", "zh"),
     ],
 )
-def test_the_preferred_language_counts_and_not_the_first_one(accepted: str, language: str) -> None:
+def test_language_is_chosen_by_weight_rather_than_position(accepted: str, language: str) -> None:
     assert language_of(accepted) == language
 
 
-def test_no_refusal_cites_an_article_that_another_text_may_lack() -> None:
+def test_no_error_message_cites_a_hard_coded_article() -> None:
     message = [
         kind().explained(language, code)
         for kind in ALL

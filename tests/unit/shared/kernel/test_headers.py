@@ -8,7 +8,7 @@ from starlette.routing import request_response
 
 from services.portal.redirects import to_own_language
 from shared.http.server.framing import Framing
-from shared.kernel.headers import allows_utf8, credentials_in, network_of, preferred
+from shared.kernel.headers import allows_utf8, credentials_in, network_of, preferred_media_type
 from tests.unit.shared.http.test_strict_bodies import send
 
 
@@ -39,38 +39,40 @@ from tests.unit.shared.http.test_strict_bodies import send
         ("*/*;q=x", None),
     ],
 )
-def test_the_media_type_with_the_highest_weight_is_chosen_and_else_the_first(
+def test_media_type_is_chosen_by_weight_and_defaults_to_the_first_offered(
     accept: str | None, expected: str | None
 ) -> None:
-    assert preferred(accept, ["application/json", "text/csv"]) == expected
+    assert preferred_media_type(accept, ["application/json", "text/csv"]) == expected
 
 
 def test_the_default_header_of_an_http_library_gets_json() -> None:
     offered = ["application/json", "text/plain"]
-    assert preferred("text/plain, */*", offered) == "application/json"
-    assert preferred("text/plain", offered) == "text/plain"
+    assert preferred_media_type("text/plain, */*", offered) == "application/json"
+    assert preferred_media_type("text/plain", offered) == "text/plain"
 
 
 @pytest.mark.parametrize(
     "parameters", ["CHARSET=gbk", "charset=", "charset=utf-8;charset=gbk", "charset*=a;charset*0=b"]
 )
-def test_another_charset_is_noticed(parameters: str) -> None:
+def test_charset_other_than_utf8_is_detected(parameters: str) -> None:
     assert not allows_utf8(f"application/json; v=1; {parameters}")
 
 
 @pytest.mark.parametrize(
     "content_type", ['Application/JSON ; Charset="UTF-8"', "application/json;v=1;charset=utf-8;"]
 )
-async def test_json_is_read_in_any_case_and_with_other_parameters(content_type: str) -> None:
+async def test_json_content_type_is_case_insensitive_and_may_have_parameters(
+    content_type: str,
+) -> None:
     assert (await send(b'{"name": "a"}', content_type)).is_success
 
 
-def test_credentials_follow_their_scheme_in_any_case() -> None:
+def test_authorization_scheme_is_case_insensitive() -> None:
     found = [credentials_in(one, "Bearer") for one in ("bEARER  aB", "Basic aB", "BeareraB", None)]
     assert found == ["aB", None, None, None]
 
 
-def test_a_network_has_one_spelling() -> None:
+def test_ip_addresses_are_normalized_to_their_network() -> None:
     assert (
         network_of("2001:DB8::7:8:9")
         == network_of("2001:db8:0:0:1::")
@@ -79,7 +81,7 @@ def test_a_network_has_one_spelling() -> None:
     assert network_of("::ffff:198.18.0.1") == "198.18.0.1"
 
 
-async def test_a_form_is_read_with_capitals_in_its_media_type() -> None:
+async def test_form_content_type_is_case_insensitive() -> None:
     async def fields(request: Request) -> JSONResponse:
         return JSONResponse(dict(await request.form()))
 
@@ -91,7 +93,7 @@ async def test_a_form_is_read_with_capitals_in_its_media_type() -> None:
 
 @pytest.mark.parametrize("name", ["accept", "accept-language"])
 @pytest.mark.parametrize("body", [b"", b"{}"])
-async def test_several_lines_of_a_header_are_one_list(name: str, body: bytes) -> None:
+async def test_repeated_headers_are_merged_into_one_list(name: str, body: bytes) -> None:
     async def echo(request: Request) -> JSONResponse:
         return JSONResponse(request.headers.getlist(name))
 

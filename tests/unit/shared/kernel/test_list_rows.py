@@ -3,10 +3,10 @@
 import pytest
 from pydantic import TypeAdapter
 
-from shared.db.searching import words_of
+from shared.db.searching import split_search_terms
 from shared.http.strict import Copied
-from shared.kernel.credit_code import normalised
-from shared.kernel.list_rows import Across, in_one_line, is_no_unit
+from shared.kernel.credit_code import normalize_code
+from shared.kernel.list_rows import MergedAcross, is_non_data_row, join_name_lines
 
 MEANINGS = ("", "legal_name_zh", "identifier", "contact_email")
 CODE = "91110000600037341L"
@@ -22,8 +22,8 @@ CODE = "91110000600037341L"
         *("||示例协会（盖章）", "|2026年12月1日", "|示例市互联网协会", "|填报单位：甲有限公司"),
     ],
 )
-def test_totals_headings_notes_and_signatures_are_no_units(row: str) -> None:
-    assert is_no_unit(row.split("|"), MEANINGS, "示例市互联网协会会员名单")
+def test_totals_headings_notes_and_signatures_are_not_unit_rows(row: str) -> None:
+    assert is_non_data_row(row.split("|"), MEANINGS, "示例市互联网协会会员名单")
 
 
 @pytest.mark.parametrize(
@@ -49,14 +49,14 @@ def test_totals_headings_notes_and_signatures_are_no_units(row: str) -> None:
         *(f"注：||{CODE}", f"||{CODE[:-1]}", "|||a@unit.example", f"甲;{CODE};张磊"),
     ],
 )
-def test_a_row_that_might_be_a_unit_counts_as_one(row: str) -> None:
-    assert not is_no_unit(row.split("|"), MEANINGS)
+def test_ambiguous_row_is_treated_as_a_unit(row: str) -> None:
+    assert not is_non_data_row(row.split("|"), MEANINGS)
 
 
 def test_a_cell_that_is_merged_across_the_row_is_a_heading_unless_it_names_a_company() -> None:
-    assert is_no_unit(["", Across("长三角")], MEANINGS)
-    assert not is_no_unit(["", "长三角"], MEANINGS)
-    assert not is_no_unit(["", Across("甲有限公司")], MEANINGS)
+    assert is_non_data_row(["", MergedAcross("长三角")], MEANINGS)
+    assert not is_non_data_row(["", "长三角"], MEANINGS)
+    assert not is_non_data_row(["", MergedAcross("甲有限公司")], MEANINGS)
 
 
 @pytest.mark.parametrize(
@@ -70,16 +70,18 @@ def test_a_cell_that_is_merged_across_the_row_is_a_heading_unless_it_names_a_com
         (f"甲,{CODE}\n乙", None),
     ],
 )
-def test_a_broken_name_is_one_name_but_two_units_are_not(broken: str, name: str | None) -> None:
-    assert in_one_line(broken) == (name or broken)
+def test_wrapped_name_is_joined_but_two_separate_names_are_not(
+    broken: str, name: str | None
+) -> None:
+    assert join_name_lines(broken) == (name or broken)
 
 
 @pytest.mark.parametrize(
     "between", " \t\n\xa0\u2009\u3000-\u2011\u2212－\xad\u200b\u200e\u202a\u2066\ufeff·・"
 )
-def test_an_identifier_is_read_and_searched_with_anything_between_its_groups(between: str) -> None:
+def test_separators_in_identifiers_are_ignored_in_input_and_search(between: str) -> None:
     copied = between.join(["", "９１１１", "0000", "6000", "3734", "1ｌ", ""])
     sent = TypeAdapter(Copied).validate_python(copied)
-    assert normalised(copied) == normalised(sent) == CODE
-    searched = "".join(words_of(sent))
+    assert normalize_code(copied) == normalize_code(sent) == CODE
+    searched = "".join(split_search_terms(sent))
     assert searched.replace("-", "").replace("·", "").upper() == CODE  # SQL drops these two

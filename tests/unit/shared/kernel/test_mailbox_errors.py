@@ -2,7 +2,7 @@
 
 import pytest
 
-from shared.kernel.mailbox import MailboxFault, fault_in
+from shared.kernel.mailbox import MailboxFault, classify_smtp_error
 
 PASSWORD, LIMIT, SENDER, AWAY = MailboxFault
 
@@ -28,8 +28,8 @@ PASSWORD, LIMIT, SENDER, AWAY = MailboxFault
         ("554 5.7.1 Looks like spam", None, None),
     ],
 )
-def test_only_what_stops_all_email_is_a_fault_of_the_mailbox(
+def test_only_errors_that_block_all_email_count_as_mailbox_errors(
     answer: str, step: MailboxFault | None, fault: MailboxFault | None
 ) -> None:
     code, _, words = answer.partition(" ")
-    assert fault_in(int(code), words, step) is fault
+    assert classify_smtp_error(int(code), words, step) is fault

@@ -6,7 +6,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from pydantic import ValidationError
 
-from services.amendments.founding.domain.founding import InitiatingUnit, begin
+from services.amendments.founding.domain.founding import InitiatingUnit, create_founding
 from services.amendments.founding.errors import UnitNotAcceptable
 from services.amendments.founding.schemas import NameInitiatingUnits
 from services.membership.register.domain.particulars import Particulars
@@ -19,7 +19,7 @@ NAMES = st.text("甲Aeé=+-@＝ \u3000\t\u0301\u0327\u0331\u0338\u20dd\u0903\u20
 GOOD = "甲公司"
 
 
-def named(zh: str, en: str, person: str) -> InitiatingUnit | None:
+def initiating_unit_with_names(zh: str, en: str, person: str) -> InitiatingUnit | None:
     """Return an initiating unit with these names, or None if the founding rejects them."""
     unit = {
         "legal_name_zh": zh,
@@ -32,7 +32,7 @@ def named(zh: str, en: str, person: str) -> InitiatingUnit | None:
     }
     try:
         body = NameInitiatingUnits.model_validate({"units": [unit]})
-        (kept,) = begin("d" * 64, body.initiating_units(ISSUER), NOW).units
+        (kept,) = create_founding("d" * 64, body.initiating_units(ISSUER), NOW).units
     except (ValidationError, UnitNotAcceptable):
         return None
     return kept
@@ -47,7 +47,7 @@ def test_register_accepts_the_units_that_the_founding_accepts(
     zh: str, en: str, person: str
 ) -> None:
     """Otherwise the register could reject an initiating unit after the convention was signed."""
-    unit = named(zh, en, person)
+    unit = initiating_unit_with_names(zh, en, person)
     if unit is not None:
         kept = Particulars.checked(**unit.particulars)  # type: ignore[arg-type]
         assert (kept.legal_name_zh, kept.legal_name_en) == (
@@ -58,4 +58,4 @@ def test_register_accepts_the_units_that_the_founding_accepts(
 
 
 def test_founding_accepts_ordinary_names() -> None:
-    assert named(GOOD, "Café Nguyễn Văn Co.", "𠮷野") is not None
+    assert initiating_unit_with_names(GOOD, "Café Nguyễn Văn Co.", "𠮷野") is not None

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from shared.kernel.actor import Actor, Role, Subject
-from shared.kernel.pending import PendingAct, Question
+from shared.kernel.pending import ApprovalQuestion, PendingAct
 from shared.kernel.terms import working_days_after
 from shared.kernel.text import Text
 
@@ -20,7 +20,7 @@ def officer(sub: str, role: Role = Role.REGISTRAR) -> Actor:
 
 ACT = PendingAct(
     id="pnd_1",
-    question=Question(
+    question=ApprovalQuestion(
         title=Text("办理", "Do it"),
         changes=(),
         roles=frozenset({Role.REGISTRAR}),
@@ -46,14 +46,14 @@ ACT = PendingAct(
         (officer("other"), ["mem_1"], [], "officer_is_concerned"),
     ],
 )
-def test_only_another_officer_without_an_interest_decides(
+def test_only_another_officer_without_a_conflict_of_interest_can_decide(
     by: Actor, represented: list[str], allowed: list[str], reason: str | None
 ) -> None:
     found, withheld = ACT.actions_of(by, represented, NOW)
     assert (found, [one.code for one in withheld.values()]) == (allowed, [reason] * bool(reason))
 
 
-def test_the_author_of_a_public_act_agrees_after_the_term_and_nobody_after_it_has_lapsed() -> None:
+def test_author_can_self_approve_after_the_waiting_period_until_expiry() -> None:
     act = replace(ACT, alone_from=NOW + DAY)
     by_day = [act.actions_of(officer("author"), [], NOW + n * DAY)[0] for n in range(3)]
     assert by_day == [["retraction"], ["agreement", "retraction"], []]
@@ -68,7 +68,7 @@ def test_the_author_of_a_public_act_agrees_after_the_term_and_nobody_after_it_ha
         (date(2025, 9, 26), ("CN",), date(2025, 10, 16)),
     ],
 )
-def test_ten_working_days_leave_out_weekends_or_the_official_days_off(
+def test_working_days_exclude_weekends_and_public_holidays(
     start: date, countries: tuple[str, ...], last: date
 ) -> None:
     assert working_days_after(start, 10, countries) == last

@@ -9,12 +9,12 @@ from shared.messaging.memory import MemoryBus
 KEY = "membership.member.admitted.v1"
 
 
-class Taker:
+class StubConsumer:
     async def ingest(self, _bodies: Sequence[bytes]) -> None:
         pass
 
 
-async def test_a_message_is_not_published_while_an_expected_service_does_not_consume() -> None:
+async def test_publish_is_unconfirmed_while_an_expected_consumer_is_missing() -> None:
     bus = MemoryBus({"cases": [KEY], "notifications": [KEY]})
 
     async def published() -> PublishResult:
@@ -22,9 +22,9 @@ async def test_a_message_is_not_published_while_an_expected_service_does_not_con
         (result,) = await bus.publish([Message("evt_1", KEY, b"{}")])
         return result
 
-    first = asyncio.create_task(bus.consume("cases", [KEY], Taker()))
+    first = asyncio.create_task(bus.consume("cases", [KEY], StubConsumer()))
     assert await published() is PublishResult.UNKNOWN
-    second = asyncio.create_task(bus.consume("notifications", [KEY], Taker()))
+    second = asyncio.create_task(bus.consume("notifications", [KEY], StubConsumer()))
     assert await published() is PublishResult.ACCEPTED
     second.cancel()
     assert await published() is PublishResult.UNKNOWN

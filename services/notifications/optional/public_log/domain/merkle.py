@@ -7,13 +7,13 @@ HASH_BYTES = 32
 HEIGHT = 8
 WIDTH = 1 << HEIGHT
 
-Place = tuple[int, int]
+TilePosition = tuple[int, int]
 """The position of a Merkle tree tile, as ``(level, number)``.
 
 Level 0 holds the leaf hashes, level 1 holds one hash for each full tile of level 0, and so on.
 """
 
-Tiles = Mapping[Place, bytes]
+Tiles = Mapping[TilePosition, bytes]
 
 
 def leaf_hash(entry: bytes) -> bytes:
@@ -21,7 +21,7 @@ def leaf_hash(entry: bytes) -> bytes:
     return hashlib.sha256(b"\0" + entry).digest()
 
 
-def edge_of(size: int) -> list[Place]:
+def edge_of(size: int) -> list[TilePosition]:
     """Return the position of the last tile on each level of a Merkle tree with ``size`` entries.
 
     These tiles determine the root hash, and they are the only existing tiles that an append changes.
@@ -30,18 +30,18 @@ def edge_of(size: int) -> list[Place]:
     return [(level, size >> HEIGHT * (level + 1)) for level in levels]
 
 
-def tiles_to(index: int, size: int) -> list[Place]:
+def tiles_for_proof(index: int, size: int) -> list[TilePosition]:
     """Return the positions of the tiles needed for an inclusion proof of the entry at ``index``."""
     edge = edge_of(size)
     return sorted({*edge, *((level, index >> HEIGHT * (level + 1)) for level, _ in edge)})
 
 
-def grown(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Place, bytes]:
+def append_to_tiles(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[TilePosition, bytes]:
     """Append ``entries`` to a Merkle tree of ``size`` entries, and return the updated and new tiles.
 
     ``edge`` holds the tree's last tile on each level.
     """
-    tiles = {place: bytearray(hashes) for place, hashes in edge.items()}
+    tiles = {position: bytearray(hashes) for position, hashes in edge.items()}
     for index, entry in enumerate(entries, size):
         level, added = 0, leaf_hash(entry)
         while True:
@@ -49,8 +49,8 @@ def grown(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Place, bytes
             tile += added
             if len(tile) < WIDTH * HASH_BYTES:
                 break
-            level, added = level + 1, _folded(bytes(tile))
-    return {place: bytes(hashes) for place, hashes in tiles.items()}
+            level, added = level + 1, _subtree_root(bytes(tile))
+    return {position: bytes(hashes) for position, hashes in tiles.items()}
 
 
 def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
@@ -64,12 +64,12 @@ def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
         first, last = low >> HEIGHT * level, high >> HEIGHT * level
         at = first % WIDTH * HASH_BYTES
         hashes = tiles[level, first // WIDTH]
-        return _folded(hashes[at : at + (last - first) * HASH_BYTES])
+        return _subtree_root(hashes[at : at + (last - first) * HASH_BYTES])
     middle = _middle(low, high)
     return _node(root_of(tiles, middle, low), root_of(tiles, high, middle))
 
 
-def inclusion(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
+def inclusion_proof(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
     """Return the Merkle inclusion proof for the entry at ``index`` in a tree with ``high`` entries.
 
     The hashes are ordered from the leaf's sibling to the root's child.
@@ -78,11 +78,11 @@ def inclusion(tiles: Tiles, index: int, high: int, low: int = 0) -> list[bytes]:
         return []
     middle = _middle(low, high)
     if index < middle:
-        return [*inclusion(tiles, index, middle, low), root_of(tiles, high, middle)]
-    return [*inclusion(tiles, index, high, middle), root_of(tiles, middle, low)]
+        return [*inclusion_proof(tiles, index, middle, low), root_of(tiles, high, middle)]
+    return [*inclusion_proof(tiles, index, high, middle), root_of(tiles, middle, low)]
 
 
-def consistency(
+def consistency_proof(
     tiles: Tiles, old: int, high: int, low: int = 0, *, is_known: bool = True
 ) -> list[bytes]:
     """Return the Merkle consistency proof that the tree with ``old`` entries is a prefix of the one with ``high``
@@ -94,9 +94,9 @@ def consistency(
         return [] if is_known else [root_of(tiles, high, low)]
     middle = _middle(low, high)
     if old <= middle:
-        below = consistency(tiles, old, middle, low, is_known=is_known)
+        below = consistency_proof(tiles, old, middle, low, is_known=is_known)
         return [*below, root_of(tiles, high, middle)]
-    below = consistency(tiles, old, high, middle, is_known=False)
+    below = consistency_proof(tiles, old, high, middle, is_known=False)
     return [*below, root_of(tiles, middle, low)]
 
 
@@ -108,7 +108,7 @@ def _node(left: bytes, right: bytes) -> bytes:
     return hashlib.sha256(b"\1" + left + right).digest()
 
 
-def _folded(hashes: bytes) -> bytes:
+def _subtree_root(hashes: bytes) -> bytes:
     """Return the Merkle root of concatenated hashes, whose number must be a power of two."""
     while len(hashes) > HASH_BYTES:
         pairs = range(0, len(hashes), 2 * HASH_BYTES)

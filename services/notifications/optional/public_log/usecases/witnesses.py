@@ -9,8 +9,11 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 
 from services.notifications.optional.public_log import store
-from services.notifications.optional.public_log.domain.merkle import consistency, tiles_to
-from services.notifications.optional.public_log.outbound import WitnessAnswer, WitnessSilent
+from services.notifications.optional.public_log.domain.merkle import (
+    consistency_proof,
+    tiles_for_proof,
+)
+from services.notifications.optional.public_log.outbound import WitnessResponse, WitnessUnavailable
 from services.notifications.optional.public_log.store import SignedLog
 from services.notifications.signed_notes import Verifier
 from shared.db.database import Database
@@ -18,7 +21,7 @@ from shared.db.transaction import Reader
 from shared.kernel.errors import NotFound
 from shared.workers import part_failed
 
-Send = Callable[[str, str], Awaitable[WitnessAnswer]]
+Send = Callable[[str, str], Awaitable[WitnessResponse]]
 """A function that sends a request body to the witness at a URL. It raises ``WitnessUnavailable``."""
 
 
@@ -38,7 +41,7 @@ async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, 
     for key, url in witnesses.items():
         try:
             await _ask(database, partial(send, url), key)
-        except WitnessSilent as error:
+        except WitnessUnavailable as error:
             part_failed(error)
         except WitnessRefuses as refusal:
             refusals.append(f"{url}: {refusal}")
@@ -47,7 +50,7 @@ async def ask_witnesses(database: Database, send: Send, witnesses: Mapping[str, 
 
 
 async def _ask(
-    database: Database, send: Callable[[str], Awaitable[WitnessAnswer]], key: str
+    database: Database, send: Callable[[str], Awaitable[WitnessResponse]], key: str
 ) -> None:
     verifier = Verifier.parse(key)
     async with database.read() as db:
@@ -59,24 +62,26 @@ async def _ask(
             return
         signed = {row.verifier: row.witness_size for row in await store.keys_used(db)}
         request = await _request(db, state, min(signed.get(key) or 0, state.size))
-    answer = await send(request)
-    if answer.size is not None and answer.size <= state.size:
+    response = await send(request)
+    if response.size is not None and response.size <= state.size:
         async with database.read() as db:
-            request = await _request(db, state, answer.size)
-        answer = await send(request)
-    line = verifier.signature_in(f"{state.checkpoint}{answer.lines}")
+            request = await _request(db, state, response.size)
+        response = await send(request)
+    line = verifier.signature_in(f"{state.checkpoint}{response.lines}")
     if line is None:
-        raise WitnessRefuses(f"status {answer.status} for the log with {state.size} entries")
+        raise WitnessRefuses(f"status {response.status} for the log with {state.size} entries")
     async with database.begin() as tx:
         await store.add_signature(tx, state, f"{line}\n")
-        await store.note_key(tx, key, state.size)
+        await store.record_key(tx, key, state.size)
 
 
 async def _request(db: Reader, state: SignedLog, old: int) -> str:
     """Build a witness request: the latest checkpoint, with a consistency proof from the log size ``old``."""
     lines = [f"old {old}"]
     if old:
-        places = {*tiles_to(old - 1, state.size), *tiles_to(old, state.size)}
-        tiles = await store.tiles_at(db, places)
-        lines += [base64.b64encode(part).decode() for part in consistency(tiles, old, state.size)]
+        positions = {*tiles_for_proof(old - 1, state.size), *tiles_for_proof(old, state.size)}
+        tiles = await store.tiles_at(db, positions)
+        lines += [
+            base64.b64encode(part).decode() for part in consistency_proof(tiles, old, state.size)
+        ]
     return "\n".join([*lines, "", state.checkpoint])

@@ -21,7 +21,7 @@ def pytest_asyncio_loop_factories() -> Mapping[str, Callable[[], asyncio.Abstrac
     return {"uvloop": uvloop.new_event_loop}
 
 
-class Dials:
+class ConnectionLog:
     """Records the addresses to which the test connects, from calls to the event loop and to Python's ``socket``.
 
     Connections to other machines are refused, so that no request leaves this machine.
@@ -47,7 +47,7 @@ class Dials:
             raise ConnectionRefusedError(f"{address} is not on this machine")
 
 
-_watching: list[Dials] = []
+_watching: list[ConnectionLog] = []
 
 
 def _listen(event: str, arguments: tuple[Any, ...]) -> None:
@@ -63,9 +63,11 @@ def _hook() -> None:
 
 
 @pytest.fixture
-async def dials(_hook: None, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Dials]:
+async def connection_log(
+    _hook: None, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[ConnectionLog]:
     """Records the addresses to which this test connects."""
-    dials = Dials()
+    dials = ConnectionLog()
     loop = asyncio.get_running_loop()
     connect: Any = loop.create_connection
 

@@ -6,7 +6,7 @@ from ipaddress import ip_network
 from services.notifications.delivery.outbound.resolver import Lookup
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.endpoints.domain.target import Target, TargetRules, parse_target
-from services.notifications.notices.domain.attempt import Answer
+from services.notifications.notices.domain.attempt import AttemptResponse
 
 LOOPBACK = [ip_network("127.0.0.0/8")]
 EVERYTHING = [ip_network("0.0.0.0/0"), ip_network("::/0")]
@@ -19,7 +19,7 @@ HEADERS = [("webhook-id", "msg_1"), ("webhook-timestamp", "1674087231")]
 BODY = b'{"type":"notifications.circular.issued.v1"}'
 
 
-def names(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> Lookup:
+def fake_dns(known: Mapping[str, Sequence[str]], otherwise: Sequence[str] = ()) -> Lookup:
     """Return a fake DNS lookup that resolves hosts from ``known``, and all other hosts to ``otherwise``."""
 
     async def lookup(host: str) -> Sequence[str]:
@@ -32,7 +32,7 @@ def target(url: str, rules: TargetRules = ANYTHING) -> Target:
     return parse_target(url, rules)
 
 
-async def post(sender: Sender, url: str, rules: TargetRules = ANYTHING) -> Answer:
+async def post(sender: Sender, url: str, rules: TargetRules = ANYTHING) -> AttemptResponse:
     """Send one request on a new connection."""
     connection = sender.connection(target(url, rules))
     try:

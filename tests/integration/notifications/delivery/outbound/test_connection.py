@@ -6,19 +6,23 @@ from typing import Any
 
 import pytest
 
-from services.notifications.delivery.outbound.http1 import BODY_BYTES
+from services.notifications.delivery.outbound.http1 import MAX_BODY_BYTES
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.notices.domain.attempt import DEADLINE, Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import (
+    ATTEMPT_TIMEOUT,
+    AttemptOutcome,
+    AttemptResponse,
+)
 from tests.integration.notifications.delivery.outbound.targets import (
     BODY,
     HEADERS,
     LOOPBACK,
-    names,
+    fake_dns,
     post,
     target,
 )
-from tests.support.hostile_receivers import SCRIPTS, Zoo, running_receivers
+from tests.support.hostile_receivers import SCRIPTS, MockReceivers, running_receivers
 
 pytestmark = pytest.mark.slow
 
@@ -66,7 +70,7 @@ OUTCOMES = {
 
 
 @pytest.fixture
-async def zoo() -> AsyncIterator[Zoo]:
+async def receivers() -> AsyncIterator[MockReceivers]:
     async with running_receivers() as zoo:
         yield zoo
 
@@ -78,32 +82,34 @@ def sender() -> Sender:
 
 @pytest.mark.parametrize(("behaviour", "expected"), OUTCOMES.items())
 async def test_each_behaviour_of_a_receiver_has_its_outcome(
-    behaviour: str, expected: tuple[AttemptOutcome, int | None], zoo: Zoo
+    behaviour: str, expected: tuple[AttemptOutcome, int | None], receivers: MockReceivers
 ) -> None:
     seconds = SECONDS if expected[0] is AttemptOutcome.TIMED_OUT else PATIENT_SECONDS
     sender = Sender(Resolver(allowed=LOOPBACK), deadline_seconds=seconds)
-    answer = await post(sender, zoo.url(behaviour))
+    answer = await post(sender, receivers.url(behaviour))
     assert (answer.outcome, answer.status) == expected
-    assert len(answer.body) <= BODY_BYTES
+    assert len(answer.body) <= MAX_BODY_BYTES
 
 
 @pytest.mark.parametrize("behaviour", [name for name in SCRIPTS if name.startswith("endless")])
-async def test_endless_answers_are_cut_by_size_long_before_the_deadline(
-    behaviour: str, zoo: Zoo
+async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
+    behaviour: str, receivers: MockReceivers
 ) -> None:
     patient = Sender(Resolver(allowed=LOOPBACK), deadline_seconds=60)
     async with asyncio.timeout(20):
-        answer = await post(patient, zoo.url(behaviour))
+        answer = await post(patient, receivers.url(behaviour))
     assert (answer.outcome, answer.status) == OUTCOMES[behaviour]
 
 
-async def test_a_request_has_exactly_the_expected_headers(zoo: Zoo, sender: Sender) -> None:
-    await post(sender, zoo.url("ok/a%20path?with=a&query"))
-    (request,) = zoo.received
+async def test_a_request_has_exactly_the_expected_headers(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    await post(sender, receivers.url("ok/a%20path?with=a&query"))
+    (request,) = receivers.received
     assert request.argument == "a path"
     assert request.body == BODY
     assert request.headers == {
-        "host": f"127.0.0.1:{zoo.port}",
+        "host": f"127.0.0.1:{receivers.port}",
         "user-agent": "Gongyue-Webhooks/1",
         "content-type": "application/json",
         "content-length": str(len(BODY)),
@@ -113,69 +119,77 @@ async def test_a_request_has_exactly_the_expected_headers(zoo: Zoo, sender: Send
     }
 
 
-async def test_a_connection_is_reused_for_the_next_request(zoo: Zoo, sender: Sender) -> None:
-    connection = sender.connection(target(zoo.url("echo")))
+async def test_a_connection_is_reused_for_the_next_request(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    connection = sender.connection(target(receivers.url("echo")))
     answers = [await connection.post(HEADERS, b'{"n":%d}' % n) for n in range(5)]
     connection.close()
     assert [b'{\\"n\\":%d}' % n in answer.body for n, answer in enumerate(answers)] == [True] * 5
-    assert zoo.connections == 1
+    assert receivers.connections == 1
 
 
 @pytest.mark.parametrize(
     "behaviour", ["until_closed", "closes_early", "two_answers", "endless_body"]
 )
-async def test_a_connection_is_not_reused_after_an_incomplete_or_second_answer(
-    behaviour: str, zoo: Zoo, sender: Sender
+async def test_a_connection_is_not_reused_after_an_incomplete_or_extra_response(
+    behaviour: str, receivers: MockReceivers, sender: Sender
 ) -> None:
-    connection = sender.connection(target(zoo.url(behaviour)))
+    connection = sender.connection(target(receivers.url(behaviour)))
     answers = [await connection.post(HEADERS, BODY) for _ in range(2)]
     connection.close()
     assert [answer.outcome for answer in answers] == [AttemptOutcome.DELIVERED] * 2
-    assert zoo.connections == 2
+    assert receivers.connections == 2
 
 
-async def test_a_connection_closed_by_the_receiver_is_replaced(zoo: Zoo, sender: Sender) -> None:
-    connection = sender.connection(target(zoo.url("hangs_up")))
+async def test_a_connection_closed_by_the_receiver_is_replaced(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    connection = sender.connection(target(receivers.url("hangs_up")))
     answers = [await connection.post(HEADERS, BODY) for _ in range(4)]
     connection.close()
     assert {answer.outcome for answer in answers} == {AttemptOutcome.DELIVERED}
-    assert zoo.connections == 4
+    assert receivers.connections == 4
 
 
-async def test_interim_answers_and_their_headers_are_ignored(zoo: Zoo, sender: Sender) -> None:
-    answer = await post(sender, zoo.url("interim"))
-    assert answer == Answer(AttemptOutcome.DELIVERED, 200, shown=False)
+async def test_1xx_responses_and_their_headers_are_ignored(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    answer = await post(sender, receivers.url("interim"))
+    assert answer == AttemptResponse(AttemptOutcome.DELIVERED, 200, shown=False)
 
 
-async def test_retry_after_is_returned_and_cut_at_64_characters(zoo: Zoo, sender: Sender) -> None:
-    assert (await post(sender, zoo.url("retry_after/120"))).retry_after == "120"
-    long = await post(sender, zoo.url(f"retry_after/{'9' * 1500}"))
+async def test_retry_after_is_returned_and_cut_at_64_characters(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    assert (await post(sender, receivers.url("retry_after/120"))).retry_after == "120"
+    long = await post(sender, receivers.url(f"retry_after/{'9' * 1500}"))
     assert long.retry_after == "9" * 64
 
 
 @pytest.mark.parametrize("header", [("a", "b\r\nc: d"), ("a\r\nb", "c"), ("a", "\n"), ("a", "é")])
 async def test_a_header_with_a_line_break_or_non_ascii_character_is_not_sent(
-    header: tuple[str, str], zoo: Zoo, sender: Sender
+    header: tuple[str, str], receivers: MockReceivers, sender: Sender
 ) -> None:
     with pytest.raises(ValueError, match="header"):
-        await sender.connection(target(zoo.url("ok"))).post([header], BODY)
-    assert zoo.connections == 0
+        await sender.connection(target(receivers.url("ok"))).post([header], BODY)
+    assert receivers.connections == 0
 
 
-async def test_the_next_address_is_tried_if_one_is_unreachable(zoo: Zoo) -> None:
-    lookup = names({"two.example.com": ["127.0.0.9", "127.0.0.1"]})
+async def test_the_next_address_is_tried_if_one_is_unreachable(receivers: MockReceivers) -> None:
+    lookup = fake_dns({"two.example.com": ["127.0.0.9", "127.0.0.1"]})
     sender = Sender(Resolver(allowed=LOOPBACK, lookup=lookup))
-    answer = await post(sender, zoo.url("ok", "two.example.com"))
+    answer = await post(sender, receivers.url("ok", "two.example.com"))
     assert answer.outcome is AttemptOutcome.DELIVERED
 
 
 async def test_a_closed_port_is_unreachable(sender: Sender) -> None:
     answer = await post(sender, f"http://127.0.0.1:{CLOSED_PORT}/")
-    assert answer == Answer(AttemptOutcome.UNREACHABLE)
+    assert answer == AttemptResponse(AttemptOutcome.UNREACHABLE)
 
 
 async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
-    zoo: Zoo, monkeypatch: pytest.MonkeyPatch
+    receivers: MockReceivers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     loop = asyncio.get_running_loop()
     connect: Any = loop.create_connection
@@ -186,15 +200,17 @@ async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
         )
 
     monkeypatch.setattr(loop, "create_connection", create_connection)
-    lookup = names({"hole.example.com": ["127.0.0.9"]}, otherwise=["127.0.0.9", "127.0.0.1"])
+    lookup = fake_dns({"hole.example.com": ["127.0.0.9"]}, otherwise=["127.0.0.9", "127.0.0.1"])
     sender = Sender(Resolver(allowed=LOOPBACK, lookup=lookup), connect_seconds=0.1)
-    swallowed = await post(sender, zoo.url("ok", "hole.example.com"))
-    assert swallowed == Answer(AttemptOutcome.TIMED_OUT)
-    assert (await post(sender, zoo.url("ok", "two.example.com"))).status == 200
+    swallowed = await post(sender, receivers.url("ok", "hole.example.com"))
+    assert swallowed == AttemptResponse(AttemptOutcome.TIMED_OUT)
+    assert (await post(sender, receivers.url("ok", "two.example.com"))).status == 200
 
 
-async def test_cancelling_a_request_closes_its_connection(zoo: Zoo, sender: Sender) -> None:
-    connection = sender.connection(target(zoo.url("ok")))
+async def test_cancelling_a_request_closes_its_connection(
+    receivers: MockReceivers, sender: Sender
+) -> None:
+    connection = sender.connection(target(receivers.url("ok")))
     await connection.post(HEADERS, BODY)
     cancelled = asyncio.create_task(connection.post(HEADERS, BODY))
     await asyncio.sleep(0)
@@ -203,8 +219,8 @@ async def test_cancelling_a_request_closes_its_connection(zoo: Zoo, sender: Send
         await cancelled
     assert (await connection.post(HEADERS, BODY)).status == 200
     connection.close()
-    assert zoo.connections == 2
+    assert receivers.connections == 2
 
 
 def test_the_deadline_of_an_attempt_is_twenty_seconds() -> None:
-    assert Sender(Resolver()).deadline_seconds == DEADLINE.total_seconds() == 20
+    assert Sender(Resolver()).deadline_seconds == ATTEMPT_TIMEOUT.total_seconds() == 20

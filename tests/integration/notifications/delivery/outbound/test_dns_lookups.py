@@ -8,10 +8,15 @@ from collections.abc import Sequence
 
 import pytest
 
-from services.notifications.delivery.outbound.resolver import PLACES, LastLookup, NoAnswer, Resolver
+from services.notifications.delivery.outbound.resolver import (
+    LOOKUP_SLOTS,
+    LastLookup,
+    NoResponse,
+    Resolver,
+)
 from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
-from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, Dials
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
+from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, ConnectionLog
 from tests.integration.notifications.delivery.outbound.targets import post
 
 INTERRUPTED, UNRESOLVED = AttemptOutcome.INTERRUPTED, AttemptOutcome.UNRESOLVED
@@ -35,7 +40,7 @@ class NameServers:
         self.asked.append(host)
         if host.startswith("dead"):
             self._dead += 1
-            if self._dead == PLACES[LastLookup.NEW]:
+            if self._dead == LOOKUP_SLOTS[LastLookup.NEW]:
                 self.busy.set()
             await self.answer.wait()
         return [PUBLIC]
@@ -44,10 +49,10 @@ class NameServers:
 async def outcomes(resolver: Resolver, hosts: Sequence[str]) -> list[AttemptOutcome | None]:
     """Look up all these hosts at once. Returns the outcome of each failure, and None for each success."""
     ends = await asyncio.gather(*map(resolver.addresses, hosts), return_exceptions=True)
-    return [end.outcome if isinstance(end, NoAnswer) else None for end in ends]
+    return [end.outcome if isinstance(end, NoResponse) else None for end in ends]
 
 
-def many(kind: str, number: int) -> list[str]:
+def host_names(kind: str, number: int) -> list[str]:
     """Return ``number`` host names that start with ``kind``."""
     return [f"{kind}{n}.example.com" for n in range(number)]
 
@@ -66,19 +71,19 @@ async def test_a_slow_lookup_delays_no_other_and_is_not_repeated() -> None:
     assert len(servers.asked) == 2
 
 
-async def test_a_name_is_unresolved_at_once_while_its_late_lookup_continues() -> None:
+async def test_a_host_fails_fast_while_its_timed_out_lookup_is_still_running() -> None:
     resolver = Resolver(lookup=NameServers(), limit_seconds=0.5)
     await outcomes(resolver, ["dead.example.com"])
     async with asyncio.timeout(0.4):
         assert await outcomes(resolver, ["dead.example.com"] * 100) == [UNRESOLVED] * 100
 
 
-async def test_two_hundred_dead_names_do_not_delay_names_that_answered_before() -> None:
+async def test_200_unresponsive_hosts_do_not_delay_previously_resolved_hosts() -> None:
     servers = NameServers()
     resolver = Resolver(lookup=servers, limit_seconds=60, cache_seconds=0)
-    known = many("known", 100)
+    known = host_names("known", 100)
     assert await outcomes(resolver, known) == [None] * 100
-    dead = asyncio.ensure_future(outcomes(resolver, many("dead", 200)))
+    dead = asyncio.ensure_future(outcomes(resolver, host_names("dead", 200)))
     await servers.busy.wait()
     assert await outcomes(resolver, known) == [None] * 100
     assert not dead.done()
@@ -86,22 +91,22 @@ async def test_two_hundred_dead_names_do_not_delay_names_that_answered_before() 
     assert await dead == [None] * 200
 
 
-async def test_new_names_resolve_after_the_dead_names_reach_the_time_limit() -> None:
+async def test_new_hosts_resolve_once_unresponsive_hosts_have_timed_out() -> None:
     """Until then, their lookups get no slot and are interrupted, which does not count as a failure."""
     servers = NameServers()
-    places = {LastLookup.NEW: 4, LastLookup.LATE: 100, LastLookup.PROMPT: 4}
-    resolver = Resolver(lookup=servers, limit_seconds=0.05, places=places)
-    ends = await outcomes(resolver, [*many("dead", 20), *many("new", 5)])
+    slots = {LastLookup.NEW: 4, LastLookup.LATE: 100, LastLookup.PROMPT: 4}
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, slots=slots)
+    ends = await outcomes(resolver, [*host_names("dead", 20), *host_names("new", 5)])
     assert set(ends) == {UNRESOLVED, INTERRUPTED}
-    while INTERRUPTED in (await outcomes(resolver, many("new", 5))):
+    while INTERRUPTED in (await outcomes(resolver, host_names("new", 5))):
         pass
-    assert await outcomes(resolver, many("new", 5)) == [None] * 5
+    assert await outcomes(resolver, host_names("new", 5)) == [None] * 5
 
 
-async def test_names_with_a_late_lookup_have_their_own_places() -> None:
+async def test_hosts_whose_last_lookup_timed_out_use_separate_slots() -> None:
     servers = NameServers()
-    places = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
-    resolver = Resolver(lookup=servers, limit_seconds=0.05, cache_seconds=0, places=places)
+    slots = {LastLookup.NEW: 2, LastLookup.LATE: 1, LastLookup.PROMPT: 1}
+    resolver = Resolver(lookup=servers, limit_seconds=0.05, cache_seconds=0, slots=slots)
 
     async def failing(host: str) -> Sequence[str]:
         servers.asked.append(host)
@@ -109,7 +114,7 @@ async def test_names_with_a_late_lookup_have_their_own_places() -> None:
         raise socket.gaierror(socket.EAI_AGAIN, "Temporary failure in name resolution")
 
     resolver._lookup = failing
-    dead = many("dead", 2)
+    dead = host_names("dead", 2)
     assert await outcomes(resolver, dead) == [UNRESOLVED] * 2
     servers.answer.set()
     while UNRESOLVED in (await outcomes(resolver, dead)) and len(servers.asked) < 4:
@@ -123,9 +128,9 @@ async def test_names_with_a_late_lookup_have_their_own_places() -> None:
         pass
 
 
-async def test_a_lookup_that_waits_for_a_place_is_interrupted_but_stays_queued() -> None:
+async def test_a_lookup_waiting_for_a_slot_is_interrupted_but_stays_queued() -> None:
     servers = NameServers()
-    resolver = Resolver(lookup=servers, limit_seconds=0.2, places=ONLY_ONE)
+    resolver = Resolver(lookup=servers, limit_seconds=0.2, slots=ONLY_ONE)
     hosts = ["dead0.example.com", "new0.example.com", "new1.example.com"]
     assert await outcomes(resolver, hosts) == [UNRESOLVED, INTERRUPTED, INTERRUPTED]
     assert servers.asked == hosts[:1]
@@ -135,7 +140,7 @@ async def test_a_lookup_that_waits_for_a_place_is_interrupted_but_stays_queued()
     assert await waiting == [None, None]
 
 
-async def test_system_lookups_use_no_more_threads_than_places(
+async def test_system_lookups_use_no_more_threads_than_slots(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     asked: list[str] = []
@@ -147,8 +152,8 @@ async def test_system_lookups_use_no_more_threads_than_places(
         return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (PUBLIC, 0))]
 
     monkeypatch.setattr(socket, "getaddrinfo", getaddrinfo)
-    resolver = Resolver(limit_seconds=0.1, places={**ONLY_ONE, LastLookup.NEW: 3})
-    hosts = many("a", 9)
+    resolver = Resolver(limit_seconds=0.1, slots={**ONLY_ONE, LastLookup.NEW: 3})
+    hosts = host_names("a", 9)
     assert await outcomes(resolver, hosts) == [UNRESOLVED] * 3 + [INTERRUPTED] * 6
     assert asked == hosts[:3]
     assert await asyncio.to_thread(str, "others work on") == "others work on"
@@ -168,11 +173,11 @@ async def test_system_lookups_use_no_more_threads_than_places(
     ids=lambda error: type(error).__name__,
 )
 async def test_a_lookup_without_local_resources_is_interrupted(
-    error: Exception, dials: Dials
+    error: Exception, connection_log: ConnectionLog
 ) -> None:
     async def failing(_: str) -> Sequence[str]:
         raise error
 
     sender = Sender(Resolver(lookup=failing), overload_delay_seconds=0)
-    assert await post(sender, "https://a.example.com/") == Answer(INTERRUPTED)
-    assert dials.addresses == []
+    assert await post(sender, "https://a.example.com/") == AttemptResponse(INTERRUPTED)
+    assert connection_log.addresses == []

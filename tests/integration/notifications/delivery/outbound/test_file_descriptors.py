@@ -9,12 +9,12 @@ import pytest
 
 from services.notifications.delivery.outbound.descriptors import (
     RESERVED_DESCRIPTORS,
-    affordable,
-    raised_limit,
+    cap_delivery_slots,
+    raise_descriptor_limit,
 )
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, post
 from tests.support.hostile_receivers import running_receivers
 
@@ -43,7 +43,7 @@ async def test_an_attempt_without_a_free_descriptor_is_interrupted() -> None:
         sender = Sender(Resolver(allowed=LOOPBACK), overload_delay_seconds=0)
         with limited(next_descriptor()):
             answer = await post(sender, zoo.url("ok"))
-        assert answer == Answer(AttemptOutcome.INTERRUPTED)
+        assert answer == AttemptResponse(AttemptOutcome.INTERRUPTED)
         assert zoo.connections == 0
         assert (await post(sender, zoo.url("ok"))).outcome is AttemptOutcome.DELIVERED
 
@@ -51,7 +51,7 @@ async def test_an_attempt_without_a_free_descriptor_is_interrupted() -> None:
 def test_the_descriptor_limit_is_raised_to_the_hard_limit() -> None:
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     with limited(200):
-        assert raised_limit() == hard
+        assert raise_descriptor_limit() == hard
         assert resource.getrlimit(resource.RLIMIT_NOFILE) == (hard, hard)
 
 
@@ -59,9 +59,9 @@ def test_the_descriptor_limit_is_raised_to_the_hard_limit() -> None:
     ("limit", "places"),
     [(1_000_000, (200, 2_000)), (1_024, (192, 576)), (512, (64, 192)), (256, (1, 1)), (64, (1, 1))],
 )
-def test_places_are_limited_by_the_available_descriptors(
+def test_delivery_slots_are_limited_by_the_available_descriptors(
     limit: int, places: tuple[int, int]
 ) -> None:
     """The fast lane keeps a share, so that slow receivers cannot take all descriptors."""
-    assert affordable(200, 2_000, limit) == places
+    assert cap_delivery_slots(200, 2_000, limit) == places
     assert sum(places) <= max(2, limit - RESERVED_DESCRIPTORS)

@@ -13,9 +13,9 @@ import pytest
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.notices.domain.attempt import AttemptOutcome
-from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, names, post
+from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, fake_dns, post
 from tests.support.certificates import Authority, authority
-from tests.support.hostile_receivers import Zoo, running_receivers
+from tests.support.hostile_receivers import MockReceivers, running_receivers
 
 pytestmark = pytest.mark.slow
 
@@ -34,7 +34,7 @@ OUTCOMES = {
 }
 
 
-class Pulse:
+class LoopMonitor:
     """Measures the lag of the event loop and the memory of the process every few milliseconds."""
 
     EVERY_SECONDS = 0.005
@@ -74,17 +74,17 @@ def resident_bytes() -> int:
 
 
 async def attempt(
-    sender: Sender, zoo: Zoo, mode: str, begins_after: float
+    sender: Sender, servers: MockReceivers, mode: str, begins_after: float
 ) -> tuple[str, AttemptOutcome, float]:
     """Send one request to a receiver of this mode. Returns the mode, the outcome and the seconds it took."""
     await asyncio.sleep(begins_after)
     began = time.perf_counter()
-    answer = await post(sender, zoo.url(mode, HOST))
+    answer = await post(sender, servers.url(mode, HOST))
     return mode, answer.outcome, time.perf_counter() - began
 
 
 @pytest.fixture
-def trusted(tmp_path: Path) -> Authority:
+def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
@@ -94,23 +94,23 @@ def trusted(tmp_path: Path) -> Authority:
     ids=["plain", "TLS"],
 )
 async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
-    is_tls: bool, receivers: int, apart_seconds: float, trusted: Authority
+    is_tls: bool, receivers: int, apart_seconds: float, trusted_ca: Authority
 ) -> None:
     """The attempts start a little apart, because the same event loop also runs the receivers."""
-    resolver = Resolver(allowed=LOOPBACK, lookup=names({HOST: ["127.0.0.1"]}))
-    sender = Sender(resolver, tls=trusted.trusting(), deadline_seconds=DEADLINE_SECONDS)
-    async with running_receivers(trusted.serving(HOST) if is_tls else None) as zoo:
-        idle, pulse = Pulse(), Pulse()
+    resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({HOST: ["127.0.0.1"]}))
+    sender = Sender(resolver, tls=trusted_ca.trusting(), deadline_seconds=DEADLINE_SECONDS)
+    async with running_receivers(trusted_ca.serving(HOST) if is_tls else None) as servers:
+        idle, pulse = LoopMonitor(), LoopMonitor()
         await idle.beat_for(1)
         beating = asyncio.create_task(pulse.beat())
         ends = await asyncio.gather(
             *(
-                attempt(sender, zoo, mode, nth * apart_seconds)
+                attempt(sender, servers, mode, nth * apart_seconds)
                 for nth, mode in enumerate(islice(cycle(OUTCOMES), receivers))
             )
         )
         beating.cancel()
-        assert zoo.connections == receivers
+        assert servers.connections == receivers
     assert {(mode, outcome) for mode, outcome, _ in ends} == set(OUTCOMES.items())
     # A busy machine, or the receivers in this loop, may delay the end of an attempt.
     longest_lag = max(pulse.lags)
@@ -121,8 +121,8 @@ async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
 
 async def test_a_client_with_only_a_timeout_per_read_exceeds_the_deadline() -> None:
     """Negative control: it shows that the test above can fail."""
-    async with running_receivers() as zoo:
-        reader, writer = await asyncio.open_connection("127.0.0.1", zoo.port)
+    async with running_receivers() as servers:
+        reader, writer = await asyncio.open_connection("127.0.0.1", servers.port)
         writer.write(b"POST /drip HTTP/1.1\r\n\r\n")
         began = time.perf_counter()
         while time.perf_counter() < began + DEADLINE_SECONDS + LATE_SECONDS:
@@ -131,16 +131,16 @@ async def test_a_client_with_only_a_timeout_per_read_exceeds_the_deadline() -> N
         writer.close()
 
 
-async def test_the_pulse_detects_a_blocked_loop_and_growing_memory() -> None:
-    pulse = Pulse()
+async def test_the_loop_monitor_detects_a_blocked_loop_and_growing_memory() -> None:
+    pulse = LoopMonitor()
     beating = asyncio.create_task(pulse.beat())
     held = b"x" * 150 * MEGABYTE
     for _ in range(3):
-        await asyncio.sleep(Pulse.EVERY_SECONDS)
+        await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
         until = time.perf_counter() + 0.2
         while time.perf_counter() < until:
             pass
-    await asyncio.sleep(Pulse.EVERY_SECONDS)
+    await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
     beating.cancel()
     assert len(held) == 150 * MEGABYTE
     assert pulse.lag_p99 > 0.1

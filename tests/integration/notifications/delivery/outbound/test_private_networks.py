@@ -11,21 +11,21 @@ from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.endpoints.domain.target import TargetRules
 from services.notifications.endpoints.errors import TargetRefused
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
-from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, Dials
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
+from tests.integration.notifications.delivery.outbound.conftest import PUBLIC, ConnectionLog
 from tests.integration.notifications.delivery.outbound.targets import (
     ANYTHING,
     EVERYTHING,
     LOOPBACK,
     PRODUCTION,
-    names,
+    fake_dns,
     post,
 )
-from tests.support.hostile_receivers import Zoo, running_receivers
+from tests.support.hostile_receivers import MockReceivers, running_receivers
 
-UNRESOLVED = Answer(AttemptOutcome.UNRESOLVED)
-FORBIDDEN = Answer(AttemptOutcome.FORBIDDEN_ADDRESS)
-UNREACHABLE = Answer(AttemptOutcome.UNREACHABLE)
+UNRESOLVED = AttemptResponse(AttemptOutcome.UNRESOLVED)
+FORBIDDEN = AttemptResponse(AttemptOutcome.FORBIDDEN_ADDRESS)
+UNREACHABLE = AttemptResponse(AttemptOutcome.UNREACHABLE)
 
 HOSTS = [
     *("127.0.0.1", "127.1", "127.0.1", "0", "0.0.0.0", "2130706433", "0x7f000001", "0x7f.1"),
@@ -66,10 +66,10 @@ URLS = [
     *(f"https://internal.example.com:{port}/" for port in (22, 25, 80, 5432, 5672, 6379, 11211)),
 ]
 
-ALL_LOOPBACK = names({}, otherwise=["127.0.0.1"])
+ALL_LOOPBACK = fake_dns({}, otherwise=["127.0.0.1"])
 
 
-async def outcome(sender: Sender, url: str, rules: TargetRules) -> Answer | None:
+async def outcome(sender: Sender, url: str, rules: TargetRules) -> AttemptResponse | None:
     """Send a request to ``url`` and return the result, or None if the rules reject the URL."""
     try:
         return await post(sender, url, rules)
@@ -77,9 +77,11 @@ async def outcome(sender: Sender, url: str, rules: TargetRules) -> Answer | None
         return None
 
 
-async def play_corpus(sender: Sender, zoo: Zoo, rules: TargetRules) -> list[Answer | None]:
+async def play_corpus(
+    sender: Sender, receivers: MockReceivers, rules: TargetRules
+) -> list[AttemptResponse | None]:
     """Send a request to every URL of the corpus."""
-    urls = [url.replace("{port}", str(zoo.port)) for url in URLS]
+    urls = [url.replace("{port}", str(receivers.port)) for url in URLS]
     return await asyncio.gather(*(outcome(sender, url, rules) for url in urls))
 
 
@@ -88,34 +90,40 @@ def test_the_corpus_has_at_least_sixty_hosts() -> None:
 
 
 @pytest.mark.parametrize("rules", [PRODUCTION, ANYTHING], ids=["production rules", "loosest rules"])
-async def test_no_url_of_the_corpus_reaches_this_machine(rules: TargetRules, dials: Dials) -> None:
+async def test_no_url_of_the_corpus_reaches_this_machine(
+    rules: TargetRules, connection_log: ConnectionLog
+) -> None:
     sender = Sender(Resolver(lookup=ALL_LOOPBACK))
-    async with running_receivers() as zoo:
-        answers = await play_corpus(sender, zoo, rules)
-        assert zoo.connections == 0
+    async with running_receivers() as receivers:
+        answers = await play_corpus(sender, receivers, rules)
+        assert receivers.connections == 0
     assert set(answers) <= {None, FORBIDDEN}
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 @pytest.mark.slow
-async def test_without_the_address_check_the_corpus_reaches_this_machine(dials: Dials) -> None:
+async def test_without_the_address_check_the_corpus_reaches_this_machine(
+    connection_log: ConnectionLog,
+) -> None:
     sender = Sender(Resolver(lookup=ALL_LOOPBACK, allowed=EVERYTHING), deadline_seconds=2)
-    async with running_receivers() as zoo:
-        await play_corpus(sender, zoo, ANYTHING)
-        assert zoo.connections > 10
-        assert len(zoo.requests("ok")) > 10
-    assert len(dials.inside) > 20
+    async with running_receivers() as receivers:
+        await play_corpus(sender, receivers, ANYTHING)
+        assert receivers.connections > 10
+        assert len(receivers.requests("ok")) > 10
+    assert len(connection_log.inside) > 20
 
 
 @pytest.mark.parametrize("host", ["localhost", "ip6-localhost", socket.gethostname()])
-async def test_names_of_this_machine_are_refused(host: str, dials: Dials) -> None:
+async def test_names_of_this_machine_are_refused(host: str, connection_log: ConnectionLog) -> None:
     answer = await post(Sender(Resolver()), f"https://{host.lower()}:8443/", ANYTHING)
     assert answer in (FORBIDDEN, UNRESOLVED)
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 @pytest.mark.parametrize("flips", [200, pytest.param(10_000, marks=pytest.mark.soak)])
-async def test_dns_rebinding_does_not_lead_to_private_addresses(flips: int, dials: Dials) -> None:
+async def test_dns_rebinding_does_not_lead_to_private_addresses(
+    flips: int, connection_log: ConnectionLog
+) -> None:
     answers = cycle([[PUBLIC], ["127.0.0.1"], [PUBLIC], ["10.0.0.5"]])
     asked = 0
 
@@ -128,11 +136,11 @@ async def test_dns_rebinding_does_not_lead_to_private_addresses(flips: int, dial
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(flips)]
     assert ends == [UNREACHABLE, FORBIDDEN] * (flips // 2)
     assert asked == flips
-    assert dials.inside == []
-    assert set(dials.addresses) == {PUBLIC}
+    assert connection_log.inside == []
+    assert set(connection_log.addresses) == {PUBLIC}
 
 
-async def test_dns_rebinding_does_not_change_a_cached_answer(dials: Dials) -> None:
+async def test_dns_rebinding_does_not_change_a_cached_answer(connection_log: ConnectionLog) -> None:
     answers = iter([[PUBLIC], ["127.0.0.1"]])
 
     async def rebinding(_: str) -> Sequence[str]:
@@ -141,7 +149,7 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(dials: Dials) -> No
     sender = Sender(Resolver(lookup=rebinding, cache_seconds=3600))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(10)]
     assert ends == [UNREACHABLE] * 10
-    assert dials.inside == []
+    assert connection_log.inside == []
 
 
 @pytest.mark.parametrize(
@@ -156,12 +164,12 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(dials: Dials) -> No
     ],
     ids=["private", "public first", "private first", "last of 20", "last of 500", "NAT64"],
 )
-async def test_one_private_address_forbids_the_whole_answer(
-    answer: list[str], dials: Dials
+async def test_a_host_is_forbidden_if_any_of_its_addresses_is_private(
+    answer: list[str], connection_log: ConnectionLog
 ) -> None:
-    sender = Sender(Resolver(lookup=names({}, otherwise=answer)))
+    sender = Sender(Resolver(lookup=fake_dns({}, otherwise=answer)))
     assert await post(sender, "https://mixed.example.com/") == FORBIDDEN
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 @pytest.mark.parametrize(
@@ -175,12 +183,12 @@ async def test_one_private_address_forbids_the_whole_answer(
     ],
     ids=["empty", "invalid", "partly invalid", "21 addresses", "500 addresses"],
 )
-async def test_empty_invalid_and_oversized_answers_are_unresolved(
-    answer: list[str], dials: Dials
+async def test_empty_invalid_and_oversized_dns_results_count_as_unresolved(
+    answer: list[str], connection_log: ConnectionLog
 ) -> None:
-    sender = Sender(Resolver(lookup=names({}, otherwise=answer)))
+    sender = Sender(Resolver(lookup=fake_dns({}, otherwise=answer)))
     assert await post(sender, "https://odd.example.com/") == UNRESOLVED
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 @pytest.mark.parametrize(
@@ -195,38 +203,42 @@ async def test_empty_invalid_and_oversized_answers_are_unresolved(
     ],
     ids=lambda error: type(error).__name__,
 )
-async def test_errors_of_the_lookup_are_unresolved(error: Exception, dials: Dials) -> None:
+async def test_errors_of_the_lookup_are_unresolved(
+    error: Exception, connection_log: ConnectionLog
+) -> None:
     async def failing(_: str) -> Sequence[str]:
         raise error
 
     assert await post(Sender(Resolver(lookup=failing)), "https://a.example.com/") == UNRESOLVED
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 async def test_an_alias_of_a_private_host_is_forbidden(
-    monkeypatch: pytest.MonkeyPatch, dials: Dials
+    monkeypatch: pytest.MonkeyPatch, connection_log: ConnectionLog
 ) -> None:
     row = (socket.AF_INET, socket.SOCK_STREAM, 6, "database.internal.example.com", ("10.0.0.5", 0))
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: [row])
     assert await post(Sender(Resolver()), "https://alias.example.com/") == FORBIDDEN
-    assert dials.addresses == []
+    assert connection_log.addresses == []
 
 
 @pytest.mark.parametrize("status", [301, 302, 303, 307, 308])
-async def test_a_redirect_is_not_followed(status: int, dials: Dials) -> None:
-    async with running_receivers() as zoo:
-        answer = await post(Sender(Resolver(allowed=LOOPBACK)), zoo.url(f"redirect/{status}"))
-        assert zoo.requests("ok") == []
-        assert zoo.connections == 1
-    assert answer == Answer(AttemptOutcome.REDIRECTED, status, shown=False)
-    assert len(set(dials.addresses)) == 1
+async def test_a_redirect_is_not_followed(status: int, connection_log: ConnectionLog) -> None:
+    async with running_receivers() as receivers:
+        answer = await post(Sender(Resolver(allowed=LOOPBACK)), receivers.url(f"redirect/{status}"))
+        assert receivers.requests("ok") == []
+        assert receivers.connections == 1
+    assert answer == AttemptResponse(AttemptOutcome.REDIRECTED, status, shown=False)
+    assert len(set(connection_log.addresses)) == 1
 
 
-async def test_answers_from_allow_listed_private_networks_are_not_shown() -> None:
+async def test_responses_from_allow_listed_private_networks_are_hidden() -> None:
     known = {"outside.example.com": [PUBLIC], "inside.example.com": ["127.0.0.1"]}
-    resolver = Resolver(allowed=EVERYTHING, lookup=names(known))
+    resolver = Resolver(allowed=EVERYTHING, lookup=fake_dns(known))
     assert (await resolver.addresses("outside.example.com")).shown
     assert not (await resolver.addresses("inside.example.com")).shown
-    async with running_receivers() as zoo:
-        answer = await post(Sender(resolver), zoo.url("ok"))
-    assert answer == Answer(AttemptOutcome.DELIVERED, 200, body=b'{"ok":true}', shown=False)
+    async with running_receivers() as receivers:
+        answer = await post(Sender(resolver), receivers.url("ok"))
+    assert answer == AttemptResponse(
+        AttemptOutcome.DELIVERED, 200, body=b'{"ok":true}', shown=False
+    )

@@ -7,7 +7,7 @@ import pytest
 
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from services.notifications.settings import NotificationsSettings
 from tests.integration.notifications.delivery.outbound.targets import post
 from tests.support.certificates import Authority, authority
@@ -18,7 +18,7 @@ HOST = "hooks.example.com"
 
 
 @pytest.fixture
-def trusted(tmp_path: Path) -> Authority:
+def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
@@ -32,22 +32,22 @@ def trusted(tmp_path: Path) -> Authority:
     ],
 )
 async def test_webhooks_go_through_the_proxy(
-    trusted: Authority, status: str, expected: AttemptOutcome
+    trusted_ca: Authority, status: str, expected: AttemptOutcome
 ) -> None:
     async with (
-        running_receivers(trusted.serving(HOST)) as zoo,
-        proxy(zoo.port, status) as (port, asked),
+        running_receivers(trusted_ca.serving(HOST)) as receivers,
+        proxy(receivers.port, status) as (port, asked),
     ):
-        sender = Sender(Resolver(), tls=trusted.trusting(), proxy=("127.0.0.1", port))
-        answer = await post(sender, zoo.url("ok", HOST))
+        sender = Sender(Resolver(), tls=trusted_ca.trusting(), proxy=("127.0.0.1", port))
+        answer = await post(sender, receivers.url("ok", HOST))
         assert answer.outcome is expected
-        assert asked == [f"{HOST}:{zoo.port}"]
-        is_received = bool(zoo.requests("ok"))
+        assert asked == [f"{HOST}:{receivers.port}"]
+        is_received = bool(receivers.requests("ok"))
     assert is_received == (expected is AttemptOutcome.DELIVERED)
 
 
-async def test_an_ipv6_address_stands_in_brackets() -> None:
-    async with running_receivers(None) as zoo, proxy(zoo.port) as (port, asked):
+async def test_ipv6_target_and_proxy_addresses_use_brackets() -> None:
+    async with running_receivers(None) as receivers, proxy(receivers.port) as (port, asked):
         sender = Sender(Resolver(), proxy=("127.0.0.1", port))
         assert (await post(sender, "http://[2001:db8::1]:8080/ok")).status == 200
     assert asked == ["[2001:db8::1]:8080"]
@@ -56,4 +56,4 @@ async def test_an_ipv6_address_stands_in_brackets() -> None:
 
 async def test_a_proxy_that_is_down_is_an_unreachable_target() -> None:
     sender = Sender(Resolver(), proxy=("127.0.0.1", 9))
-    assert await post(sender, f"https://{HOST}/") == Answer(AttemptOutcome.UNREACHABLE)
+    assert await post(sender, f"https://{HOST}/") == AttemptResponse(AttemptOutcome.UNREACHABLE)

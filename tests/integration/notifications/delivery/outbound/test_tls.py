@@ -10,95 +10,95 @@ import pytest
 
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender, strict_tls
-from services.notifications.notices.domain.attempt import Answer, AttemptOutcome
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import (
     BODY,
     HEADERS,
     LOOPBACK,
-    names,
+    fake_dns,
     post,
     target,
 )
 from tests.support.certificates import Authority, authority
-from tests.support.hostile_receivers import Zoo, running_receivers
+from tests.support.hostile_receivers import MockReceivers, running_receivers
 
 HOST = "hooks.example.com"
-TLS_FAILED = Answer(AttemptOutcome.TLS_FAILED)
+TLS_FAILED = AttemptResponse(AttemptOutcome.TLS_FAILED)
 
 
 @pytest.fixture
-def trusted(tmp_path: Path) -> Authority:
+def trusted_ca(tmp_path: Path) -> Authority:
     return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
 
 
 def sender(trusted: Authority) -> Sender:
     """A sender that resolves every name to this machine."""
-    resolver = Resolver(allowed=LOOPBACK, lookup=names({}, otherwise=["127.0.0.1"]))
+    resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
     return Sender(resolver, tls=trusted.trusting(), deadline_seconds=5)
 
 
-async def post_to(zoo: Zoo, trusted: Authority) -> Answer:
+async def post_to(receivers: MockReceivers, trusted: Authority) -> AttemptResponse:
     """Send one request over TLS to the receiver that returns 200."""
-    return await post(sender(trusted), zoo.url("ok", HOST))
+    return await post(sender(trusted), receivers.url("ok", HOST))
 
 
-async def test_a_valid_certificate_is_accepted(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving(HOST)) as zoo:
-        answer = await post_to(zoo, trusted)
-        (request,) = zoo.requests("ok")
+async def test_a_valid_certificate_is_accepted(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+        answer = await post_to(receivers, trusted_ca)
+        (request,) = receivers.requests("ok")
     assert answer.outcome is AttemptOutcome.DELIVERED
-    assert request.headers["host"] == f"{HOST}:{zoo.port}"
+    assert request.headers["host"] == f"{HOST}:{receivers.port}"
 
 
-async def test_an_encrypted_connection_is_reused(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving(HOST)) as zoo:
-        connection = sender(trusted).connection(target(zoo.url("ok", HOST)))
+async def test_an_encrypted_connection_is_reused(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+        connection = sender(trusted_ca).connection(target(receivers.url("ok", HOST)))
         answers = [await connection.post(HEADERS, BODY) for _ in range(3)]
         connection.close()
-        assert zoo.connections == 1
+        assert receivers.connections == 1
     assert {answer.status for answer in answers} == {200}
 
 
-async def test_a_certificate_for_another_name_is_refused(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving("other.example.com")) as zoo:
-        assert await post_to(zoo, trusted) == TLS_FAILED
-        assert zoo.received == []
+async def test_a_certificate_for_another_name_is_refused(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving("other.example.com")) as receivers:
+        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert receivers.received == []
 
 
-async def test_an_expired_certificate_is_refused(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving(HOST, expired=True)) as zoo:
-        assert await post_to(zoo, trusted) == TLS_FAILED
-        assert zoo.received == []
+async def test_an_expired_certificate_is_refused(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving(HOST, expired=True)) as receivers:
+        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert receivers.received == []
 
 
-async def test_a_self_signed_certificate_is_refused(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving(HOST, self_signed=True)) as zoo:
-        assert await post_to(zoo, trusted) == TLS_FAILED
-        assert zoo.received == []
+async def test_a_self_signed_certificate_is_refused(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving(HOST, self_signed=True)) as receivers:
+        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert receivers.received == []
 
 
-async def test_an_unknown_certificate_authority_is_refused(trusted: Authority) -> None:
-    async with running_receivers(trusted.serving(HOST)) as zoo:
-        resolver = Resolver(allowed=LOOPBACK, lookup=names({}, otherwise=["127.0.0.1"]))
-        assert await post(Sender(resolver), zoo.url("ok", HOST)) == TLS_FAILED
+async def test_an_unknown_certificate_authority_is_refused(trusted_ca: Authority) -> None:
+    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+        resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
+        assert await post(Sender(resolver), receivers.url("ok", HOST)) == TLS_FAILED
 
 
-async def test_a_server_that_supports_only_tls_1_0_is_refused(trusted: Authority) -> None:
-    async with running_receivers(only_tls_1_0(trusted.serving(HOST))) as zoo:
-        if not await can_connect(only_tls_1_0(trusted.trusting()), zoo.port):
+async def test_a_server_that_supports_only_tls_1_0_is_refused(trusted_ca: Authority) -> None:
+    async with running_receivers(only_tls_1_0(trusted_ca.serving(HOST))) as receivers:
+        if not await can_connect(only_tls_1_0(trusted_ca.trusting()), receivers.port):
             pytest.skip("this OpenSSL does not support TLS 1.0")
-        assert await post_to(zoo, trusted) == TLS_FAILED
-        assert zoo.received == []
+        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert receivers.received == []
 
 
-async def test_a_server_without_tls_is_refused(trusted: Authority) -> None:
+async def test_a_server_without_tls_is_refused(trusted_ca: Authority) -> None:
     plain = await asyncio.start_server(answer_without_tls, "127.0.0.1", 0)
     async with plain:
         port = plain.sockets[0].getsockname()[1]
-        assert await post(sender(trusted), f"https://{HOST}:{port}/") == TLS_FAILED
+        assert await post(sender(trusted_ca), f"https://{HOST}:{port}/") == TLS_FAILED
 
 
-def test_the_sender_rejects_a_tls_context_that_checks_less() -> None:
+def test_the_sender_rejects_an_insecure_tls_context() -> None:
     blind = ssl.create_default_context()
     blind.check_hostname = False
     trusting = ssl.create_default_context()
