@@ -89,14 +89,14 @@ class TestClock:
         """Wait until every service has published and handled all events."""
         try:
             async with asyncio.timeout(SETTLE_SECONDS):
-                while await self._unsettled():  # noqa: ASYNC110 - polls databases
+                while await self._count_unprocessed():  # noqa: ASYNC110 - polls databases
                     await asyncio.sleep(POLL_SECONDS)
         except TimeoutError:
             raise ClockError(
                 f"events are still unhandled after {SETTLE_SECONDS} s: see the lists below /operations"
             ) from None
 
-    async def _unsettled(self) -> int:
+    async def _count_unprocessed(self) -> int:
         total = 0
         for part in self._timed:
             async with part.database.engine.connect() as db:

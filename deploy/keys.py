@@ -51,7 +51,7 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
             yield Key(
                 WEBHOOK_KEYS,
                 bool(settings.webhook_keys),
-                settings.keyring.seal(b"", _ROW).hex(),
+                settings.keyring.encrypt(b"", _ROW).hex(),
                 partial(_can_decrypt, settings),
             )
             if settings.log_seeds:  # the log can be continued with a different key
@@ -79,7 +79,7 @@ def mismatched_key_settings(checks: Mapping[str, str], services: Sequence[Servic
 
 
 def _can_decrypt(settings: NotificationsSettings, check: str) -> bool:
-    return settings.keyring.open(bytes.fromhex(check), _ROW) is not None
+    return settings.keyring.decrypt(bytes.fromhex(check), _ROW) is not None
 
 
 async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int, int]:
@@ -87,8 +87,10 @@ async def webhook_secrets_without_key(db: Reader, keyring: Keyring) -> tuple[int
     rows = await db.rows(_SECRETS)
     former = keyring.former
     return (
-        sum(keyring.open(row.sealed, row.endpoint_id) is None for row in rows),
-        sum(former.open(row.sealed, row.endpoint_id) is not None for row in rows) if former else 0,
+        sum(keyring.decrypt(row.sealed, row.endpoint_id) is None for row in rows),
+        sum(former.decrypt(row.sealed, row.endpoint_id) is not None for row in rows)
+        if former
+        else 0,
     )
 
 
@@ -97,7 +99,7 @@ def require_matching_webhook_keys(connection: sa.Connection, service: Service) -
     settings = service.settings
     if isinstance(settings, NotificationsSettings) and settings.webhook_keys:
         rows = connection.execute(_SECRETS).all()
-        if rows and not any(settings.keyring.open(row.sealed, row.endpoint_id) for row in rows):
+        if rows and not any(settings.keyring.decrypt(row.sealed, row.endpoint_id) for row in rows):
             raise ValueError(
                 f"{WEBHOOK_KEYS} cannot decrypt any stored webhook secret. Use the value from before the backup."
                 " If it is lost, add --other-keys; members will then need new secrets for their webhooks."

@@ -94,11 +94,11 @@ class Verdict:
     sealed: bool = False
 
     @property
-    def holds(self) -> bool:
+    def is_valid(self) -> bool:
         """Whether the ballot record passed all checks."""
         return not self.errors
 
-    def blame(self, error: str) -> None:
+    def add_error(self, error: str) -> None:
         """Record a verification error. Errors beyond ``MAX_ERRORS_SHOWN`` are dropped."""
         if len(self.errors) < MAX_ERRORS_SHOWN:
             self.errors.append(error)
@@ -106,7 +106,7 @@ class Verdict:
     def check(self, condition: bool, error: str) -> None:
         """Record ``error`` unless ``condition`` is true."""
         if not condition:
-            self.blame(error)
+            self.add_error(error)
 
 
 def read(content: bytes) -> Record:
@@ -166,18 +166,18 @@ def verify(record: Record, *, receipts: Iterable[Facts] = (), seal: str | None =
     try:
         _verify(record, receipts, seal, verdict)
     except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError) as error:
-        verdict.blame(f"malformed: {type(error).__name__} {error}")
+        verdict.add_error(f"malformed: {type(error).__name__} {error}")
     return verdict
 
 
 def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict: Verdict) -> None:
     facts = record.facts
     if facts["format"] != FORMAT:
-        verdict.blame("unknown record format")
+        verdict.add_error("unknown record format")
         return
     for error in _shape_errors(facts, _RECORD):
-        verdict.blame(error)
-    if not verdict.holds:
+        verdict.add_error(error)
+    if not verdict.is_valid:
         return
     opening, closing = facts["opening"], facts["closing"]
     verdict.proposal, verdict.outcome = opening["proposal"], closing["outcome"]
@@ -246,7 +246,7 @@ def _check_votes(record: Record, begin: bytes, verdict: Verdict) -> tuple[bytes,
     with ProcessPoolExecutor() if len(chunks) > 1 else nullcontext() as pool:
         for errors, units, choices in (pool.map if pool else map)(check, chunks):
             for error in errors:
-                verdict.blame(error)
+                verdict.add_error(error)
             last.update(zip(units.split(), choices.split(), strict=True))
     verdict.votes = end.place - 1
     return bytes.fromhex(end.head), last
@@ -315,10 +315,10 @@ def _check_roll(record: Record, last: dict[str, str], verdict: Verdict) -> None:
     are_others = len(last) > len(units) - choices.count(None)
     if are_others or choices != list(map(last.get, units)):
         for unit in last.keys() - set(units):
-            verdict.blame(f"{unit}: voted, but is not on the roll")
+            verdict.add_error(f"{unit}: voted, but is not on the roll")
         for unit, choice in zip(units, choices, strict=True):
             if choice != last.get(unit):
-                verdict.blame(f"{unit}: the roll call says {choice!r}")
+                verdict.add_error(f"{unit}: the roll call says {choice!r}")
     verdict.units = len(units)
 
 
@@ -363,7 +363,7 @@ def _check_receipts(
     for number, receipt in enumerate(receipts, 1):
         verdict.receipts += 1
         if any(type(receipt.get(name)) is not str for name in _RECEIPT):
-            verdict.blame(f"receipt {number} is malformed")
+            verdict.add_error(f"receipt {number} is malformed")
             continue
         place = record.votes.find(f'"leaf":"{receipt["leaf"]}"'.encode(errors="replace"))
         begin = record.votes.rfind(b"{", 0, place)
@@ -391,7 +391,7 @@ def _instant(text: str) -> datetime:
 
 def report(verdict: Verdict) -> Iterator[str]:
     """Yield the lines of a human-readable report of the verdict."""
-    if not verdict.holds:
+    if not verdict.is_valid:
         yield f"The record of {verdict.proposal} is NOT VALID:"
         yield from (f"  - {error}" for error in verdict.errors)
         return
@@ -415,7 +415,7 @@ def run(
         verdict = verify(read(record), receipts=[parse(r) for r in receipts], seal=seal)
     except Unreadable as error:
         return False, [str(error)]
-    return verdict.holds, list(report(verdict))
+    return verdict.is_valid, list(report(verdict))
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -54,7 +54,7 @@ class MailPool:
         """Send an e-mail to one recipient and return the server's reply. Raise ``SMTPException`` or ``OSError`` on
         failure.
         """
-        async with self._place(is_urgent=is_urgent):
+        async with self._acquire_slot(is_urgent=is_urgent):
             for pause in BUSY_RETRY_DELAYS:
                 try:
                     return await self._send(sender, recipient, email)
@@ -69,7 +69,7 @@ class MailPool:
 
         Raise ``SMTPException`` or ``OSError`` otherwise.
         """
-        async with self._place(is_urgent=False):
+        async with self._acquire_slot(is_urgent=False):
             self.close()
             async with self._new_connection() as connection:
                 await connection.mail(sender)
@@ -80,7 +80,7 @@ class MailPool:
             self._discard(connection)
 
     @asynccontextmanager
-    async def _place(self, *, is_urgent: bool) -> AsyncIterator[None]:
+    async def _acquire_slot(self, *, is_urgent: bool) -> AsyncIterator[None]:
         held = []
         try:
             try:

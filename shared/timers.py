@@ -94,7 +94,7 @@ async def run_timer(timer: Timer, database: Database) -> None:
             continue
         await asyncio.sleep(timer.every_seconds * random.uniform(0.8, 1.2))
         if timer.next_due is not None:
-            await alarm.rest(partial(seconds_until_due, timer.next_due, database))
+            await alarm.sleep(partial(seconds_until_due, timer.next_due, database))
 
 
 async def seconds_until_due(next_due: NextDue, database: Database) -> float:

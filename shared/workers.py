@@ -50,16 +50,16 @@ class FailureTracker:
         self._first = self._last = float("-inf")
 
     @property
-    def are_lasting(self) -> bool:
+    def is_persistent(self) -> bool:
         """Whether the task has been failing repeatedly for at least a minute, without a failure-free minute since."""
-        return not self._are_over() and self._last - self._first >= FAILING_AFTER_SECONDS
+        return not self._has_recovered() and self._last - self._first >= FAILING_AFTER_SECONDS
 
     def add(self, error: Exception) -> float:
         """Log and count a failure, and return the number of seconds to wait before retrying.
 
         The delay equals the time for which the task has been failing, limited to 1 to 15 seconds, with 20% jitter.
         """
-        if self._are_over():
+        if self._has_recovered():
             self._first = self._clock()
         self._last = self._clock()
         pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), MAX_PAUSE_SECONDS)
@@ -70,7 +70,7 @@ class FailureTracker:
         self._count(self.part, 1)
         return pause
 
-    def _are_over(self) -> bool:
+    def _has_recovered(self) -> bool:
         return self._clock() - self._last > MAX_PAUSE_SECONDS + FAILING_AFTER_SECONDS
 
 
@@ -102,7 +102,7 @@ class Supervisor:
     @property
     def failing(self) -> list[str]:
         """The names of the background tasks that have been failing for at least a minute."""
-        return [failures.part for failures in self._parts if failures.are_lasting]
+        return [failures.part for failures in self._parts if failures.is_persistent]
 
     def start(self, name: str, run: Run) -> None:
         """Start a background task, and restart it whenever it ends."""

@@ -29,7 +29,7 @@ def _release_databases(request: pytest.FixtureRequest) -> Iterator[None]:
         yield
         return
     postgres: TestPostgres = request.getfixturevalue("postgres")
-    with postgres.giving_back():
+    with postgres.temporary_databases():
         yield
 
 

@@ -51,7 +51,7 @@ class AmendmentScenario:
         await self.adopt_another_majority()
         await self.fail_by_one_vote()
 
-    def _tell(self, line: str) -> None:
+    def _print_step(self, line: str) -> None:
         self._console.print(f"[green]✓[/] {line}")
 
     async def import_the_convention(self) -> None:
@@ -60,7 +60,7 @@ class AmendmentScenario:
         if self._text is not None:
             body["text"] = self._text.decode()
         imported = await self._secretary.post("/v1/convention/imports", body, expect=201)
-        self._tell(
+        self._print_step(
             f"Imported the convention's text: {imported['chapters']} chapters, {imported['articles']} "
             f"articles; without English translation: {', '.join(imported['not_translated']) or 'none'}"
         )
@@ -84,14 +84,16 @@ class AmendmentScenario:
         )
         decided = await self._ballot(proposal, short_by=0)
         tally = decided["tally"]
-        self._tell(
+        self._print_step(
             f"The members adopted the amendment: {tally['consenting']} of {tally['units']} voted in "
             f"favour, exactly the two thirds that Art. 27 requires"
         )
         await self._recount(decided)
         promulgated = await self._secretary.post(f"/v1/proposals/{proposal['id']}/promulgation", {})
         version = promulgated["convention_version"]
-        self._tell(f"Version {version} of the convention was promulgated. The changes in Art. 27:")
+        self._print_step(
+            f"Version {version} of the convention was promulgated. The changes in Art. 27:"
+        )
         for language in ("zh", "en"):
             await self._print_redline(version, language)
 
@@ -115,7 +117,7 @@ class AmendmentScenario:
         tally = decided["tally"]
         if decided["status"] != "rejected" or tally["needed"] - tally["consenting"] != 1:
             raise UnexpectedResponse(f"a ballot that was one vote short ended with {decided}")
-        self._tell(
+        self._print_step(
             f"A second amendment failed by one vote: {tally['consenting']} of {tally['units']} voted in "
             f"favour, and the new rule requires {tally['needed']}"
         )
@@ -137,7 +139,7 @@ class AmendmentScenario:
             proposal = await next(units).put(f"{path}/supports")
         if proposal["status"] != "notice":
             raise UnexpectedResponse("no ballot was called for a proposal with enough support")
-        self._tell(
+        self._print_step(
             f"Members proposed to amend Art. 27. The required tenth of them supports it "
             f"({proposal['supporters']} of {needed['of']}), so a ballot was called"
         )
@@ -167,7 +169,7 @@ class AmendmentScenario:
         is_valid, lines = verify.run(content, seal=decided["seal"])
         if not is_valid:
             raise UnexpectedResponse("\n".join(lines))
-        self._tell(
+        self._print_step(
             f"An independent program recounted the ballot from its public record. {lines[-1]}"
         )
 

@@ -66,11 +66,11 @@ class Association:
         """Return an API client for the mediator with the given number."""
         return self.as_(f"mediator-{number}{self._staff}", Role.MEDIATOR)
 
-    def holder(self, role: Role) -> Caller:
+    def with_role(self, role: Role) -> Caller:
         """Return an API client for a user who has ``role``."""
         return self.as_(f"{role.value}{self._staff}", role)
 
-    async def days(self, days: int) -> None:
+    async def advance_days(self, days: int) -> None:
         """Advance the test clock by ``days`` days."""
         await self._advance(days)
 
@@ -104,11 +104,11 @@ class Association:
         opened: Matter = await self.officer(3).post("/v1/violation-cases", opening, expect=201)
         return opened
 
-    async def take(self, officer: int, case: Matter, capacity: str) -> None:
+    async def assign(self, officer: int, case: Matter, capacity: str) -> None:
         """Assign a case to an officer in the given capacity, such as investigator or decider."""
         await self.officer(officer).act(case, "assignment", {"capacity": capacity, **NO_CONFLICT})
 
-    async def investigated(
+    async def investigate(
         self,
         case: Matter,
         *findings: dict[str, Any],
@@ -116,10 +116,10 @@ class Association:
         intended: str | None = None,
     ) -> Matter:
         """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
-        await self.take(officer, case, "investigator")
+        await self.assign(officer, case, "investigator")
         request_body = {"text": "请陈述意见。Please answer."}
         await self.officer(officer).act(case, "service", request_body)
-        await self.days(RESPONSE_DAYS)
+        await self.advance_days(RESPONSE_DAYS)
         body = {
             "text": "调查结束。Complete.",
             "findings": list(findings) or [finding(1)],
@@ -128,11 +128,11 @@ class Association:
         found: Matter = await self.officer(officer).act(case, "findings", body)
         return found
 
-    async def decided(self, case: Matter, measure: str | None) -> Matter:
+    async def decide(self, case: Matter, measure: str | None) -> Matter:
         """Investigate a violation case, advance past the hearing deadline, and decide the case as officer 2."""
-        await self.investigated(case, intended=measure)
-        await self.days(HEARING_DAYS)
-        await self.take(2, case, "decider")
+        await self.investigate(case, intended=measure)
+        await self.advance_days(HEARING_DAYS)
+        await self.assign(2, case, "decider")
         body = {"text": "依第二十三条。By Art. 23.", "measure": measure}
         decision: Matter = await self.officer(2).act(case, "decision", body)
         return decision

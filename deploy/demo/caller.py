@@ -21,7 +21,7 @@ class Caller:
         self._http = http
         self._headers = auth_headers(bearer, member)
 
-    async def ask(
+    async def request(
         self,
         method: str,
         path: str,
@@ -46,33 +46,33 @@ class Caller:
 
     async def get(self, path: str, expect: int = 200, **options: Any) -> Any:
         """Send a GET request and return the JSON body."""
-        return (await self.ask("GET", path, expect=expect, **options)).json()
+        return (await self.request("GET", path, expect=expect, **options)).json()
 
     async def post(self, path: str, json: Any = None, expect: int = 200, **options: Any) -> Any:
         """Send a POST request and return the JSON body."""
-        return (await self.ask("POST", path, json, expect=expect, **options)).json()
+        return (await self.request("POST", path, json, expect=expect, **options)).json()
 
     async def put(self, path: str, json: Any = None) -> Any:
         """Send a PUT request and return the JSON body."""
-        return (await self.ask("PUT", path, json, expect=200)).json()
+        return (await self.request("PUT", path, json, expect=200)).json()
 
     async def act(
         self, resource: Mapping[str, Any], action: str, json: Any = None, expect: int = 200
     ) -> Any:
         """POST ``action`` on ``resource``, with its current ETag in ``If-Match``, and return the JSON body."""
         path = path_of(resource)
-        etag = (await self.ask("GET", path)).headers.get("etag")
+        etag = (await self.request("GET", path)).headers.get("etag")
         headers = {"If-Match": etag} if etag else {}
         return await self.post(f"{path}/{action}", json, expect, headers=headers)
 
-    async def agree(self, waiting: Mapping[str, Any], expect: int = 200) -> Any:
+    async def approve(self, waiting: Mapping[str, Any], expect: int = 200) -> Any:
         """Approve a pending request as the second officer.
 
         ``waiting`` is the body of the 202 or 409 response that the first officer received.
         """
         return await self.post(f"{path_of(waiting)}/agreement", expect=expect)
 
-    async def pages(self, path: str) -> list[Any]:
+    async def list_all(self, path: str) -> list[Any]:
         """Fetch every page of a paginated list and return all items."""
         items: list[Any] = []
         url = httpx.URL(path).copy_set_param("limit", 200)

@@ -44,7 +44,7 @@ class EnforcementScenario:
         await self.cancel_a_membership_during_a_ballot()
         await self.complain_about_the_organ()
 
-    def _tell(self, line: str) -> None:
+    def _print_step(self, line: str) -> None:
         self._console.print(f"[green]✓[/] {line}")
 
     async def settle_a_dispute(self) -> None:
@@ -62,7 +62,7 @@ class EnforcementScenario:
             raise UnexpectedResponse(
                 f"both parties accepted an offer, but the dispute is {settled['status']}"
             )
-        self._tell(
+        self._print_step(
             "Two members settled a dispute with a mediator; the association's case officers cannot see it"
         )
 
@@ -75,7 +75,7 @@ class EnforcementScenario:
         joining = {"text": "并案处理。Joined.", "case_id": opened["case_id"]}
         await officer.act(reports[1], "joining", joining)
         case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
-        await people.decided(case, "circular")
+        await people.decide(case, "circular")
         result = {"text": {"zh": "经查，违反第十三条。", "en": "Article 13 was infringed."}}
         await people.officer(2).act(case, "publication", result)
 
@@ -86,7 +86,7 @@ class EnforcementScenario:
             return has_circular and {answer["status"] for answer in answers} == {"answered"}
 
         await self._until(is_answered, "the members did not get the result of a case")
-        self._tell(
+        self._print_step(
             "Two members reported a violation by a third. It could respond, then the case was decided and "
             "all members got the result (circular V-000001)"
         )
@@ -95,7 +95,7 @@ class EnforcementScenario:
         """Decide a violation case by canceling the respondent's membership while a ballot is open."""
         await self._open_a_ballot()
         case = await self._people.case(3)
-        await self._people.decided(case, "cancellation")
+        await self._people.decide(case, "cancellation")
 
         async def has_effect() -> bool:
             docket = await self._people.officer().get(f"{path_of(case)}/docket")
@@ -108,7 +108,7 @@ class EnforcementScenario:
             raise UnexpectedResponse(
                 f"the membership was cancelled, but the register shows {member['status']}"
             )
-        self._tell(
+        self._print_step(
             "In another case a membership was cancelled; the public register does not show the reason"
         )
 
@@ -122,7 +122,7 @@ class EnforcementScenario:
             "reasons": {"zh": "更为清楚。"},
         }
         await secretary.post("/v1/proposals", proposal, expect=201)
-        await self._people.days(NOTICE_DAYS)
+        await self._people.advance_days(NOTICE_DAYS)
 
     async def complain_about_the_organ(self) -> None:
         """Report an officer to the supervising authority, and decrypt the report if the key is available."""
@@ -131,11 +131,13 @@ class EnforcementScenario:
         authority = self._people.as_("dev:authority", Role.AUTHORITY)
         reports = await authority.get("/v1/oversight-reports")
         if self._authority_key is None:
-            self._tell("A complaint about an officer was encrypted for the supervising authority")
+            self._print_step(
+                "A complaint about an officer was encrypted for the supervising authority"
+            )
             return
         key = read_key(self._authority_key)
         if [decrypt_report(report, key)[0] for report in reports["items"]] != [complaint]:
             raise UnexpectedResponse("the supervising authority could not decrypt a report")
-        self._tell(
+        self._print_step(
             "A complaint about an officer was encrypted; only the supervising authority can read it"
         )

@@ -82,13 +82,13 @@ class Example(Demo):
     ``member_list`` must be ``example_members()``.
     """
 
-    async def begin(self) -> None:
+    async def create_history(self) -> None:
         """Create the example's history: members, a webhook endpoint, an amendment, a dispute and a case."""
         with self._progress:
             await self._secretary.put("/v1/association", ASSOCIATION)
             for hint, name in OFFICERS.items():  # rejected if e-mail sign-in is enabled
                 officer = {"name": name, "account": f"dev:{hint}"}
-                await self._secretary.ask("POST", "/v1/officers", officer)
+                await self._secretary.request("POST", "/v1/officers", officer)
             await self.import_members()
             self._units = list(self._representatives)
             self._people = _SwitchableUsers(self._http, self._issuer, self._units, self._advance)
@@ -112,7 +112,7 @@ class Example(Demo):
             await enforcing.publish_an_internal_circular()
             await enforcing.complain_about_the_organ()
 
-    async def leave_work_to_do(self) -> dict[str, str]:
+    async def create_open_tasks(self) -> dict[str, str]:
         """Create an open task for every role, and return the ids that the example's pages need, by name.
 
         Stop the members' webhook receivers first: the failing endpoint is the operator's task.
@@ -143,7 +143,7 @@ class Example(Demo):
         endpoint = await self._representatives[unit].post(
             "/v1/webhook-endpoints", {"target_url": self._systems.url(unit)}, expect=201
         )
-        self._systems.trust(unit, endpoint["secret"])
+        self._systems.set_secret(unit, endpoint["secret"])
         self._endpoints[unit] = f"/v1/webhook-endpoints/{endpoint['id']}"
         await self._until(self._all_are_active, "an endpoint was not verified")
 
@@ -169,8 +169,8 @@ class Example(Demo):
 
     async def _decide_a_case(self) -> None:
         case = await self._people.case(-5)
-        await self._people.decided(case, "circular")
-        self._tell("A second case was decided; its result is still to be published")
+        await self._people.decide(case, "circular")
+        self._print_step("A second case was decided; its result is still to be published")
 
     async def _vote_until_one_is_missing(self, proposal: Mapping[str, Any]) -> None:
         """Cast votes until the proposal is one vote short of adoption.
@@ -189,7 +189,7 @@ class Example(Demo):
                 await self._representatives[unit].put(f"{path}/vote", {"choice": choices[unit]})
 
         await self._for_each("Members vote", vote)
-        self._tell(f"A ballot is open, and lacks one of the {needed} votes that it needs")
+        self._print_step(f"A ballot is open, and lacks one of the {needed} votes that it needs")
 
     async def _read_the_notices(self) -> None:
         """Mark all notices as read, because they would hide the tasks on the home page."""
@@ -209,7 +209,7 @@ class Example(Demo):
         await self._people.mediator().act(dispute, "assignment", NO_CONFLICT)
         offer = "成员乙在30日内删除数据，成员甲不再索赔。Member B deletes the data within 30 days, and member A claims no damages."
         await self._people.mediator().act(dispute, "offer", {"text": offer})
-        self._tell("A mediator has made an offer in a dispute between members A and B")
+        self._print_step("A mediator has made an offer in a dispute between members A and B")
 
     async def _report_and_petition(self) -> None:
         await self._people.report(
@@ -233,7 +233,9 @@ class Example(Demo):
         unit = await self._public.get(f"/v1/members/{self._units[6]}")
         correction = {"member_since": "2002-03-26", "evidence": "入会登记表 Admission form 2002/31"}
         await self._registrar.act(unit, "correction", correction)
-        self._tell("An application, a report, a petition and a correction wait for the officers")
+        self._print_step(
+            "An application, a report, a petition and a correction wait for the officers"
+        )
         return await self._apply("waiting", 2)
 
     async def _send_a_circular(self) -> None:
@@ -252,4 +254,4 @@ class Example(Demo):
 
         await self._for_each("Members acknowledge a circular", acknowledge)
         await self._until(has_failed, "a stopped webhook receiver was not reported as failing")
-        self._tell("Half of the members have acknowledged a circular")
+        self._print_step("Half of the members have acknowledged a circular")

@@ -25,4 +25,4 @@ async def invite(secretary: Caller, replying: Sequence[Caller]) -> None:
     (notice,) = (await secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
     for index, unit in enumerate(replying):
         reply = {"answers": REPLIES[index % len(REPLIES)]}
-        await unit.ask("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)
+        await unit.request("PUT", f"/v1/inbox/{notice['id']}/reply", reply, expect=200)

@@ -94,23 +94,25 @@ class Demo:
     def _as(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
         return Caller(self._http, self._issuer.token(sub=sub, roles=roles), member)
 
-    def _tell(self, line: str) -> None:
+    def _print_step(self, line: str) -> None:
         self._console.print(f"[green]✓[/] {line}")
 
     async def import_members(self) -> None:
         """Validate the CSV file with errors, if one was given, then import the association's existing member list."""
         if self._messy is not None:
             job = await self._import(self._messy, "Checking a spreadsheet", dry_run=True)
-            refused = await self._registrar.pages(f"/v1/imports/{job['id']}/rows?only_refused=true")
-            self._tell(
+            refused = await self._registrar.list_all(
+                f"/v1/imports/{job['id']}/rows?only_refused=true"
+            )
+            self._print_step(
                 f"Checked a spreadsheet with errors, without importing it: {job['rows_accepted']} rows are "
                 f"valid, {len(refused)} are not (line {refused[0]['line']}: {refused[0]['problems'][0]})"
             )
         job = await self._import(self._member_list, "Importing the member list", dry_run=False)
-        self._tell(
+        self._print_step(
             f"Imported the association's {job['rows_accepted']} existing members from a list"
         )
-        for member in await self._public.pages("/v1/members"):
+        for member in await self._public.list_all("/v1/members"):
             subject = f"dev:{member['id']}"
             self._representatives[member["id"]] = self._as(subject, member=member["id"])
 
@@ -149,7 +151,7 @@ class Demo:
         signed = await self._as("dev:legal-1").act(returned, "instrument")
         newcomer = signed["member_id"]
         self._representatives[newcomer] = self._as("dev:legal-1", member=newcomer)
-        self._tell(
+        self._print_step(
             f"A company applied for membership, sent a missing document "
             f"(“{response['missing'][0]}”) and became a member"
         )
@@ -157,11 +159,13 @@ class Demo:
         refused = await self._apply("refused", 2)
         grounds = {"ground": "not_a_practitioner", "reasons": "经营范围不含互联网业务。"}
         await self._registrar.act(refused, "refusal", grounds)
-        self._tell("A second application was refused: the company is not in the industry (Art. 28)")
+        self._print_step(
+            "A second application was refused: the company is not in the industry (Art. 28)"
+        )
 
         waiting = await self._apply("waiting", 3)
         state = await self._registrar.act(waiting, "approval")
-        self._tell(
+        self._print_step(
             f"A third application is {state['status']}; the company has yet to sign the convention "
             f"(waiting for: {state['waiting_for']})"
         )
@@ -191,7 +195,7 @@ class Demo:
         """Have one member withdraw, and another add and then remove a representative."""
         leaving, delegating = list(self._representatives)[:2]
         await self._representatives.pop(leaving).post(f"/v1/members/{leaving}/withdrawal", {})
-        self._tell("A member left by giving notice; this needs no approval (Art. 28)")
+        self._print_step("A member left by giving notice; this needs no approval (Art. 28)")
         path = f"/v1/members/{delegating}/representatives"
         representative = self._representatives[delegating]
         machine = await representative.post(
@@ -205,7 +209,7 @@ class Demo:
             expect=201,
         )
         await representative.post(f"{path}/{machine['id']}/removal")
-        self._tell(
+        self._print_step(
             "A member gave its own software access as a representative, then removed it again"
         )
 
@@ -216,18 +220,22 @@ class Demo:
             endpoint = await self._representatives[member_id].post(
                 "/v1/webhook-endpoints", {"target_url": self._systems.url(member_id)}, expect=201
             )
-            self._systems.trust(member_id, endpoint["secret"])
+            self._systems.set_secret(member_id, endpoint["secret"])
             self._endpoints[member_id] = f"/v1/webhook-endpoints/{endpoint['id']}"
         self._systems.out_of_order.add(next(iter(self._endpoints)))
         await self._until(self._all_are_active, "an endpoint was not verified")
-        self._tell(f"{SYSTEMS} members connected their own systems, to receive events as webhooks")
+        self._print_step(
+            f"{SYSTEMS} members connected their own systems, to receive events as webhooks"
+        )
 
     async def _all_have_an_inbox(self) -> bool:
         """Check whether every member has an inbox.
 
         The notifications service learns of new members through events, so their inboxes appear with a short delay.
         """
-        responses = [await who.ask("GET", "/v1/inbox") for who in self._representatives.values()]
+        responses = [
+            await who.request("GET", "/v1/inbox") for who in self._representatives.values()
+        ]
         return all(response.is_success for response in responses)
 
     async def _all_are_active(self) -> bool:
@@ -245,7 +253,7 @@ class Demo:
         again = sum(webhook.webhook_id == failed.webhook_id for webhook in received) - 1
         if again != 1 or len({w.webhook_id for w in received}) != len(received) - 1:
             raise UnexpectedResponse("a system received a webhook twice without a failure")
-        self._tell(
+        self._print_step(
             f"The members' systems received {len(received)} signed webhooks; one failed at first (status 500) "
             f"and was sent again with the same id"
         )
@@ -262,11 +270,11 @@ class Demo:
     async def wait_for_webhooks(self) -> None:
         """Wait until all webhooks have been delivered to the members' systems."""
         await self._until(self._all_have_arrived, "a webhook did not arrive")
-        self._tell("Every webhook was delivered to the members' systems")
+        self._print_step("Every webhook was delivered to the members' systems")
 
     async def _all_have_arrived(self) -> bool:
         logs = [
-            await self._representatives[member_id].pages(f"{path}/deliveries")
+            await self._representatives[member_id].list_all(f"{path}/deliveries")
             for member_id, path in self._endpoints.items()
         ]
         return all(delivery["status"] == "delivered" for log in logs for delivery in log)
@@ -285,7 +293,7 @@ class Demo:
         await self._advance(32)
         self._progress.remove_task(bar)
         bulletin = (await self._public.get("/v1/bulletins"))["items"][0]
-        self._tell(
+        self._print_step(
             f"A month later, bulletin no. {bulletin['number']} was published. Members who joined: "
             f"{bulletin['joined_count']}, who left: {bulletin['ceased_count']}"
         )
@@ -298,7 +306,7 @@ class Demo:
         self._to_sector = await self._circular(
             "上网场所管理提示", "On venues", {"kind": "sector", "sector": SECTOR}
         )
-        self._tell(
+        self._print_step(
             f"Circular {self._to_all['number']} was sent to all members, "
             f"“{self._to_sector['title']['en']}” only to the sector “{SECTOR}”"
         )
@@ -333,7 +341,7 @@ class Demo:
 
         async def open_inbox(member_id: str) -> None:
             representative = self._representatives[member_id]
-            inbox = await representative.pages("/v1/inbox")
+            inbox = await representative.list_all("/v1/inbox")
             own = Counter(notice["link"] for notice in inbox if notice["link"] in links)
             if max(own.values(), default=0) > 1:
                 raise UnexpectedResponse("a member has the same notice twice")
@@ -352,11 +360,11 @@ class Demo:
         }
         if dict(received) != expected or outstanding["addressed"] != len(self._representatives):
             raise UnexpectedResponse(f"the inboxes have {dict(received)}, expected {expected}")
-        self._tell(
+        self._print_step(
             f"Both circulars reached each recipient exactly once: {outstanding['addressed']} and "
             f"{in_sector['addressed']} members have them in their inboxes"
         )
-        self._tell(
+        self._print_step(
             f"{outstanding['acknowledged']} members acknowledged the first circular, "
             f"{outstanding['outstanding']} did not, for example {outstanding['items'][0]['legal_name_zh']}"
         )
@@ -378,7 +386,7 @@ class Demo:
         today = await self._public.get("/v1/register")
         past = date.fromisoformat(today["as_of"]).replace(day=1) - timedelta(days=3650)
         then = await self._public.get(f"/v1/register?as_of={past}")
-        self._tell(
+        self._print_step(
             f"The public register has {today['members_count']} members today; "
             f"on {past} it had {then['members_count']}"
         )

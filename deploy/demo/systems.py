@@ -75,7 +75,7 @@ class MembersSystems:
         """Return the webhook URL of a member's system."""
         return f"http://{self._name}:{self._port}/{system}"
 
-    def trust(self, system: str, secret: str) -> None:
+    def set_secret(self, system: str, secret: str) -> None:
         """Set the signing secret of a system's webhook endpoint. Webhooks that arrive earlier block until it is set."""
         self._secrets[system].set_result(base64.b64decode(secret.removeprefix("whsec_")))
 

@@ -83,9 +83,9 @@ async def _advance(days: int) -> None:
 
 async def _check_all_events_handled(operator: Caller) -> None:
     for service in services():
-        left = await operator.pages(f"/operations/{service.name}/outgoing-events")
+        left = await operator.list_all(f"/operations/{service.name}/outgoing-events")
         for status in ("pending", "refused", "dead"):
             path = f"/operations/{service.name}/incoming-events?status={status}"
-            left += await operator.pages(path)
+            left += await operator.list_all(path)
         if left:
             raise UnexpectedResponse(f"{service.name} has unhandled events: {left[:3]}")

@@ -32,7 +32,7 @@ def binaries(account: Account, major: int) -> Path:
     If ``account`` cannot read the wheel, the installation is copied to a folder that it can read.
     """
     here = installations()[major]
-    if account.may(here / "bin/postgres", "--version") and account.may(
+    if account.can_run(here / "bin/postgres", "--version") and account.can_run(
         "test", "-r", here / _CATALOGUE
     ):
         return here / "bin"

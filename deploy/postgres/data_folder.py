@@ -68,7 +68,7 @@ class Account(NamedTuple):
             output, _ = process.communicate(script)
         return process.returncode, output.strip()
 
-    def may(self, *command: str | Path) -> bool:
+    def can_run(self, *command: str | Path) -> bool:
         with suppress(PermissionError):
             return self.run(*command)[0] == 0
         return False
@@ -145,7 +145,7 @@ def persistent_home(data: Path) -> Path:
         home.chmod(0o711 if os.geteuid() == 0 else 0o700)
     if home.stat().st_uid != os.geteuid():
         raise PostgresUnavailable(f"data folder {home} belongs to another account")
-    if account_for(home / "pgdata").may("test", "-x", home):
+    if account_for(home / "pgdata").can_run("test", "-x", home):
         return home
     if any(home.iterdir()):
         raise PostgresUnavailable(f"PostgreSQL's account cannot access data folder {home}")

@@ -95,7 +95,7 @@ class EmbeddedPostgres:
             return
         atexit.register(self.stop)
         try:
-            self._start(self._home or self._occupy())
+            self._start(self._home or self._lock_data_folder())
         except BaseException as error:
             self.stop()
             if isinstance(error, OSError):
@@ -118,7 +118,7 @@ class EmbeddedPostgres:
     def stop(self) -> None:
         """Stop the server (fast shutdown), unlock its folder, and remove it if it is temporary."""
         atexit.unregister(self.stop)
-        self._end(signal.SIGINT)
+        self._terminate(signal.SIGINT)
         if self._home is not None and self._claim is not None:
             remove_sockets(self._home)
             if self._data is None:
@@ -128,7 +128,7 @@ class EmbeddedPostgres:
 
     def kill(self) -> None:
         """Simulate a crash by stopping the server without a checkpoint. ``start()`` recovers the data."""
-        self._end(signal.SIGQUIT)
+        self._terminate(signal.SIGQUIT)
 
     def __enter__(self) -> Self:
         self.start()
@@ -164,7 +164,7 @@ class EmbeddedPostgres:
         """Drop the databases and terminate their sessions. Missing databases are ignored."""
         self._psql(_DROP_DATABASES, names="/".join(names))
 
-    def _occupy(self) -> Path:
+    def _lock_data_folder(self) -> Path:
         home = temporary_home() if self._data is None else persistent_home(self._data)
         claim = lock_folder(home, os.O_CREAT)
         if claim is None:
@@ -207,7 +207,7 @@ class EmbeddedPostgres:
                 raise PostgresUnavailable(f"PostgreSQL in {home} did not start; its log:\n{tail}")
             time.sleep(0.01)
 
-    def _end(self, how: signal.Signals) -> None:
+    def _terminate(self, how: signal.Signals) -> None:
         server, self._server = self._server, None
         for attempt in (how, signal.SIGQUIT, signal.SIGKILL):
             if server is not None and server.poll() is None:

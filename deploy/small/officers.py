@@ -52,7 +52,7 @@ def roles_by_address(named: RolesByAddress, rows: Rows) -> RolesByAddress:
         for row in rows
     ]
     taken = {account for one in officers for account in one.accounts}
-    present = (one.following(named) for one in officers)
+    present = (one.with_settings(named) for one in officers)
     new = {address: roles for address, roles in named.items() if address not in taken}
     return {one.account: one.roles for one in present if one.roles} | new
 

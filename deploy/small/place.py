@@ -54,7 +54,7 @@ class SftpFolder:
         async def listing(sftp: asyncssh.SFTPClient) -> dict[str, int]:
             return {str(one.filename): one.attrs.size or 0 for one in await sftp.readdir(".")}
 
-        return self._doing(listing)
+        return self._run_connected(listing)
 
     def put(self, file: Path) -> None:
         """Upload a file under a temporary name, and rename it when it is complete."""
@@ -68,11 +68,11 @@ class SftpFolder:
             await sftp.rename(draft, file.name)
 
         size = file.stat().st_size
-        self._doing(sending)
+        self._run_connected(sending)
 
     def get(self, name: str, file: Path) -> None:
         """Download the remote file ``name`` to ``file``."""
-        self._doing(lambda sftp: sftp.get(name, file, follow_symlinks=True, sparse=False))
+        self._run_connected(lambda sftp: sftp.get(name, file, follow_symlinks=True, sparse=False))
 
     def delete(self, *names: str) -> None:
         """Delete the named files from the SFTP folder."""
@@ -81,9 +81,9 @@ class SftpFolder:
             for name in names:
                 await sftp.remove(name)
 
-        self._doing(deleting)
+        self._run_connected(deleting)
 
-    def try_out(self) -> None:
+    def verify_access(self) -> None:
         """Test the SFTP account by uploading, listing, downloading and deleting a small file."""
         with TemporaryDirectory() as here:
             trial, copy = Path(here, f"trial-{secrets.token_hex(4)}"), Path(here, "copy")
@@ -104,7 +104,7 @@ class SftpFolder:
             finally:
                 self.delete(trial.name)
 
-    def _doing(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
+    def _run_connected(self, job: Callable[[asyncssh.SFTPClient], Awaitable[Result]]) -> Result:
         import asyncssh
 
         async def connected() -> Result:

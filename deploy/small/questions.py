@@ -143,7 +143,7 @@ def _ask_and_test_sftp_folder(host: str, port: int) -> SftpFolder:
     password = ask_secret("它的密码？", "SFTP password?")
     folder = ask("存放在哪个文件夹？", "Which folder should hold the backups?", str, "gongyue")
     place = SftpFolder(host, str(port), key, account, password, folder)
-    place.try_out()
+    place.verify_access()
     return place
 
 

@@ -38,7 +38,7 @@ class ForwardingOptions:
     member: str | None
     target: str
 
-    def problem(self) -> str | None:
+    def validation_error(self) -> str | None:
         """Return an error message if the command-line options are invalid, or None if they are valid."""
         for option, address in (("--forward-to", self.target), ("--url", self.suite)):
             if not _is_http_url(address):
@@ -48,7 +48,7 @@ class ForwardingOptions:
         return None
 
     @property
-    def place_file(self) -> Path:
+    def cursor_file(self) -> Path:
         """The file that stores the cursor of the last forwarded event.
 
         Each combination of options has its own file, so that one forwarder cannot make another skip events.
@@ -67,7 +67,7 @@ class Forwarder:
 
     def run(self) -> NoReturn:
         """Forward events forever, retrying temporary failures. Raise ``SystemExit`` on a permanent error."""
-        file = self._route.place_file
+        file = self._route.cursor_file
         self._say(f"Forwarding to {self._route.target}. To get all events again, delete {file}.")
         pause, last_message = POLL_SECONDS, ""
         while True:

@@ -68,7 +68,7 @@ class ExampleFolder:
         self._file.unlink(missing_ok=True)
         self._kept = {}
 
-    def note_the_time(self) -> None:
+    def record_heartbeat(self) -> None:
         """Record that the example is still running, at most once every ``HEARTBEAT_SECONDS``.
 
         Call this frequently, because the stop time cannot be written when the process is killed or the power fails.

@@ -64,8 +64,8 @@ async def fill_example(
                 convention=convention,
                 authority_key=keys / AUTHORITY_KEY,
             )
-            await example.begin()
-        suite.example.update(await example.leave_work_to_do())
+            await example.create_history()
+        suite.example.update(await example.create_open_tasks())
     return suite.example
 
 

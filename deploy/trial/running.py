@@ -65,7 +65,7 @@ def run(
                     folder.mark(await fill_example(suite, console, data / "keys", convention))
                 await _print_startup_message(suite, data, console, is_demo=is_demo)
                 while not server.done():
-                    await asyncio.to_thread(folder.note_the_time)
+                    await asyncio.to_thread(folder.record_heartbeat)
                     await asyncio.to_thread(postgres.start)  # restarts PostgreSQL if it has stopped
                     await asyncio.wait([server], timeout=RESTART_SECONDS)
 

@@ -65,7 +65,7 @@ class EmbeddedSuite:
         """Return an HTTP client for the running installation."""
         return httpx.AsyncClient(base_url=self.url, timeout=60, trust_env=False)
 
-    def additions(self, whole: SingleProcessSuite) -> Trial:
+    def trial_features(self, whole: SingleProcessSuite) -> Trial:
         """Build the trial-only features: the test clock, the example links, and the demo's sign-in provider.
 
         Demo users are offered only if the settings do not name any officers.
@@ -207,7 +207,7 @@ async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
     Yield the server's task. If the task finishes before the block exits, the server has stopped.
     """
     async with aclosing(SingleProcessSuite(suite.services, suite.issuer)) as whole:
-        running = server(whole.assembled(suite.additions(whole)))
+        running = server(whole.build_app(suite.trial_features(whole)))
         task = asyncio.create_task(running.serve(sockets=[suite.listener]))
         while not running.started:
             if task.done():

@@ -81,35 +81,35 @@ class AdmissionControl:
         visit = _Visit(scope, receive, send, self._body_seconds)
         self._open[visitor] += 1
         try:
-            await self._let_in(scope, visit, visitor)
+            await self._admit(scope, visit, visitor)
         except _Rejected as stopped:
-            await visit.refuse(stopped.status)
+            await visit.reject(stopped.status)
         except ClientDisconnect:
             pass
         finally:
-            visit.leave()
+            visit.release_slot()
             self._open[visitor] -= 1
             if not self._open[visitor]:
                 del self._open[visitor]
 
-    async def _let_in(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
+    async def _admit(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
         path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
-        self._count(visitor, signs_in=signs_in)
+        self._check_limits(visitor, signs_in=signs_in)
         if path == "/metrics":
             raise _Rejected(404)
         await visit.read_ahead()
         if not path.startswith(EXEMPT_PATHS):
-            await visit.enter(lambda: self._slot(visitor))
+            await visit.acquire_slot(lambda: self._slot(visitor))
         if signs_in:  # sign-in uses little CPU, but waits for the mail server
-            visit.leave()
+            visit.release_slot()
         headers = [header for header in scope["headers"] if header[0] != b"x-real-ip"]
         # So that one client cannot use up another's sign-in codes.
         if path.startswith(f"{PREFIX}/"):
             headers.append((b"x-real-ip", visitor.encode()))
         await self._app({**scope, "headers": headers}, visit.receive, visit.send)
 
-    def _count(self, visitor: str, *, signs_in: bool) -> None:
+    def _check_limits(self, visitor: str, *, signs_in: bool) -> None:
         try:
             self._limits.check(visitor, *REQUEST_RATE_LIMIT)
             if signs_in:
@@ -121,7 +121,7 @@ class AdmissionControl:
 
     async def _slot(self, visitor: str) -> Slot:
         try:
-            return await self._slots.take(visitor)
+            return await self._slots.acquire(visitor)
         except Busy:
             with suppress(TooOften):
                 self._limits.check(Busy, 1, 60)
@@ -169,21 +169,21 @@ class _Visit:
             raise _Rejected(413)
         pieces = bytearray()
         while not self._has_arrived and self._size <= MAX_KEEP_ALIVE_BODY_BYTES:
-            message = await self._next_piece()
+            message = await self._next_chunk()
             if message["type"] != "http.request":
                 raise ClientDisconnect
             pieces += message.get("body", b"")
         more = not self._has_arrived
         self._ahead = {"type": "http.request", "body": bytes(pieces), "more_body": more}
 
-    async def enter(self, take: Callable[[], Awaitable[Slot]]) -> None:
+    async def acquire_slot(self, take: Callable[[], Awaitable[Slot]]) -> None:
         """Wait for a concurrency slot. Raise ``_Rejected`` if the server is overloaded."""
         self._take, self._slot = take, await take()
 
-    def leave(self) -> None:
+    def release_slot(self) -> None:
         """Release the request's concurrency slot, if it holds one."""
         if self._slot:
-            self._slot.leave()
+            self._slot.release()
 
     async def receive(self) -> Message:
         """Return the next ASGI message for the app.
@@ -204,7 +204,7 @@ class _Visit:
         if self._is_refused:
             return
         self._is_answered = True
-        self.leave()
+        self.release_slot()
         try:
             async with asyncio.timeout(SEND_SECONDS):
                 await self._send(message)
@@ -212,23 +212,23 @@ class _Visit:
             self._is_refused = True
             raise ClientDisconnect from None
 
-    async def refuse(self, status: int) -> None:
+    async def reject(self, status: int) -> None:
         """Send an error response with ``status``, and discard anything that the app sends afterwards."""
         self._is_refused = True
         await rejection_response(self._scope, status)(self._scope, self._receive, self._send)
 
     async def _more_of_a_large_body(self) -> Message:
-        self.leave()
+        self.release_slot()
         try:
-            message = await self._next_piece()
+            message = await self._next_chunk()
             if self._has_arrived and self._take:
-                await self.enter(self._take)
+                await self.acquire_slot(self._take)
         except _Rejected as stopped:
-            await self.refuse(stopped.status)
+            await self.reject(stopped.status)
             return {"type": "http.disconnect"}
         return message
 
-    async def _next_piece(self) -> Message:
+    async def _next_chunk(self) -> Message:
         """Receive the next chunk of the request body, enforcing the size limit and the minimum upload speed.
 
         The client may pause for a few seconds, but must sustain the API's minimum speed. Only the time spent waiting

@@ -65,13 +65,13 @@ class SingleProcessSuite:
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = httpx.AsyncClient(
-            transport=httpx.ASGITransport(self._inside),
+            transport=httpx.ASGITransport(self._handle_internal),
             base_url=INTERNAL_URL,
             headers={"Accept-Encoding": "identity"},  # in-process compression only wastes time
         )
         self._to_provider = self.api if signer else _provider_client(self._suite)
 
-    def assembled(self, trial: Trial | None = None) -> ASGIApp:
+    def build_app(self, trial: Trial | None = None) -> ASGIApp:
         """Build the combined ASGI app, wrapped in admission control."""
         trial, suite, signer = trial or Trial(), self._suite, self._signer
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
@@ -100,7 +100,7 @@ class SingleProcessSuite:
         (mail,) = (one for one in settings if isinstance(one, NotificationsSettings))
         return SignInByMail(signer, self._suite, mail, self.api)
 
-    async def _inside(self, scope: Scope, receive: Receive, send: Send) -> None:
+    async def _handle_internal(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Handle an in-process request without admission control, which the original request has passed."""
         try:
             await self._host(scope, receive, send)

@@ -43,7 +43,7 @@ def run(key_file: Path, host: str, port: int) -> None:
         if suite.signs_in_by_mail:
             signer = _signer(key_file, suite.issuer, suite.audience)
         whole = SingleProcessSuite(declared, signer)
-        running = server(whole.assembled(), host=host, port=port)
+        running = server(whole.build_app(), host=host, port=port)
 
     async def serve() -> None:
         async with aclosing(whole):

@@ -33,9 +33,9 @@ class Slot:
 
     def __init__(self, give_back: Callable[[], None], seconds: float) -> None:
         self._give_back: Callable[[], None] | None = give_back
-        self._lease = asyncio.get_running_loop().call_later(seconds, self.leave)
+        self._lease = asyncio.get_running_loop().call_later(seconds, self.release)
 
-    def leave(self) -> None:
+    def release(self) -> None:
         """Release the slot for the next waiting request. Further calls have no effect."""
         give_back, self._give_back = self._give_back, None
         if give_back:
@@ -55,7 +55,7 @@ class Slots:
         self._free, self._patience, self._lease = size, max_wait, lease
         self._lines: dict[str, deque[asyncio.Future[None]]] = {}
 
-    async def take(self, visitor: str) -> Slot:
+    async def acquire(self, visitor: str) -> Slot:
         """Wait for a free slot and return it.
 
         Raise ``Busy`` immediately if too many clients are waiting, or once the wait times out.

@@ -35,7 +35,7 @@ class CasesSettings(ServiceSettings):
         """The ``Sealer`` that encrypts oversight reports and signs their receipts with the configured keys."""
         return Sealer(self.authority_key, self.receipt_key.get_secret_value())
 
-    def takes_oversight_reports(self, suite: SuiteSettings) -> bool:
+    def accepts_oversight_reports(self, suite: SuiteSettings) -> bool:
         """Check whether oversight reports (complaints about the association) can be accepted.
 
         In production this requires the authority's key, so that no one relies on a report that cannot be decrypted. A

@@ -34,16 +34,16 @@ class Keyring:
         return cls(parse_keys(text))
 
     @classmethod
-    def draw(cls) -> "Keyring":
+    def generate(cls) -> "Keyring":
         """Generate a keyring with one random key."""
         return cls([secrets.token_bytes(KEY_BYTES)])
 
-    def seal(self, value: bytes, row: str) -> bytes:
+    def encrypt(self, value: bytes, row: str) -> bytes:
         """Encrypt ``value`` and bind it to the database row whose id is ``row``."""
         nonce = secrets.token_bytes(_NONCE_BYTES)
         return nonce + self._ciphers[0].encrypt(nonce, value, row.encode())
 
-    def open(self, sealed: bytes, row: str) -> bytes | None:
+    def decrypt(self, sealed: bytes, row: str) -> bytes | None:
         """Decrypt a value that was encrypted for the database row whose id is ``row``.
 
         Return None if the key is missing, the value is corrupt, or it belongs to another row.

@@ -72,7 +72,7 @@ class AuthenticatorStore:
             return None
         return app if app.departures >= holder.departures else None
 
-    def keep(self, holder: Holder, app: Authenticator) -> None:
+    def save(self, holder: Holder, app: Authenticator) -> None:
         """Save ``app`` as the officer's current authenticator app."""
         departures = max(app.departures, holder.departures)
         app = replace(app, account=holder.account, departures=departures)
@@ -90,58 +90,58 @@ class AuthenticatorStore:
         name = f"authenticator app {app.salt} of {holder.sub}"
         return b32encode(self._signer.secret(name)[:20]).decode()  # the length of a SHA-1 hash
 
-    def after_number(self, holder: Holder, app: Authenticator, typed: str) -> Authenticator:
+    def verify_totp(self, holder: Holder, app: Authenticator, typed: str) -> Authenticator:
         """Verify a TOTP code and return the app with the code marked as used, without saving it.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
-        return app.after_number(digits_in(typed), self.secret(holder, app), self.clock())
+        return app.with_totp_used(digits_in(typed), self.secret(holder, app), self.clock())
 
-    def take_number(self, holder: Holder, app: Authenticator, typed: str) -> None:
+    def consume_totp(self, holder: Holder, app: Authenticator, typed: str) -> None:
         """Verify a TOTP code for the officer's current app, and save it as used or as a failed attempt.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         try:
-            self.keep(holder, self.after_number(holder, app, typed))
+            self.save(holder, self.verify_totp(holder, app, typed))
         except WrongTotpCode:
-            self.keep(holder, app.after_wrong_number(self.clock()))
+            self.save(holder, app.with_failed_attempt(self.clock()))
             raise
 
-    def take_printed(self, holder: Holder, typed: str) -> bool:
+    def consume_recovery_code(self, holder: Holder, typed: str) -> bool:
         """Consume one of the officer's printed recovery codes. Return False if ``typed`` matches none."""
         with suppress(WrongTotpCode):
             if app := self.find(holder):
-                self.keep(holder, app.after_printed(self._digest(app, typed)))
+                self.save(holder, app.with_recovery_code_used(self._digest(app, typed)))
                 log.info("printed_code_used", address=holder.account)
                 return True
         return False
 
-    def take_given(self, holder: Holder, typed: str) -> bool:
+    def consume_reset_code(self, holder: Holder, typed: str) -> bool:
         """Consume the 2FA reset code that a colleague issued to the officer. Return False if it is wrong or has
         expired.
         """
         app = self.find(holder)
-        if app is None or not app.is_given(self._digest(app, typed), self.clock()):
+        if app is None or not app.matches_reset_code(self._digest(app, typed), self.clock()):
             return False
-        self.keep(holder, replace(app, given=""))
+        self.save(holder, replace(app, given=""))
         return True
 
-    def print_codes(self, holder: Holder, app: Authenticator) -> list[str]:
+    def generate_recovery_codes(self, holder: Holder, app: Authenticator) -> list[str]:
         """Generate and return new recovery codes for the officer's current app, invalidating the previous ones."""
         codes = [_generate_code() for _ in range(RECOVERY_CODE_COUNT)]
-        self.keep(holder, replace(app, printed=tuple(self._digest(app, one) for one in codes)))
+        self.save(holder, replace(app, printed=tuple(self._digest(app, one) for one in codes)))
         return codes
 
-    def give_code(self, holder: Holder, app: Authenticator) -> str:
+    def generate_reset_code(self, holder: Holder, app: Authenticator) -> str:
         """Generate and return a one-time reset code with which the officer can replace the current authenticator
         app.
         """
         code = _generate_code()
-        self.keep(holder, app.with_given(self._digest(app, code), self.clock()))
+        self.save(holder, app.with_reset_code(self._digest(app, code), self.clock()))
         return code
 
-    def mark_of(self, holder: Holder) -> Path | None:
+    def reset_marker(self, holder: Holder) -> Path | None:
         """Return the marker file showing that the operator has reset the officer's app, or None if there is none."""
         file = self._file(holder)
         return _marker_path(file) if file and _marker_path(file).exists() else None

@@ -148,7 +148,7 @@ class SignInByMail(Provider):
             return person
         await self._officers.look_up(person)
         holder = self._holder(person)
-        needs_totp = holder is not None and self._second_factor.is_missing(holder, salt)
+        needs_totp = holder is not None and self._second_factor.is_required(holder, salt)
         return "" if needs_totp or self._officers.is_replaced(person) else person
 
     def _holder(self, address: str) -> Holder | None:
@@ -180,25 +180,29 @@ class SignInByMail(Provider):
             number, is_new_phone = form.get("number"), "new_phone" in form
         attempt = request.cookies.get(ATTEMPT_COOKIE, "")
         if number is not None:
-            return await self._take_number(request, attempt, str(number), is_new_phone=is_new_phone)
+            return await self._verify_totp(request, attempt, str(number), is_new_phone=is_new_phone)
         if code is not None:
-            return await self._take_code(attempt, str(code), address)
+            return await self._verify_email_code(attempt, str(code), address)
         address = normal_form("NFKC", address).strip().lower()
         return await self._send_code(request, attempt, address)
 
-    async def _take_code(self, attempt: str, code: str, address: str) -> str | Response:
+    async def _verify_email_code(self, attempt: str, code: str, address: str) -> str | Response:
         """Verify the e-mailed code and return the person's address, or else the next page to show.
 
         Officers get the TOTP form next, even if they submit this form again.
         """
-        if self._second_factor.is_asked(attempt):
-            return self._ask_number(attempt)
+        if self._second_factor.has_attempt(attempt):
+            return self._totp_page(attempt)
         is_recovery_code = len(digits_in(code)) == RECOVERY_CODE_DIGITS
         try:
             person = self._codes.address_of(attempt)
             await self._officers.look_up(person)
             holder = self._holder(person)
-            take = partial(self._apps.take_printed, holder) if holder and is_recovery_code else None
+            take = (
+                partial(self._apps.consume_recovery_code, holder)
+                if holder and is_recovery_code
+                else None
+            )
             self._codes.redeem(attempt, code, take)
         except WrongCode:
             return self._page("code", 422, message=MESSAGES["wrong"], address=address)
@@ -208,19 +212,19 @@ class SignInByMail(Provider):
         if self._officers.is_replaced(person):
             return self._page("address", 422, message=MESSAGES["replaced"])
         if holder:
-            self._second_factor.ask(attempt, holder, is_recovery_code=is_recovery_code)
-            return self._ask_number(attempt)
+            self._second_factor.start_attempt(attempt, holder, is_recovery_code=is_recovery_code)
+            return self._totp_page(attempt)
         log.info("signed_in", person=person)
         return person
 
-    def _ask_number(self, attempt: str, status: int = 200, **shown: object) -> Response:
-        if not self._second_factor.is_asked(attempt):
+    def _totp_page(self, attempt: str, status: int = 200, **shown: object) -> Response:
+        if not self._second_factor.has_attempt(attempt):
             return self._page("address", 422, message=MESSAGES["over"])
         setup = self._second_factor.setup(attempt)
         takes_codes = self._second_factor.takes_codes(attempt)
         return self._page("number", status, setup=setup, takes_codes=takes_codes, **shown)
 
-    async def _take_number(
+    async def _verify_totp(
         self, request: Request, attempt: str, number: str, *, is_new_phone: bool
     ) -> Response:
         """Verify an officer's TOTP code, start a session, and redirect to repeat the authorization request.
@@ -228,31 +232,31 @@ class SignInByMail(Provider):
         The session includes the authenticator app's salt, so replacing the app ends the session.
         """
         try:
-            if holder := self._second_factor.who_changes_phone(attempt, number):
-                await self._tell_of_phone(holder)
+            if holder := self._second_factor.officer_replacing_app(attempt, number):
+                await self._report_new_authenticator(holder)
             passed = self._second_factor.redeem(attempt, number, is_new_phone=is_new_phone)
         except Refused:
-            return self._ask_number(attempt, 503, message=MESSAGES["untold"])
+            return self._totp_page(attempt, 503, message=MESSAGES["untold"])
         except WrongTotpCode:
             message = MESSAGES["number"]
-            return self._ask_number(attempt, 422, message=message, is_new_phone=is_new_phone)
+            return self._totp_page(attempt, 422, message=message, is_new_phone=is_new_phone)
         except CodeExpired:
             return self._page("address", 422, message=MESSAGES["over"])
         except TooManyTotpFailures:
             return self._page("address", 429, message=MESSAGES["numbers"])
         if passed is None:
-            return self._ask_number(attempt)
+            return self._totp_page(attempt)
         person, salt = passed
-        if (holder := self._holder(person)) and (mark := self._apps.mark_of(holder)):
+        if (holder := self._holder(person)) and (mark := self._apps.reset_marker(holder)):
             with suppress(Refused, OSError):  # must not block recovery; the next sign-in retries
-                await self._tell_of_phone(holder)
+                await self._report_new_authenticator(holder)
                 mark.unlink()
         log.info("signed_in", person=person)
         response = RedirectResponse(f"?{request.url.remove_query_params(REAUTH_PARAMS).query}", 303)
         self.begin_session(request, response, f"{person} {salt}")
         return response
 
-    async def _tell_of_phone(self, holder: Holder) -> None:
+    async def _report_new_authenticator(self, holder: Holder) -> None:
         await report_2fa_action(
             Api(self._api, Visitor(self._signer.token(sub=holder.sub)), "en"), "new_phone"
         )
@@ -272,7 +276,7 @@ class SignInByMail(Provider):
         try:
             if is_known_browser or self._codes.count(attempt, _client_network(request)):
                 await self._emails.send(address, code, self._association.shown)
-                await self._mailbox.note(None)
+                await self._mailbox.report(None)
             else:
                 later = BackgroundTask(self._send_if_known, address, code)
         except TooManyCodes:
@@ -281,13 +285,13 @@ class SignInByMail(Provider):
             log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
             is_busy = isinstance(error, PoolBusy)
             if own := None if is_busy else classify_send_error(error, address):
-                await self._mailbox.note(own)
+                await self._mailbox.report(own)
             message = MESSAGES["mailbox" if own or is_busy else "unsent"]
             response = self._page("address", 503, message=message, address=address, is_unsent=True)
         else:
             response = self._page("code", 200, address=address, is_busy=later is not None)
         response.background = later
-        self.remember(response, ATTEMPT_COOKIE, attempt)
+        self.set_provider_cookie(response, ATTEMPT_COOKIE, attempt)
         return response
 
     async def _send_if_known(self, address: str, code: str) -> None:

@@ -68,7 +68,7 @@ class CodeEmails:
         ``association`` holds the association's details as the API returns them, for the signature.
         """
         known = Association(**{name: association.get(name) for name in SIGNATURE})
-        email = self._written(address, code, Sender(self._sender, known))
+        email = self._render(address, code, Sender(self._sender, known))
         if (
             len(self._failures) == MAX_FAILURES_PER_MINUTE
             and time.monotonic() - self._failures[0][0] < 60
@@ -84,7 +84,7 @@ class CodeEmails:
             raise
         self._failures.clear()
 
-    def _written(self, address: str, code: str, sender: Sender) -> bytes:
+    def _render(self, address: str, code: str, sender: Sender) -> bytes:
         grouped_code = in_groups(code)
         message = EmailMessage(policy=SEVEN_BIT_POLICY)
         message["To"] = address

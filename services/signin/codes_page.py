@@ -101,7 +101,7 @@ class RecoveryCodesPage:
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': request.url.path})}", 303)
         api = Api(self._http, Visitor(await self._provider.token_of(person)), language)
-        render = await self._frame.around(api, "/codes")
+        render = await self._frame.renderer(api, "/codes")
         try:
             own = await api.get("officers/self")
             everybody = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
@@ -120,7 +120,7 @@ class RecoveryCodesPage:
                 made = await self._print(api, own, number)
             else:
                 colleague = next((one for one in others if one["id"] == chosen), None)
-                made = await self._give(api, own, number, colleague)
+                made = await self._issue_reset_code(api, own, number, colleague)
         except Refused as refused:
             return show(refused.status, refusal=refused)
         return show(200, **made)
@@ -128,11 +128,11 @@ class RecoveryCodesPage:
     async def _print(self, api: Api, own: Officer, number: str) -> dict[str, Any]:
         self._confirm(api, own, number)
         await report_2fa_action(api, "printed")
-        codes = self._apps.print_codes(holder_of(own), self._app_of(api, own))
+        codes = self._apps.generate_recovery_codes(holder_of(own), self._app_of(api, own))
         now = datetime.fromtimestamp(self._apps.clock(), UTC).isoformat()
         return {"sheet": list(map(in_groups, codes)), "own": own, "url": self._url, "now": now}
 
-    async def _give(
+    async def _issue_reset_code(
         self, api: Api, own: Officer, number: str, colleague: Officer | None
     ) -> dict[str, Any]:
         if colleague is None:
@@ -140,12 +140,12 @@ class RecoveryCodesPage:
         self._app_of(api, colleague)
         self._confirm(api, own, number)
         await report_2fa_action(api, "given", colleague)
-        code = self._apps.give_code(holder_of(colleague), self._app_of(api, colleague))
+        code = self._apps.generate_reset_code(holder_of(colleague), self._app_of(api, colleague))
         return {"code": in_groups(code), "colleague": colleague}
 
     def _confirm(self, api: Api, own: Officer, number: str) -> None:
         try:
-            self._apps.take_number(holder_of(own), self._app_of(api, own), number)
+            self._apps.consume_totp(holder_of(own), self._app_of(api, own), number)
         except WrongTotpCode:
             raise _page_error(api, 422, WRONG) from None
         except TooManyTotpFailures:

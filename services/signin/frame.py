@@ -30,7 +30,7 @@ class PageLayout:
             loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True
         )
 
-    async def around(self, api: Api, path: str) -> Callable[..., Response]:
+    async def renderer(self, api: Api, path: str) -> Callable[..., Response]:
         """Return a function that renders a template in the portal layout, as a response for the user of ``api``.
 
         ``path`` is the page's path after the language prefix.

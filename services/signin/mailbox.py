@@ -46,7 +46,7 @@ class MailboxStatusCache:
             if self._old_at == old_at:  # otherwise a send attempt has set a newer status meanwhile
                 self.is_refusing = found["is_refusing"]
 
-    async def note(self, fault: MailboxFault | None) -> None:
+    async def report(self, fault: MailboxFault | None) -> None:
         """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
         if fault is None and not self.is_refusing:
             return

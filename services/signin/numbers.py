@@ -51,7 +51,7 @@ class Authenticator:
     account: str = ""
     departures: int = 0
 
-    def after_number(self, number: str, secret: str, now: float) -> Self:
+    def with_totp_used(self, number: str, secret: str, now: float) -> Self:
         """Verify the TOTP code ``number`` and return a copy of the app with the code marked as used.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
@@ -69,29 +69,29 @@ class Authenticator:
 
     def check_not_blocked(self, now: float) -> None:
         """Raise ``TooManyTotpFailures`` if too many wrong codes were entered within the last day."""
-        if len(self._wrong_lately(now)) >= MAX_FAILURES_PER_DAY:
+        if len(self._recent_failures(now)) >= MAX_FAILURES_PER_DAY:
             raise TooManyTotpFailures
 
-    def after_printed(self, digest: str) -> Self:
+    def with_recovery_code_used(self, digest: str) -> Self:
         """Return a copy of the app with a recovery code used up. Raise ``WrongTotpCode`` if ``digest`` matches none."""
         if digest not in self.printed:
             raise WrongTotpCode
         return replace(self, printed=tuple(one for one in self.printed if one != digest))
 
-    def with_given(self, digest: str, now: float) -> Self:
+    def with_reset_code(self, digest: str, now: float) -> Self:
         """Return a copy of the app with a colleague's reset code, which replaces any earlier one.
 
         This also clears the failed attempts, so it unblocks an officer who has entered too many wrong codes.
         """
         return replace(self, given=digest, given_at=now, wrong=())
 
-    def is_given(self, digest: str, now: float) -> bool:
+    def matches_reset_code(self, digest: str, now: float) -> bool:
         """Check whether ``digest`` matches the reset code that a colleague issued within the last day."""
         return digest == self.given and now < self.given_at + DAY
 
-    def after_wrong_number(self, now: float) -> Self:
+    def with_failed_attempt(self, now: float) -> Self:
         """Return a copy of the app with a failed attempt recorded."""
-        return replace(self, wrong=(*self._wrong_lately(now), now))
+        return replace(self, wrong=(*self._recent_failures(now), now))
 
-    def _wrong_lately(self, now: float) -> tuple[float, ...]:
+    def _recent_failures(self, now: float) -> tuple[float, ...]:
         return tuple(then for then in self.wrong if then > now - DAY)

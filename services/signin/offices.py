@@ -87,7 +87,7 @@ class OfficerDirectory:
             only_case=found.get("only_case"),
             set_as=found.get("set_as"),
             departures=found.get("departures", 0),
-        ).following(self._named)
+        ).with_settings(self._named)
         return officer if officer.is_in_office else None
 
     def _save(self) -> None:

@@ -229,7 +229,7 @@ class Provider(ABC):
         page = params.get("post_logout_redirect_uri", "")
         if page not in self._redirects.signed_out:
             page = self._url + CALLBACK_PATH
-        self._sessions.end(request.cookies.get(SESSION_COOKIE, ""))
+        self._sessions.revoke(request.cookies.get(SESSION_COOKIE, ""))
         response = _redirect_to_client(page, params)
         response.delete_cookie(SESSION_COOKIE, path=PREFIX)
         for name in request.cookies.keys() & TOKEN_COOKIES:
@@ -256,12 +256,12 @@ class Provider(ABC):
 
         The browser's previous session is revoked, because the user could not sign out of it afterwards.
         """
-        self._sessions.end(request.cookies.get(SESSION_COOKIE, ""))
-        session = self._signer.proof(name, SESSION_SECONDS)
-        self.remember(response, SESSION_COOKIE, session)
+        self._sessions.revoke(request.cookies.get(SESSION_COOKIE, ""))
+        session = self._signer.sign_proof(name, SESSION_SECONDS)
+        self.set_provider_cookie(response, SESSION_COOKIE, session)
         return session
 
-    def remember(self, response: Response, name: str, value: str) -> None:
+    def set_provider_cookie(self, response: Response, name: str, value: str) -> None:
         """Set an HttpOnly cookie that is restricted to the provider's path."""
         is_secure = self._url.startswith("https:")
         response.set_cookie(
@@ -354,7 +354,7 @@ class Provider(ABC):
             with suppress(ValueError):  # not base64
                 pair = base64.b64decode(given).decode().partition(":")
                 name, secret = unquote(pair[0]), unquote(pair[2])
-        return name if _is_system(name) and self._signer.proven(secret) == name else ""
+        return name if _is_system(name) and self._signer.verify_proof(secret) == name else ""
 
 
 def _is_system(name: str) -> bool:

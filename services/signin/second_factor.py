@@ -61,7 +61,7 @@ class SecondFactor:
         self._place = issuer_name
         self._attempts: dict[str, _Attempt] = {}
 
-    def is_missing(self, holder: Holder, salt: str = "") -> bool:
+    def is_required(self, holder: Holder, salt: str = "") -> bool:
         """Check whether an officer still has to enter a TOTP code.
 
         ``salt`` identifies the authenticator app whose code the officer has entered, if any.
@@ -69,7 +69,7 @@ class SecondFactor:
         app = self._apps.find(holder)
         return app is None or app.salt != salt
 
-    def ask(self, id: str, holder: Holder, *, is_recovery_code: bool = False) -> None:
+    def start_attempt(self, id: str, holder: Holder, *, is_recovery_code: bool = False) -> None:
         """Start a 2FA attempt for an officer whose e-mail address has been verified.
 
         ``is_recovery_code`` means that a recovery code replaced the e-mailed code, so only a TOTP code is accepted
@@ -83,12 +83,12 @@ class SecondFactor:
                 holder, self._apps.new(), now + ATTEMPT_LIFETIME_SECONDS, relies_on
             )
 
-    def is_asked(self, id: str) -> bool:
+    def has_attempt(self, id: str) -> bool:
         """Check whether a valid 2FA attempt with this id is pending."""
         attempt = self._attempts.get(id)
         if attempt is None or attempt.ends_at <= self._apps.clock():
             return False
-        return not (attempt.relies_on and self.is_missing(attempt.holder, attempt.relies_on))
+        return not (attempt.relies_on and self.is_required(attempt.holder, attempt.relies_on))
 
     def takes_codes(self, id: str) -> bool:
         """Check whether this attempt accepts a recovery code or a reset code instead of a TOTP code."""
@@ -107,12 +107,12 @@ class SecondFactor:
         picture = segno.make(link, error="m").svg_inline(scale=4, light="#fff")
         return Setup(totp.secret, link, picture)
 
-    def who_changes_phone(self, id: str, typed: str) -> Holder | None:
+    def officer_replacing_app(self, id: str, typed: str) -> Holder | None:
         """Return the officer whose authenticator app would be replaced by redeeming this TOTP code, or None."""
-        if not self.is_asked(id) or not (attempt := self._attempts[id]).is_new_phone:
+        if not self.has_attempt(id) or not (attempt := self._attempts[id]).is_new_phone:
             return None
         try:
-            self._apps.after_number(attempt.holder, attempt.app, typed)
+            self._apps.verify_totp(attempt.holder, attempt.app, typed)
         except WrongTotpCode:
             return None
         return attempt.holder
@@ -124,16 +124,16 @@ class SecondFactor:
         code was entered. Raise ``WrongTotpCode`` if the officer may try again, and ``CodeExpired`` or
         ``TooManyTotpFailures`` if the officer must start over.
         """
-        if not self.is_asked(id):
+        if not self.has_attempt(id):
             raise CodeExpired
         attempt = self._attempts[id]
         holder = attempt.holder
         current_app = None if attempt.is_new_phone else self._apps.find(holder)
         try:
             if current_app is None:
-                self._apps.keep(holder, self._apps.after_number(holder, attempt.app, typed))
+                self._apps.save(holder, self._apps.verify_totp(holder, attempt.app, typed))
                 log.info("authenticator_app_set_up", address=holder.account)
-            elif self._take(attempt, current_app, typed) or is_new_phone:
+            elif self._consume_code(attempt, current_app, typed) or is_new_phone:
                 attempt.relies_on, attempt.is_new_phone, attempt.tries = (
                     current_app.salt,
                     True,
@@ -153,18 +153,18 @@ class SecondFactor:
         del self._attempts[id]
         return holder.account, (current_app or attempt.app).salt
 
-    def _take(self, attempt: _Attempt, app: Authenticator, typed: str) -> bool:
+    def _consume_code(self, attempt: _Attempt, app: Authenticator, typed: str) -> bool:
         """Consume a TOTP code, a recovery code or a colleague's reset code. Return True only for a reset code.
 
         Raise ``WrongTotpCode`` or ``TooManyTotpFailures`` if the code is rejected.
         """
         app.check_not_blocked(self._apps.clock())
         if not attempt.relies_on:  # otherwise recovery codes alone would pass both factors
-            if self._apps.take_given(attempt.holder, typed):
+            if self._apps.consume_reset_code(attempt.holder, typed):
                 return True
-            if self._apps.take_printed(attempt.holder, typed):
+            if self._apps.consume_recovery_code(attempt.holder, typed):
                 return False
-        self._apps.take_number(attempt.holder, app, typed)
+        self._apps.consume_totp(attempt.holder, app, typed)
         return False
 
     def _end(self, id: str) -> None:

@@ -42,10 +42,10 @@ class Sessions:
 
         A session that expired up to ``late_seconds`` ago is still accepted.
         """
-        name = self._signer.proven(session, late_seconds)
+        name = self._signer.verify_proof(session, late_seconds)
         return name if name and _id_of(session) not in self._ended else ""
 
-    def end(self, session: str) -> None:
+    def revoke(self, session: str) -> None:
         """Revoke a session and its refresh tokens, including any copies of the cookie."""
         # Ignore client secrets, which are signed the same way and would stay in memory forever.
         if self.name_in(session) and session_expiry(session) <= time.time() + SESSION_SECONDS:

@@ -142,7 +142,7 @@ class Signer:
             return ""
         return str(claims["sub"])
 
-    def proof(self, name: str, seconds: int) -> str:
+    def sign_proof(self, name: str, seconds: int) -> str:
         """Return a signed JWT that serves as a person's session token or a system's client secret.
 
         Only ``verify_proof`` accepts it. It expires after ``seconds``.
@@ -152,7 +152,7 @@ class Signer:
         claims["jti"] = secrets.token_urlsafe(9)
         return jwt.encode(claims, PyJWK(self._jwk), headers={"typ": PROOF})
 
-    def proven(self, proof: str, late_seconds: int = 0) -> str:
+    def verify_proof(self, proof: str, late_seconds: int = 0) -> str:
         """Verify a session token or client secret and return the name in it, or an empty string if it is invalid.
 
         A token that expired up to ``late_seconds`` ago is still accepted.

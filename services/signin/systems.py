@@ -129,7 +129,7 @@ class Systems:
         member = quote(request.path_params["member"], safe="")
         api = Api(self._http, Visitor(await self._provider.token_of(person), member), language)
         render = partial(
-            await self._frame.around(api, f"/systems/{member}"),
+            await self._frame.renderer(api, f"/systems/{member}"),
             token_endpoint=f"{self._url}{PREFIX}/token",
             key=secrets.token_urlsafe(16),
         )
@@ -183,7 +183,7 @@ class Systems:
                     "scopes": ["circulars"],
                 },
             )
-        return system, self._signer.proof(system, CREDENTIAL_SECONDS)
+        return system, self._signer.sign_proof(system, CREDENTIAL_SECONDS)
 
 
 async def _change(api: Api, path: str, button: str, mandate: str) -> None:

@@ -135,7 +135,7 @@ class Transaction(Reader):
         """Return a context manager for a savepoint. If the block raises, only its changes are rolled back."""
         return self._connection.begin_nested()
 
-    async def start_over(self) -> None:
+    async def rollback(self) -> None:
         """Roll back the transaction, releasing all locks. The next statement begins a new transaction."""
         await self._connection.rollback()
         self.approval_request = self.approval = None

@@ -55,7 +55,7 @@ class Alarm:
         """Wake the worker."""
         self._woken.set()
 
-    async def rest(
+    async def sleep(
         self, seconds_until_due: Callable[[], Awaitable[float | None]], initial_delay: float = 0.0
     ) -> bool:
         """Sleep until work is due or the worker is woken. Return True if it was woken.

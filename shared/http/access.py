@@ -154,7 +154,7 @@ class Access:
         self, request: Request, actor: Actor, represented: MandateLookup, named: str | None
     ) -> bool:
         """Check whether a rejected caller may know that the resource exists, and so gets 403 instead of 404."""
-        if self.tells_systems(request.method) and await represented(
+        if self.forbids_read_only_systems(request.method) and await represented(
             subject_of(actor), READS_ALL, Former(self.former), named
         ):
             return True
@@ -203,7 +203,7 @@ class Access:
             raise NoMandate
         return actor
 
-    def tells_systems(self, method: str) -> bool:
+    def forbids_read_only_systems(self, method: str) -> bool:
         """Check whether a member's read-only system gets 403 (NoMandate) rather than 404 for this HTTP method.
 
         The system can read the resource, so 404 would be misleading.
@@ -222,7 +222,9 @@ class Access:
             found |= {NotFound} if is_hidden else set()
             found |= {RoleMissing} if self.seen_by else set()
         if self.scope is not None:
-            found |= {NoMandate} if self.seen_by or self.tells_systems(method) else set()
+            found |= (
+                {NoMandate} if self.seen_by or self.forbids_read_only_systems(method) else set()
+            )
             found |= set() if self.own else {MemberNotNamed}
         return found
 

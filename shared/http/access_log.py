@@ -19,7 +19,7 @@ class AccessLogEntry:
     status: int = 0
 
     @property
-    def is_noted(self) -> bool:
+    def should_log(self) -> bool:
         """Whether the request is included in the access log and the metrics."""
         if self.unrecorded:
             return False

@@ -141,7 +141,7 @@ async def store_for_approval(
     tx, actor = request.state.tx, request.state.actor
     stored = await _as_pending(request, route.name, rule)
     before = await pending.find_by_digest(tx, stored.digest, lock=False)
-    await tx.start_over()
+    await tx.rollback()
     act = await pending.find_by_digest(tx, stored.digest, lock=True)
     if act is not None and act.status is PendingStatus.DONE and act != before:
         raise NotAllowedNow(state=act.status.value, allowed_actions=[])  # approved concurrently
@@ -242,7 +242,7 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
     response: Response = await route.run_approved(request, stored, author)
     if tx.approval_request is not None:
         question, _ = tx.approval_request
-        await tx.start_over()
+        await tx.rollback()
         again, _ = await pending.get_pending(tx, act.id, actor)
         if again.status is PendingStatus.WAITING:
             await _update_question(tx, again, question)

@@ -80,7 +80,7 @@ class RequestContext:
         self._response.headers["Location"] = view.url
         return view
 
-    def once(self, view: V) -> V:
+    def no_store(self, view: V) -> V:
         """Set ``Cache-Control: no-store`` and return ``view``. Use this for responses that contain a secret."""
         self._response.headers["Cache-Control"] = "no-store"
         return view

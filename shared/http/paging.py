@@ -76,21 +76,21 @@ class Pager:
         selected = keyset.first_page
         if self._cursor is not None:
             selected = keyset.next_page
-            values |= zip(keyset.parameters, self._position(self._cursor), strict=True)
+            values |= zip(keyset.parameters, self._decode_cursor(self._cursor), strict=True)
         rows = await db.rows(selected, **values)
         next_cursor = None
         if len(rows) > limit and self._is_whole:
             raise TableTooLong(most=limit)
         if len(rows) > limit:
             rows = rows[:limit]
-            next_cursor = self._signed(keyset.position_of(rows[-1]))
+            next_cursor = self._encode_cursor(keyset.position_of(rows[-1]))
         return Page(items=[view(row) for row in rows], next_cursor=next_cursor)
 
-    def _signed(self, position: Sequence[str]) -> str:
+    def _encode_cursor(self, position: Sequence[str]) -> str:
         payload = json.dumps(position, ensure_ascii=False).encode()
         return base64.urlsafe_b64encode(self._mac(payload) + payload).decode().rstrip("=")
 
-    def _position(self, cursor: str) -> list[str]:
+    def _decode_cursor(self, cursor: str) -> list[str]:
         try:
             raw = base64.urlsafe_b64decode(cursor + "=" * (-len(cursor) % 4))
             mac, payload = raw[:MAC_BYTES], raw[MAC_BYTES:]

@@ -52,7 +52,7 @@ def with_all_errors(handle: Handle, body: Any) -> Handle:
         given = await request.json() if body and await request.body() else None
         given = given if isinstance(given, dict) else {}
         if isinstance(refusal, Invalid) and not refusal.errors:
-            refusal.found_at(*_error_locations(request, body, given, refusal.places))
+            refusal.add_locations(*_error_locations(request, body, given, refusal.places))
         if (ruled := list(_values_with_rules(body, given))) and hasattr(request.state, "tx"):
             rulebook = await rulebook_in_force(request.state.tx)
             for pointer, rule, value in ruled:

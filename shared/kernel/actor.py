@@ -107,7 +107,7 @@ class Issuer:
         is_address = self.names_addresses and issuer == self.known_as
         return Subject(issuer, sub.lower() if is_address else sub)
 
-    def address_of(self, subject: Subject) -> str | None:
+    def email_of(self, subject: Subject) -> str | None:
         """Return the e-mail address that ``subject`` signs in with at this issuer, or None if there is none."""
         is_known = self.names_addresses and subject.issuer == self.known_as
         return subject.sub if is_known and is_mail_address(subject.sub) else None

@@ -58,7 +58,7 @@ class AgendaQuery:
     about: str | None = None
     overdue: bool = False
 
-    def first_of(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
+    def first_page(self, found: Iterable[Due]) -> tuple[list[Due], datetime]:
         """Return the first page of matching deadlines, earliest first, and the time up to which it is complete."""
         wanted = sorted(filter(self._contains, found), key=lambda due: due.ends_at)
         if len(wanted) <= self.limit:

@@ -48,7 +48,7 @@ class Officer:
         """Check whether the officer is known to have at least one of ``roles``."""
         return not (self.roles or frozenset()).isdisjoint(roles)
 
-    def following(self, roles_by_address: RolesByAddress) -> "Officer":
+    def with_settings(self, roles_by_address: RolesByAddress) -> "Officer":
         """Return the officer with the ``GONGYUE_OFFICERS`` setting applied.
 
         Changes made in the portal take precedence until the person's entry in the setting changes.

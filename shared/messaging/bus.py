@@ -19,7 +19,7 @@ class Consumer(Protocol):
         """
         await self.ingest(bodies)
 
-    async def ingest_in_doubt(self, body: bytes) -> None:
+    async def ingest_redelivered(self, body: bytes) -> None:
         """Store a redelivered message, which may have crashed the process that received it before."""
         await self.ingest([body])
 

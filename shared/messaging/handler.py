@@ -128,7 +128,7 @@ class EventDispatcher:
         while True:
             handled = await self.handle_waiting()
             if handled < MAX_EVENTS_PER_AGGREGATE:  # otherwise more may be pending
-                is_woken = await self._alarm.rest(self._seconds_until_due, pause)
+                is_woken = await self._alarm.sleep(self._seconds_until_due, pause)
                 pause = MIN_POLL_SECONDS if is_woken else min(2 * pause, POLL_SECONDS)
 
     async def handle_waiting(self) -> int:
@@ -163,7 +163,7 @@ class EventDispatcher:
             seconds: float | None = await db.value(_SECONDS_UNTIL_DUE)
         return seconds
 
-    async def _handle(self, strategy: "_How") -> int:
+    async def _handle(self, strategy: "_BatchStrategy") -> int:
         async with self._database.begin() as tx:
             claimed = await tx.rows(_CLAIM, aggregates=MAX_BATCH_AGGREGATES)
             if not claimed:

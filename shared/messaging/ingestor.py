@@ -66,7 +66,7 @@ class Ingestor:
 
         That requires a small batch with no earlier event missing.
         """
-        await self._begin()
+        await self._wait_until_ready()
         if len(bodies) > MAX_IMMEDIATE_BATCH or not await self._handle_promptly(bodies):
             await self.ingest(bodies)
 
@@ -75,7 +75,7 @@ class Ingestor:
 
         Invalid messages are stored as poison messages, with the reason.
         """
-        await self._begin()
+        await self._wait_until_ready()
         try:
             async with self._database.begin_untimed() as tx:
                 self._note_duplicates(await store_messages(tx, bodies))
@@ -84,7 +84,7 @@ class Ingestor:
                 raise
             await self._ingest_singly(bodies, type(driver_error(error)).__name__)
 
-    async def ingest_in_doubt(self, body: bytes) -> None:
+    async def ingest_redelivered(self, body: bytes) -> None:
         """Store a redelivered message, or quarantine it as poison if it has crashed ``MAX_CRASHES`` processes.
 
         Most redeliveries are caused by a lost connection, so only attempts that neither succeed nor raise are counted:
@@ -118,7 +118,7 @@ class Ingestor:
             )
         self._tried.discard(sha256)
 
-    async def _begin(self) -> None:
+    async def _wait_until_ready(self) -> None:
         if self._may_begin is not None:
             await self._may_begin.wait()
 

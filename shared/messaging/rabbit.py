@@ -283,7 +283,7 @@ async def _store_and_ack(consumer: Consumer, batch: Sequence[DeliveredMessage]) 
     first_time = []
     for message in batch:
         if message.redelivered or message.exchange == DEAD_LETTER_EXCHANGE:
-            await _retry_forever(partial(consumer.ingest_in_doubt, message.body))
+            await _retry_forever(partial(consumer.ingest_redelivered, message.body))
             await _acknowledge(message)
         else:
             first_time.append(message)

@@ -86,7 +86,7 @@ class Relay:
             if moved < min(
                 MAX_BATCH_AGGREGATES, MAX_EVENTS_PER_AGGREGATE
             ):  # otherwise more may be pending
-                await self._alarm.rest(self._seconds_until_due, IDLE_DELAY_SECONDS)
+                await self._alarm.sleep(self._seconds_until_due, IDLE_DELAY_SECONDS)
 
     async def _seconds_until_due(self) -> float | None:
         async with self._database.read() as db:

@@ -55,11 +55,11 @@ class UnknownEvents:
         One pass is not enough, because processes of the older release can keep running for a while.
         """
         while True:
-            await self.take_up()
+            await self.requeue()
             self.are_taken_up.set()
             await asyncio.sleep(REQUEUE_INTERVAL_SECONDS)
 
-    async def take_up(self) -> int:
+    async def requeue(self) -> int:
         """Reset the events that an older release did not understand to ``pending``, and return their number."""
         async with self._database.begin() as tx:
             requeued = await tx.rows(

@@ -23,7 +23,7 @@ ROOT = Path(__file__).parents[2]
 VALIDATION_ERRORS = {
     kind.__name__: kind
     for service in services()
-    for kind in service.all_refusals()
+    for kind in service.all_errors()
     if issubclass(kind, Invalid) and kind is not Invalid
 }
 

@@ -80,7 +80,7 @@ async def _waits_during(registrar: SignIn, act: Awaitable[object]) -> dict[str, 
         headers = if_match(await registrar().get(path))
         begun = time.monotonic()
         while (
-            await registrar().ask("PATCH", path, {"contact_phone": phone}, headers=headers)
+            await registrar().request("PATCH", path, {"contact_phone": phone}, headers=headers)
         ).is_error:
             pass  # 503 after a lock timeout: retry
         return (time.monotonic() - begun) * 1000

@@ -39,7 +39,7 @@ class Ratio:
         return median(self.ours) / median(self.peers)
 
     @property
-    def is_held(self) -> bool:
+    def meets_target(self) -> bool:
         """True if the target is met."""
         if self.at_least is not None:
             return self.value >= self.at_least

@@ -97,7 +97,7 @@ class Workload:
         members = [register.accede() for _ in range(changes // CHANGES_OF_A_MEMBER)]
         for member in members:
             register.change_particulars(member, name="改名")
-        self.sent: Sequence[Envelope] = register.announced(register.changes)
+        self.sent: Sequence[Envelope] = register.to_envelopes(register.changes)
         self.names: Names = {
             str(e.data["member_id"]): (e.data["legal_name_zh"], e.data["legal_name_en"])
             for e in self.sent

@@ -72,7 +72,7 @@ async def measure(servers: Servers) -> Measured:
             _pair(servers, "one process", counts) as (publisher, listener),
             in_background(
                 relay(publisher, bus),
-                *consumer(listener, bus, effects.handlers, effects.told),
+                *consumer(listener, bus, effects.handlers, effects.on_commit),
             ),
         ):
             figure = await recorder.run(lambda event: _commit(publisher, recorder, event))

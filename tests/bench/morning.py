@@ -40,7 +40,7 @@ async def measure(_servers: Servers) -> Measured:
             small_server(Path(folder), mails.url, durable=True) as server,
         ):
             server.start()
-            await server.ready()
+            await server.wait_until_ready()
             async with server.client() as http:
                 path = await visitors.begin_import(server, http, MEMBERS)
                 await visitors.finish_import(server, http, path)

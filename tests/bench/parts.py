@@ -82,7 +82,7 @@ class Effects:
         self._running: list[str] = []
         self.handlers: EventHandlers = {BulletinPublished: [each(self._handle)]}
 
-    def told(self, _count: int, instant: float) -> None:
+    def on_commit(self, _count: int, instant: float) -> None:
         """Report the rows of a committed batch."""
         for aggregate_id in self._running:
             self._ended(aggregate_id, instant)
@@ -125,7 +125,7 @@ async def _run(part: str, url: str, broker: str) -> None:
         listening = database.wakeups.listen({Topic.OUTGOING_EVENTS})
         await asyncio.gather(listening, relay(database, bus))
     effects = Effects(lambda event, instant: print(event, instant, flush=True))
-    await asyncio.gather(*consumer(database, bus, effects.handlers, effects.told))
+    await asyncio.gather(*consumer(database, bus, effects.handlers, effects.on_commit))
 
 
 if __name__ == "__main__":

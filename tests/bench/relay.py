@@ -32,7 +32,7 @@ async def measure(servers: Servers) -> Measured:
     counts: list[Count] = []
 
     async def count(whose: str, expected: int) -> None:
-        ids = await servers.drained(queue, expected)
+        ids = await servers.drain(queue, expected)
         counts.append(Count(f"{whose}: events in the queue", expected, len(set(ids))))
 
     async with AsyncExitStack() as stack:

@@ -54,7 +54,7 @@ def document(
                 "peers": list(ratio.peers),
                 "ratio": ratio.value,
                 "owed": {"at_least": ratio.at_least, "at_most": ratio.at_most},
-                "held": ratio.is_held,
+                "held": ratio.meets_target,
             }
             for ratio in ratios
         ],
@@ -98,5 +98,5 @@ def _line(ratio: Ratio) -> tuple[str, ...]:
         f"{figure(median(ratio.peers))} {ratio.unit} ({ratio.peer})",
         f"{figure(ratio.value)}x",
         target,
-        target and ("met" if ratio.is_held else "MISSED"),
+        target and ("met" if ratio.meets_target else "MISSED"),
     )

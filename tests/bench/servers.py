@@ -62,7 +62,7 @@ class Servers:
                 await queue.bind(EVENTS_EXCHANGE, key)
         return queue.name
 
-    async def drained(self, queue_name: str, expected: int) -> list[str]:
+    async def drain(self, queue_name: str, expected: int) -> list[str]:
         """Consume messages from a queue until ``expected`` have arrived or the time is up. Return their ids."""
         ids: list[str] = []
         complete = asyncio.Event()

@@ -74,7 +74,7 @@ class Industry:
         await tab.fill("[name=table]", table)
         return await self.click(tab, await tab.locator("main button.main").inner_text())
 
-    async def letter(self, address: str, subject: str, count: int = 1) -> str:
+    async def wait_for_email(self, address: str, subject: str, count: int = 1) -> str:
         """Wait for the ``count``-th e-mail to ``address`` with this subject and return its text."""
 
         async def arrived() -> list[str]:
@@ -127,7 +127,9 @@ async def enter_text(industry: Industry, lin: Page, text: str) -> None:
 
 async def follow_email_link(industry: Industry, address: str) -> Page:
     """Open the link in the invitation e-mail, sign in, and return the tab with the founding page."""
-    (link,) = set(re.findall(r"http://\S+/founding", await industry.letter(address, "请签署公约")))
+    (link,) = set(
+        re.findall(r"http://\S+/founding", await industry.wait_for_email(address, "请签署公约"))
+    )
     tab = await industry.tab()
     await tab.goto(link)
     await tab.goto(tab.url.replace("/zh/", "/en/"))
@@ -135,7 +137,7 @@ async def follow_email_link(industry: Industry, address: str) -> Page:
     await tab.fill("[name=address]", address)
     await industry.click(tab, "Send me a code")
     async with tab.expect_navigation(url="**/en/founding"):
-        await tab.fill("[name=code]", await SignInCodes(industry.mails).of(address))
+        await tab.fill("[name=code]", await SignInCodes(industry.mails).wait_for(address))
         await tab.press("[name=code]", "Enter")
     return tab
 
@@ -156,7 +158,7 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
     await industry.click(wang, sign, sign)
     assert "1 of 3 units" in await industry.paste(lin, list_in(CHINESE)), "it is the same list"
-    await industry.letter(ZHAO, "请签署公约", count=2)
+    await industry.wait_for_email(ZHAO, "请签署公约", count=2)
 
     assert "产第" in await industry.click(li, sign, sign)
     await enter_text(industry, lin, TEXT.replace("产第", "产地"))
@@ -164,11 +166,11 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     assert "have changed since you read them" in stale
     assert "产地" in stale
     assert "1 of 3 units" in await industry.click(li, sign)
-    assert "earlier signatures do not count" in await industry.letter(WANG, "请重新阅读")
+    assert "earlier signatures do not count" in await industry.wait_for_email(WANG, "请重新阅读")
 
     assert "1 of 2 units" in await industry.paste(lin, list_in(ENGLISH).rpartition("\n")[0])
-    assert "has dropped your unit" in await industry.letter(ZHAO, "不在发起单位名单上")
-    assert "Dropped: 白云茶庄有限公司" in await industry.letter(LI, "名单有改动")
+    assert "has dropped your unit" in await industry.wait_for_email(ZHAO, "不在发起单位名单上")
+    assert "Dropped: 白云茶庄有限公司" in await industry.wait_for_email(LI, "名单有改动")
     await wang.reload()
     assert "All units have signed" in await industry.click(wang, sign, sign)
 

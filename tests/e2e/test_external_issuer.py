@@ -115,8 +115,8 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
             running_world(services, issuer=own, verifies=False) as world,
             listening(world.host) as api,
         ):
-            await world.people()
-            unit = await world.member("li.min")
+            await world.populate()
+            unit = await world.create_member("li.min")
             ballot = await proposal_with_open_ballot(world)
             settings.update(issuer=issuer_url, api=f"http://127.0.0.1:{api.port}")
             tab = await signed_in_at(browser, origin)

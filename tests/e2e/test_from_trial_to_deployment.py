@@ -94,14 +94,14 @@ async def check_webhook(deployed: Scenario, receiver: Receiver, secret: str) -> 
     """Issue a circular and check that its webhook arrives signed with the old secret."""
     key = base64.b64decode(secret.removeprefix("whsec_"))
     seen = len(receiver.received)
-    secretary = deployed.holder(Role.SECRETARY)
+    secretary = deployed.with_role(Role.SECRETARY)
     circular = {
         "category": "regulation",
         "title": {"zh": "关于系统迁移的通知"},
         "body": {"zh": "请继续使用原有密钥。"},
         "audience": {"kind": "all"},
     }
-    draft = await secretary.ask("POST", "/v1/circulars", circular, expect=201)
+    draft = await secretary.request("POST", "/v1/circulars", circular, expect=201)
     path = f"/v1/circulars/{draft.json()['id']}"
     await secretary.post(f"{path}/issue", headers={"If-Match": draft.headers["etag"]})
 
@@ -133,13 +133,13 @@ async def test_an_association_moves_from_a_trial_to_a_deployment(
             assert [mandate["member_id"] for mandate in represented] == [members.units[0]]
             await check_webhook(deployed, receiver, secret)
             authority, key = (
-                deployed.holder(Role.AUTHORITY),
+                deployed.with_role(Role.AUTHORITY),
                 read_key(data / "keys" / AUTHORITY_KEY),
             )
             (report,) = (await authority.get(REPORTS))["items"]
             assert decrypt_report(report, key) == (TEXT, [])
             answer = {"sealed": encrypt_answer("已受理。", report, key)}
-            await authority.ask("POST", f"{REPORTS}/{report['id']}/answer", answer, expect=204)
+            await authority.request("POST", f"{REPORTS}/{report['id']}/answer", answer, expect=204)
             follow_up = {"code": filed["code"]}
             (read,) = (await Caller(suite.http).post(f"{REPORTS}/follow-up", follow_up))["items"]
             assert read["text"] == "已受理。"

@@ -94,7 +94,7 @@ class Office:
             if 'name="number"' in answer.text:
                 for secret in re.findall("<code>([A-Z2-7]{32})</code>", answer.text):
                     self.apps[address] = AuthenticatorApp(secret)
-                await http.post(asked, data={"number": await self.apps[address].number()})
+                await http.post(asked, data={"number": await self.apps[address].next_code()})
                 answer = await http.get(asked)
             if not answer.is_redirect:
                 return answer.text
@@ -119,7 +119,7 @@ class Office:
         assert isinstance(visitor, Visitor), visitor
         return visitor
 
-    async def hears(self, address: str, *words: str) -> None:
+    async def wait_for_email(self, address: str, *words: str) -> None:
         """Wait for an e-mail to ``address`` that contains all ``words``."""
 
         async def has_arrived() -> bool:
@@ -128,16 +128,18 @@ class Office:
 
         await eventually(has_arrived)
 
-    async def answers(self, caller: Caller, status: int, *paths: str) -> None:
+    async def wait_for_status(self, caller: Caller, status: int, *paths: str) -> None:
         """Wait until a GET request to each of ``paths`` returns ``status``."""
 
         async def is_so() -> bool:
-            return {(await caller.ask("GET", f"/v1/{p}")).status_code for p in paths} == {status}
+            return {(await caller.request("GET", f"/v1/{p}")).status_code for p in paths} == {
+                status
+            }
 
         await eventually(is_so)
 
     async def entry_of(self, address: str) -> dict[str, Any]:
-        await self.answers(self.as_(address), 200, "officers/self")
+        await self.wait_for_status(self.as_(address), 200, "officers/self")
         found: dict[str, Any] = await self.as_(address).get("/v1/officers/self")
         return found
 
@@ -169,17 +171,17 @@ async def appoint_with_approval(office: Office) -> None:
     """
     li = PortalClient(office.suite, LI, Role.SECRETARY)
     own = page_of(await office.entry_of(LI))
-    await li.done(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
+    await li.submit_and_get_message(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
     he = {"name": "He Ping", "account": "He@office.example", "roles": ["secretary", "case_officer"]}
-    waiting = (await li.send("/officers", "POST officers", **he)).headers["location"][3:]
+    waiting = (await li.submit_form("/officers", "POST officers", **he)).headers["location"][3:]
     assert (await office.signed_in(HE)).roles == set()
     wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
     shown = await wang.text(waiting, "zh")
     assert all(words in shown for words in ("任命He Ping", HE, "秘书、案件官员", "Li Min"))
     await li.api.post(f"/v1{waiting}/agreement", expect=403)
     await wang.api.post(f"/v1{waiting}/agreement")
-    await office.hears(HE, "set up an authenticator app")
-    await office.hears(LI, HE, "secretary, case officer")
+    await office.wait_for_email(HE, "set up an authenticator app")
+    await office.wait_for_email(LI, HE, "secretary, case officer")
     assert await office.renewed_roles(HE) is None, "he signed in without a number"
     assert (await office.signed_in(HE)).roles == {"secretary", "case_officer"}
     assert HE in office.apps
@@ -193,11 +195,11 @@ async def change_email_address(office: Office) -> Caller:
     """
     entry, he = path_of(await office.entry_of(HE)), office.as_(HE, Role.SECRETARY)
     li = office.as_(LI, Role.SECRETARY)
-    await li.ask("PATCH", entry, {"account": WANG}, headers=LATEST, expect=409)
-    waiting = await li.ask("PATCH", entry, {"account": HE_NEW}, headers=LATEST, expect=202)
-    assert (await he.agree(waiting.json(), 403))["code"] == "officer_is_concerned"
-    await office.as_(WANG, Role.REGISTRAR).agree(waiting.json())
-    await office.hears(HE, HE_NEW)
+    await li.request("PATCH", entry, {"account": WANG}, headers=LATEST, expect=409)
+    waiting = await li.request("PATCH", entry, {"account": HE_NEW}, headers=LATEST, expect=202)
+    assert (await he.approve(waiting.json(), 403))["code"] == "officer_is_concerned"
+    await office.as_(WANG, Role.REGISTRAR).approve(waiting.json())
+    await office.wait_for_email(HE, HE_NEW)
     assert await office.renewed_roles(HE) is None
     assert "You sign in with another address" in str(await office.sign_in(HE))
     office.apps[HE_NEW] = office.apps[HE]
@@ -226,7 +228,9 @@ async def sign_in_without_membership(office: Office) -> None:
 
 async def dismiss(office: Office, address: str, second: Caller) -> None:
     entry = path_of(await office.entry_of(address))
-    await second.agree(await office.as_(LI, Role.SECRETARY).post(f"{entry}/dismissal", expect=202))
+    await second.approve(
+        await office.as_(LI, Role.SECRETARY).post(f"{entry}/dismissal", expect=202)
+    )
 
 
 async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
@@ -236,25 +240,27 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
         await office.import_members()
         await appoint_with_approval(office)
         copied = await change_email_address(office)
-        await office.answers(copied, 200, *IN_EACH_SERVICE)
+        await office.wait_for_status(copied, 200, *IN_EACH_SERVICE)
         await sign_in_without_membership(office)
         await office.signed_in(WANG)
         assert await office.renewed_roles(WANG) == {"registrar"}
         await dismiss(office, WANG, copied)
         assert await office.renewed_roles(WANG) == set()
         await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
-        await office.answers(copied, 401, *IN_EACH_SERVICE)
-        await office.hears(HE_NEW, "An officer has left: He Ping")
+        await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
+        await office.wait_for_email(HE_NEW, "An officer has left: He Ping")
         assert (await office.signed_in(WANG)).roles == set()
     await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
     async with office.running(f"{FIRST}, {XU} mediator"):
         for address in (LI, XU):
-            await office.hears(address, XU, "changed in the settings")
-        await office.hears(LI, "An officer has left: zhou@", "changed in the settings")
+            await office.wait_for_email(address, XU, "changed in the settings")
+        await office.wait_for_email(LI, "An officer has left: zhou@", "changed in the settings")
         assert (await office.entry_of(WANG))["status"] == "left"
-        await office.answers(office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox")
+        await office.wait_for_status(
+            office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox"
+        )
         # The amendments database was recreated, and the service has requested a replay of the events that it missed.
-        await office.answers(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
+        await office.wait_for_status(office.as_(HE, Role.SECRETARY), 401, "amendments-agenda")
         assert await describe_officers(office.embedded.services[0]) == [
             f"Li Min <{LI}>: registrar, secretary",
             f"{XU} <{XU}>: mediator",
@@ -270,17 +276,17 @@ async def test_sole_officer_must_wait_to_self_approve_once_there_are_members(
         await li.post("/v1/officers", {"name": "徐", "account": XU, "roles": ["mediator"]}, 201)
         await li.post("/v1/officers", {"name": "何", "account": HE, "roles": ["authority"]}, 422)
         await office.import_members()
-        moving = await li.ask("PATCH", own, {"account": HE_NEW}, headers=LATEST, expect=202)
+        moving = await li.request("PATCH", own, {"account": HE_NEW}, headers=LATEST, expect=202)
         wang = {"name": "王", "account": WANG, "roles": ["registrar"]}
         waiting = await li.post("/v1/officers", wang, 202)
-        await li.agree(waiting, 403)
+        await li.approve(waiting, 403)
         days = (
             datetime.fromisoformat(waiting["alone_from"])
             - datetime.fromisoformat(waiting["created_at"])
         ).days
         await office.suite.advance(days + 1)
-        await li.agree(moving.json())
-        await li.agree(waiting)
+        await li.approve(moving.json())
+        await li.approve(waiting)
         assert (await office.signed_in(WANG)).roles == {"registrar"}
         assert (await office.signed_in(HE_NEW)).sub == LI
 
@@ -290,12 +296,14 @@ async def test_one_of_two_officers_cannot_change_the_others_email_alone(office: 
         li, wang = office.as_(LI, Role.SECRETARY), office.as_(WANG, Role.REGISTRAR)
         entry = path_of(await office.entry_of(WANG))
         await office.import_members()
-        moving = (await li.ask("PATCH", entry, {"account": XU}, headers=LATEST, expect=202)).json()
+        moving = (
+            await li.request("PATCH", entry, {"account": XU}, headers=LATEST, expect=202)
+        ).json()
         assert moving["alone_from"] is None
         assert (await wang.get(path_of(moving)))["allowed_actions"] == ["agreement", "declining"]
         assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
         counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
-        await wang.agree(await li.post("/v1/officers", counsel, 202))
+        await wang.approve(await li.post("/v1/officers", counsel, 202))
         assert "named for one case" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
             "/officers"
         )
@@ -314,11 +322,13 @@ async def test_customer_is_emailed_about_an_officers_question(office: Office) ->
         complaint = {"respondent": unit, "text": "请调查。", "allegations": [conduct]}
 
         async def is_known() -> bool:
-            return (await office.as_(XU).ask("POST", "/v1/reports", complaint)).status_code == 201
+            return (
+                await office.as_(XU).request("POST", "/v1/reports", complaint)
+            ).status_code == 201
 
         await eventually(is_known)
         (report,) = (await office.as_(XU).get("/v1/reports"))["items"]
         question = {"text": "哪一天？"}
         await office.as_(HE, Role.CASE_OFFICER).post(f"{path_of(report)}/question", question)
         await office.suite.advance(4)
-        await office.hears(XU, "read it on the page below", page_of(report))
+        await office.wait_for_email(XU, "read it on the page below", page_of(report))

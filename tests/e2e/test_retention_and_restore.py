@@ -88,19 +88,19 @@ async def create_personal_data(
 
 async def set_contact(scenario: Scenario, address: str, phone: str) -> None:
     body = {"contact_email": address, "contact_phone": phone}
-    await scenario.unit(0).ask(
+    await scenario.unit(0).request(
         "PATCH", f"/v1/members/{scenario.units[0]}", body, headers=ANY, expect=200
     )
-    await scenario.days(1)
+    await scenario.advance_days(1)
 
 
 async def issue_circular(
     scenario: Scenario, postgres: TestPostgres, mails: Mailbox, address: str
 ) -> None:
-    secretary, before = scenario.holder(Role.SECRETARY), len(mails.to(address))
+    secretary, before = scenario.with_role(Role.SECRETARY), len(mails.to(address))
     draft = await secretary.post("/v1/circulars", a_circular(), expect=201)
     await secretary.post(f"{path_of(draft)}/issue", headers=ANY)
-    await scenario.days(1)
+    await scenario.advance_days(1)
 
     async def has_arrived() -> bool:
         await release_waiting_mail(postgres)
@@ -121,8 +121,8 @@ async def set_retention_period(
     )
     assert "for good" in question
     assert "and still kept: " in question
-    await scenario.holder(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
-    await scenario.days(1)
+    await scenario.with_role(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
+    await scenario.advance_days(1)
 
 
 async def leave_and_request_deletion(
@@ -134,8 +134,8 @@ async def leave_and_request_deletion(
     """
     await scenario.unit(0).post(f"{mandate}/removal")
     request = path_of(await scenario.as_(REQUESTER).post("/v1/deletion-requests", {}, 201))
-    pending = await scenario.holder(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
-    await scenario.as_("second", Role.REGISTRAR).agree(pending)
+    pending = await scenario.with_role(Role.REGISTRAR).post(f"{request}/deletion", expect=202)
+    await scenario.as_("second", Role.REGISTRAR).approve(pending)
     answer = await scenario.as_(REQUESTER).get(request)
     return {(one["place"], one["kept_because"]) for one in answer["places"]}
 
@@ -143,7 +143,7 @@ async def leave_and_request_deletion(
 async def expire_retention_periods(
     suite: Suite, scenario: Scenario, postgres: TestPostgres
 ) -> None:
-    await scenario.days(100)
+    await scenario.advance_days(100)
     assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, "no term is set"
     form = await PortalClient(suite, "s", Role.SECRETARY).text(
         "/rulebook?rule=keeping.applications"
@@ -151,12 +151,12 @@ async def expire_retention_periods(
     assert "and still kept: 1" in form
     await set_retention_period(suite, scenario, "keeping.applications")
     await set_retention_period(suite, scenario, "keeping.contacts", months=0, days=1)
-    await scenario.days(7)
+    await scenario.advance_days(7)
     assert await stored_personal_values(postgres) == PERSONAL - {REQUESTER_NAME}, (
         "a new term waits ten days"
     )
     await set_retention_period(suite, scenario, "keeping.contacts", months=12)
-    await scenario.days(3)
+    await scenario.advance_days(3)
     notices = await wait_for_notices(scenario.unit(1), "amendments.rules.changed", 3)
     assert any("“not set” becomes “2 months" in one for one in notices)
     assert await stored_personal_values(postgres) == {NAME, INVITED, ADDRESS, PHONE}
@@ -165,7 +165,7 @@ async def expire_retention_periods(
     )
     await set_retention_period(suite, scenario, "keeping.representatives")
     await set_retention_period(suite, scenario, "keeping.contacts")
-    await scenario.days(10)
+    await scenario.advance_days(10)
     assert await stored_personal_values(postgres) == set()
 
 
@@ -203,9 +203,11 @@ async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
         await gongyue("restore", str(tmp_path / "older.zip"), "--other-keys", settings=urls)
         async with running(postgres, tmp_path / "keys") as (suite, _):
             scenario = scenario_of(suite, scenario.units)
-            await scenario.days(1)
+            await scenario.advance_days(1)
             assert await stored_personal_values(postgres) == set()
             assert await find_traces(urls_of(postgres), ACCOUNT, REQUESTER) <= KEPT_OF_AN_ACCOUNT
-            assert (await scenario.holder(Role.REGISTRAR).get(application))["status"] == "retracted"
+            assert (await scenario.with_role(Role.REGISTRAR).get(application))[
+                "status"
+            ] == "retracted"
             await set_contact(scenario, "again@unit.example", "01012345678")
             await issue_circular(scenario, postgres, mails, "again@unit.example")

@@ -57,7 +57,7 @@ async def scenario(office: Office) -> AsyncIterator[Scenario]:
 
 async def page_about(office: Office, address: str) -> str:
     entry = await office.entry_of(address)
-    await office.answers(office.as_(LI, Role.SECRETARY), 200, f"workloads/{entry['id']}")
+    await office.wait_for_status(office.as_(LI, Role.SECRETARY), 200, f"workloads/{entry['id']}")
     return page_of(entry)
 
 
@@ -66,7 +66,9 @@ async def take_over(reader: PortalClient, page: str, matter: dict[str, Any], **f
     (link,) = re.findall(f'href="/en([^"]+)"{BUTTON}', await reader.html(page))
     assert "The colleague is away." in await reader.html(html.unescape(link))
     act = f"POST {page_of(matter)[1:]}/assignment"
-    await reader.done(page_of(matter), act, no_conflict="true", takeover_reason="休假", **fields)
+    await reader.submit_and_get_message(
+        page_of(matter), act, no_conflict="true", takeover_reason="休假", **fields
+    )
 
 
 async def assert_takeover_notified(
@@ -84,8 +86,8 @@ async def assert_takeover_notified(
         return any(notice["issued_at"] >= entry["entered_at"] for notice in notices)
 
     await eventually(has_notice)
-    await scenario.days(10)  # Long enough to pass any public holidays.
-    await office.hears(former, "has taken over one of your matters", matter["id"])
+    await scenario.advance_days(10)  # Long enough to pass any public holidays.
+    await office.wait_for_email(former, "has taken over one of your matters", matter["id"])
 
 
 async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
@@ -108,7 +110,9 @@ async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     mistaken = {"unit": scenario.units[0], "reason": "同学"}
     declared = await colleague.api.post("/v1/recusals", mistaken, expect=201)
     secret = {"reason": "wrong-unit"}
-    await colleague.api.ask("POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204)
+    await colleague.api.request(
+        "POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204
+    )
     assert (await colleague.text(page)).count(": by ") == len(before["deadlines"]) == 2
     await take_over(colleague, page, case, capacity="investigator")
     assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
@@ -121,7 +125,7 @@ async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     await scenario.do(scenario.unit(0), case, "response", text="答复。", complete=True)
     found = {"allegation": 1, "reasons": "无", "breach": False, "adverse": False, "verified": True}
     await scenario.do(ill, case, "findings", text="认定。", findings=[found], intended=None)
-    await scenario.take(2, case, "decider")
+    await scenario.assign(2, case, "decider")
     decider = PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     shown = await decider.html(page)
     assert (case["id"] in shown, BUTTON in shown) == (True, False)
@@ -143,12 +147,12 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
         assert ("A mediation, until" in shown, dispute["id"] in shown) == (True, False)
     await colleague.api.post(f"/v1/{search}", expect=403)
 
-    await secretary.done(page, f"POST {search}")
+    await secretary.submit_and_get_message(page, f"POST {search}")
     # The mediator confirms the assignment, which ends the search for a stand-in.
     await ill.act(dispute, "assignment", NO_CONFLICT)
     await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
     for _ in range(2):
-        await secretary.done(page, f"POST {search}")
+        await secretary.submit_and_get_message(page, f"POST {search}")
     assert dispute["id"] not in await secretary.html(page)
     assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
     await take_over(colleague, page, dispute)
@@ -159,7 +163,7 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     await scenario.do(scenario.unit(1), dispute, "challenge")
     await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
     await ill.act(dispute, "assignment", NO_CONFLICT)  # The original mediator returns.
-    await secretary.done(page, f"POST {search}")
+    await secretary.submit_and_get_message(page, f"POST {search}")
     await scenario.do(scenario.unit(2), dispute, "challenge")
 
 
@@ -220,7 +224,7 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
 
         refusals[SENDER] = "530 5.7.0 Authentication required"
         entry = path_of(await office.entry_of(HE))
-        await officer.api.ask("PATCH", entry, {"name": "He Ping"}, headers=LATEST)
+        await officer.api.request("PATCH", entry, {"name": "He Ping"}, headers=LATEST)
 
         async def names_the_command() -> bool:
             return "sudo gongyue-server change mail" in await officer.text("/", "zh")
@@ -230,5 +234,5 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
         refusals.clear()
         assert ALARM not in await apart.answer_to("nobody@unit.example")
         await office.suite.advance(1)
-        await office.hears(HE, "He Ping")
+        await office.wait_for_email(HE, "He Ping")
         assert "mailbox" not in await officer.text("/")

@@ -129,7 +129,9 @@ async def check_strict_library_sign_in(portal: Portal, unit: str) -> None:
     assert got["person"] == "dev:secretary"
 
     async def reads() -> bool:
-        return (await Caller(portal.suite.http, got["system"]).ask("GET", "/v1/inbox")).is_success
+        return (
+            await Caller(portal.suite.http, got["system"]).request("GET", "/v1/inbox")
+        ).is_success
 
     await eventually(reads)
 
@@ -154,10 +156,10 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
     async with allowed_portal(monkeypatch) as portal, embedded(postgres) as portal.suite:
         await ensure_convention(portal.suite)
         async with association(portal.suite, 3) as scenario, chromium() as browser:
-            ballot = await scenario.holder(Role.SECRETARY).post(
+            ballot = await scenario.with_role(Role.SECRETARY).post(
                 "/v1/proposals", PROPOSAL, expect=201
             )
-            await scenario.days(NOTICE_DAYS)
+            await scenario.advance_days(NOTICE_DAYS)
             tab = await browser.new_page()
             await start_sign_in(tab, portal)
             await tab.get_by_role("link", name="member A").click()

@@ -34,19 +34,21 @@ async def test_a_pasted_list_is_signed_and_corrected_in_a_trial(postgres: TestPo
         assert "尚未翻译" not in await secretary.text("/convention", "zh")
         assert (await secretary.text("/convention")).count("translated") == 1
         assert await table_of(secretary, "en") == ""
-        await secretary.done(FORM, NAME, table=list_in(ENGLISH))
+        await secretary.submit_and_get_message(FORM, NAME, table=list_in(ENGLISH))
 
         link = re.findall(r'href="(/sign-in[^"]+)">Become', await secretary.html("/founding"))[0]
         async with httpx.AsyncClient(base_url=suite.http.base_url, follow_redirects=True) as they:
             assert "Sign the convention" in (await they.get(html.unescape(link))).text
-        assert "Next: The missing signatures" in await wang.done("/founding", SIGN)
-        inbox = (await wang.answer("/inbox")).text
+        assert "Next: The missing signatures" in await wang.submit_and_get_message(
+            "/founding", SIGN
+        )
+        inbox = (await wang.get_page("/inbox")).text
         assert "There are no notices" in inbox
         assert "not for you" not in inbox
         assert LI not in str(await wang.api.get("/v1/founding"))
 
         for language, old, new in (("zh", "绿水", "碧水"), ("en", "碧水", "秀水")):
-            await secretary.done(
+            await secretary.submit_and_get_message(
                 FORM, NAME, table=(await table_of(secretary, language)).replace(old, new)
             )
             shown = await secretary.text("/founding")
@@ -63,5 +65,5 @@ async def test_a_pasted_list_is_signed_and_corrected_in_a_trial(postgres: TestPo
             r'name="(units[^"]+)"(?: type="\w+" value="(.*?)"| value="(\w+)" checked)', form
         )
         fields = {name: typed or ticked for name, typed, ticked in filled}
-        await secretary.done(FORM, NAME, **fields, **{"units.2.dropped": "true"})
+        await secretary.submit_and_get_message(FORM, NAME, **fields, **{"units.2.dropped": "true"})
         assert "of 2 units" in await secretary.text("/founding")

@@ -219,7 +219,7 @@ async def test_requests_succeed_during_documented_upgrade_and_rollback(
         await run("sh deploy/docker/make-env && docker compose up --detach --build --wait")
         await run(f"docker compose exec -T issuer cat /data/keys/issuer.json >{tmp_path}/key")
         signer = Signer(tmp_path / "key", issuer=OWN_ISSUER)
-        gateway = [machine.port(8000)] * PROCESSES
+        gateway = [machine.forward_port(8000)] * PROCESSES
         load = LoadGenerator(defaultdict(lambda: gateway), lambda sub: signer.token(sub=sub))
         async with load.working():
             for pull in (

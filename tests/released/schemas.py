@@ -54,7 +54,7 @@ class Comparison:
         given, taken = (after, before) if self.gets else (before, after)
         found, used = [], []
         for form in given:
-            misfits = [self._misfits(form, taker, path) for taker in taken]
+            misfits = [self._mismatches(form, taker, path) for taker in taken]
             fewest = min(misfits, key=len, default=[f"{path} accepts nothing"])
             if not fewest:
                 used.append(taken[misfits.index(fewest)])
@@ -68,7 +68,7 @@ class Comparison:
             self._fine.add(pair)
         return found
 
-    def _misfits(self, given: Schema, taken: Schema, path: str) -> list[str]:
+    def _mismatches(self, given: Schema, taken: Schema, path: str) -> list[str]:
         """Return the reasons why a value that matches ``given`` might not match ``taken``."""
         if "const" in given:
             is_taken = (

@@ -107,7 +107,7 @@ def test_clients_of_the_released_api_work(service: Service) -> None:
 
 @pytest.mark.parametrize("service", services(), ids=lambda service: service.name)
 def test_released_error_codes_exist_with_their_status(service: Service) -> None:
-    today = {(str(status_of(error)), error.code) for error in service.all_refusals()}
+    today = {(str(status_of(error)), error.code) for error in service.all_errors()}
     for commit in RELEASES:
         document = json.loads((FOLDER / commit / f"openapi-{service.name}.json").read_bytes())
         released = {

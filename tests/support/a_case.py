@@ -25,7 +25,7 @@ class Case:
         self.unit = office.unit(C)
 
     @classmethod
-    async def opened(cls, office: CaseOffice, respondent: int = C, **overrides: Any) -> "Case":
+    async def open(cls, office: CaseOffice, respondent: int = C, **overrides: Any) -> "Case":
         """Open a new violation case against the member at index ``respondent``. ``overrides`` replaces request
         fields.
         """
@@ -54,14 +54,14 @@ class Case:
         """POST ``action`` to the case as the case officer with this number, and return the response body."""
         return await self.do(self.office.officer(number), action, body, expect)
 
-    async def take(self, number: int, capacity: str, expect: int = 200) -> Any:
+    async def assign(self, number: int, capacity: str, expect: int = 200) -> Any:
         """Assign the case to the officer with this number, in a role (``capacity``) such as investigator or decider."""
         body = {"capacity": capacity, **NO_CONFLICT}
         return await self.as_officer(number, "assignment", body, expect)
 
     async def serve(self) -> None:
         """Assign officer 1 as the investigator and serve the allegations on the respondent."""
-        await self.take(1, "investigator")
+        await self.assign(1, "investigator")
         await self.as_officer(1, "service")
 
     async def decide(self, measure: str | None, found: Any = None) -> None:
@@ -72,8 +72,8 @@ class Case:
         await self.serve()
         await self.do(self.unit, "response", COMPLETE_RESPONSE)
         await self.as_officer(1, "findings", {**FINDINGS, "findings": [found or finding(1)]})
-        await self.office.days(15)
-        await self.take(2, "decider")
+        await self.office.advance_days(15)
+        await self.assign(2, "decider")
         await self.as_officer(2, "decision", {**STATEMENT, "measure": measure})
 
     async def publish(self, zh: str = "结果。", by: int = 2, **more: Any) -> Any:
@@ -81,7 +81,7 @@ class Case:
         await self.as_officer(by, "publication", {"text": {"zh": zh}, **more})
         return (await self.office.officer(5).get("/v1/case-results"))["items"][0]
 
-    async def term(self, name: str) -> tuple[str, str]:
+    async def deadline(self, name: str) -> tuple[str, str]:
         """Return the due date and status of the deadline ``violation.<name>_term``, as the respondent sees them."""
         deadlines = (await self.unit.get(self.path))["deadlines"]
         return next(

@@ -24,7 +24,7 @@ def agenda_requests(service: str) -> Iterator[tuple[str, Factory]]:
 
     async def read_calendar(world: World) -> Request:
         opened = await open_calendar(world)
-        await world.as_(Who.FULL).ask("PUT", opened.path, opened.json, expect=204)
+        await world.as_(Who.FULL).request("PUT", opened.path, opened.json, expect=204)
         return Request("GET", f"{agenda}/calendar/{opened.json['secret']}", Who.PUBLIC)
 
     async def read_figures(_: World) -> Request:

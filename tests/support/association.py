@@ -30,12 +30,12 @@ class Scenario(Association):
 
     async def inbox(self, place: int, kind: str = "cases.") -> list[dict[str, Any]]:
         """Return the inbox notices of the member at index ``place`` whose kind starts with ``kind``, oldest first."""
-        notices = await self.unit(place).pages("/v1/inbox")
+        notices = await self.unit(place).list_all("/v1/inbox")
         return [n for n in reversed(notices) if n["kind"].startswith(kind)]
 
     async def amend(self, provision: str) -> None:
         """Amend a provision of the convention: propose a change, have all members vote for it, and publish it."""
-        secretary = self.holder(Role.SECRETARY)
+        secretary = self.with_role(Role.SECRETARY)
         base = (await secretary.get("/v1/convention"))["version"]["version"]
         change = {"kind": "replace", "id": provision, "texts": {"zh": f"第{base}版之后的新条文。"}}
         proposal = {
@@ -46,17 +46,17 @@ class Scenario(Association):
         }
         proposed = await secretary.post("/v1/proposals", proposal, expect=201)
         path = f"/v1/proposals/{proposed['id']}"
-        await self.days(16)
+        await self.advance_days(16)
         for member in (await secretary.get("/v1/members?limit=200"))["items"]:
             voter = self.as_(f"dev:{member['id']}", member=member["id"])
-            await voter.ask("PUT", f"{path}/vote", {"choice": "for"}, expect=200)
-        await self.days(31)
+            await voter.request("PUT", f"{path}/vote", {"choice": "for"}, expect=200)
+        await self.advance_days(31)
         other = self.as_("another secretary", Role.SECRETARY)
         await other.post(f"{path}/promulgation", {})
 
     async def docket(self, caller: Caller, matter: dict[str, Any]) -> list[dict[str, Any]]:
         """Return the entries of the matter's docket (its history) that ``caller`` can see."""
-        return await caller.pages(f"{path_of(matter)}/docket")
+        return await caller.list_all(f"{path_of(matter)}/docket")
 
     async def do(
         self, caller: Caller, matter: dict[str, Any], action: str, expect: int = 200, **body: Any
@@ -69,7 +69,7 @@ class Scenario(Association):
 async def ensure_convention(suite: Suite) -> None:
     """Import the bundled reference convention, unless a convention has already been imported."""
     secretary = Caller(suite.http, suite.issuer.token(sub="secretary", roles=[Role.SECRETARY]))
-    convention = await secretary.ask("GET", "/v1/convention")
+    convention = await secretary.request("GET", "/v1/convention")
     if not (await secretary.get("/v1/convention/versions"))["items"]:
         await secretary.post(
             "/v1/convention/imports", convention_import_body(convention.json()), expect=201
@@ -99,7 +99,7 @@ async def association(suite: Suite, members: int = 5) -> AsyncIterator[Scenario]
 
     async def is_known() -> bool:
         answers = [
-            await made.unit(place).ask("GET", path)
+            await made.unit(place).request("GET", path)
             for place in range(members)
             for path in ("/v1/disputes", "/v1/inbox")
         ]

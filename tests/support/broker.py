@@ -91,7 +91,7 @@ class RabbitNode:
             return
         atexit.register(self.stop)
         try:
-            self._end(signal.SIGKILL)
+            self._terminate(signal.SIGKILL)
             self._start(self._folder or self._prepare())
         except BaseException:
             self.stop()
@@ -100,8 +100,8 @@ class RabbitNode:
     def stop(self) -> None:
         """Stop the node gracefully and delete its data."""
         atexit.unregister(self.stop)
-        self._end(signal.SIGTERM)
-        self._release()
+        self._terminate(signal.SIGTERM)
+        self._release_ports()
         if self._folder is not None:
             shutil.rmtree(self._folder)
         self._folder = None
@@ -113,9 +113,9 @@ class RabbitNode:
         has confirmed them, and an unregistered queue never works again after a crash.
         """
         deadline = time.monotonic() + _SETTLE_SECONDS
-        while not self._is_settled() and time.monotonic() < deadline:
+        while not self._queues_are_registered() and time.monotonic() < deadline:
             time.sleep(0.02)
-        self._end(signal.SIGKILL)
+        self._terminate(signal.SIGKILL)
 
     def control(self, program: str, *arguments: str) -> None:
         """Run a RabbitMQ command such as ``rabbitmqctl`` against this node. Raise ``CalledProcessError`` if it
@@ -148,7 +148,7 @@ class RabbitNode:
             port.getsockname()[1] for port in self._ports
         )
         if sys.platform != "linux":  # other systems cannot reserve a port for a child
-            self._release()
+            self._release_ports()
         cookie = folder / ".erlang.cookie"
         first = ""
         if self._joins is not None and self._joins._folder is not None:
@@ -173,7 +173,7 @@ class RabbitNode:
                 (folder / "plugins" / plugin.name).symlink_to(plugin)
         return folder
 
-    def _release(self) -> None:
+    def _release_ports(self) -> None:
         for port in self._ports:
             port.close()
         self._ports = []
@@ -256,7 +256,7 @@ class RabbitNode:
             return client.recv(1) == b"\x01"
         return False
 
-    def _is_settled(self) -> bool:
+    def _queues_are_registered(self) -> bool:
         if self._folder is None:
             return True
         registries = self._folder.glob("mnesia/*/quorum/*/names.dets")
@@ -267,7 +267,7 @@ class RabbitNode:
             if queue.is_dir()
         )
 
-    def _end(self, how: signal.Signals) -> None:
+    def _terminate(self, how: signal.Signals) -> None:
         server, epmd, guard = self._server, self._epmd, self._guard
         self._server = self._epmd = self._guard = None
         _stop_process(server, signal.SIGCONT, how)

@@ -38,7 +38,7 @@ class CaseState:
     measure: str | None = None
 
     @classmethod
-    def after(cls, entries: Sequence[Any]) -> "CaseState":
+    def from_entries(cls, entries: Sequence[Any]) -> "CaseState":
         """Replay docket entries and return the resulting state. A later finding on an allegation replaces an earlier
         one.
         """
@@ -98,12 +98,12 @@ class Docket:
                 if not self._was_heard(entry, _last(before, start), days):
                     yield "a respondent had no time"
             if entry.action in ("decision", "reconsideration"):
-                yield from self._faults_of_ruling(entry, before)
+                yield from self._ruling_errors(entry, before)
 
-    def _faults_of_ruling(self, entry: Any, before: Sequence[Any]) -> Iterator[str]:
+    def _ruling_errors(self, entry: Any, before: Sequence[Any]) -> Iterator[str]:
         old, new, reopening = (
-            CaseState.after(before),
-            CaseState.after([*before, entry]),
+            CaseState.from_entries(before),
+            CaseState.from_entries([*before, entry]),
             _reopening(before),
         )
         if new.measure and not new.has_harm:
@@ -136,25 +136,27 @@ class Docket:
         is_complete = any((e.details or {}).get("complete") for e in between)
         return is_complete or entry.entered_at - since > timedelta(days=days)
 
-    def faults_of_result(self, result: Any) -> Iterator[str]:
+    def result_errors(self, result: Any) -> Iterator[str]:
         """Yield a message for each error in a published edition of the case result.
 
         The edition must match the state of the case when it was published, and may name only the member that committed
         the breach.
         """
-        state = CaseState.after([e for e in self.entries if e.entered_at <= result.published_at])
+        state = CaseState.from_entries(
+            [e for e in self.entries if e.entered_at <= result.published_at]
+        )
         if result.member_id != (self.respondents[0].holder if state.breaches else None):
             yield "a result names the wrong unit"
         provisions = sorted({*(state.breaches or state.provisions).values()})
         if (result.measure, result.provisions) != (state.measure, provisions):
             yield "a result is not what stands"
 
-    def faults_of_answer(self, report: Sequence[Any]) -> Iterator[str]:
+    def answer_errors(self, report: Sequence[Any]) -> Iterator[str]:
         """Yield an error message unless the docket of ``report`` has a reply to the reporter with this case's latest
         verdict.
         """
         answer, publication = _last(report, "answer"), _last(self.entries, "publication")
-        verdict = "breach" if CaseState.after(self.entries).breaches else "cleared"
+        verdict = "breach" if CaseState.from_entries(self.entries).breaches else "cleared"
         verdict = "discontinued" if _last(self.entries, "discontinuance") else verdict
         if not answer or answer.entered_at < publication.entered_at:
             yield "a reporter has no answer"

@@ -41,11 +41,11 @@ async def post_and_check_allowed(
 
     Fail if a listed action is rejected as unavailable, or if an unlisted action succeeds.
     """
-    matter = (await caller.ask("GET", path)).json()
+    matter = (await caller.request("GET", path)).json()
     offered = matter.get("allowed_actions", ())
     assert matter.get("next_action") in (None, *offered)
     for tried in [body, *(_with_other_objects(body or {}, matter) if action in offered else ())]:
-        answer = await caller.ask("POST", f"{path}/{action}", tried, headers={"If-Match": "*"})
+        answer = await caller.request("POST", f"{path}/{action}", tried, headers={"If-Match": "*"})
         if answer.is_success or answer.json()["code"] not in UNAVAILABLE_ACTION_CODES:
             break
     else:

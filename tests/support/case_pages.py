@@ -31,17 +31,19 @@ class CasePages:
 
     async def open(self, who: tuple[str, Role] | int, path: str) -> str:
         """Return the HTML of the English portal page for the API path ``path``, asserting status 200."""
-        answer = await self.ask(who, "GET", path)
+        answer = await self.request(who, "GET", path)
         assert answer.status_code == 200, answer.text
         return answer.text
 
-    async def after(self, who: tuple[str, Role] | int, path: str, sent: httpx.Response) -> str:
+    async def open_after_submit(
+        self, who: tuple[str, Role] | int, path: str, sent: httpx.Response
+    ) -> str:
         """Return the HTML of the portal page for ``path``, including the confirmation message for the submitted form
         ``sent``.
         """
-        return (await self.ask(who, "GET", path, done=sent.cookies[DONE])).text
+        return (await self.request(who, "GET", path, done=sent.cookies[DONE])).text
 
-    async def ask(
+    async def request(
         self, who: tuple[str, Role] | int, method: str, path: str, done: str = "", **options: Any
     ) -> httpx.Response:
         """Send a request to the English portal page for the API path ``path``. ``done`` is the confirmation message

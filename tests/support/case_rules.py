@@ -86,12 +86,12 @@ class DatabaseSnapshot:
             rows["docket_entries"] = await tx.rows(ordered)
         return cls(rows)
 
-    def owed_to(self, reader: Reader) -> set[tuple[str, int]]:
+    def expected_entries(self, reader: Reader) -> set[tuple[str, int]]:
         """Return ``(matter id, entry number)`` for each docket entry that ``reader`` should be able to see."""
         by_role = {"case_officer": "organ", "authority": "authority"}.get(reader.role)
         hidden = {m.id for m in self.matters.values() if self._is_recused(reader, m)}
         if reader.case:
-            seen = self._of_outsider(reader)
+            seen = self._outsider_entries(reader)
         elif by_role:
             seen = [e for e in self.entries if by_role in e.visible_to]
         else:
@@ -105,7 +105,7 @@ class DatabaseSnapshot:
             ]
         return {(e.matter_id, e.number) for e in seen if e.matter_id not in hidden}
 
-    def _of_outsider(self, reader: Reader) -> list[Any]:
+    def _outsider_entries(self, reader: Reader) -> list[Any]:
         """Return the docket entries that an external decision-maker should see.
 
         These are the entries of the assigned case that the association's office sees, as long as the case is open and
@@ -139,7 +139,7 @@ class DatabaseSnapshot:
         for case in cases.values():
             yield from case.errors()
         for result in self.results:
-            yield from cases[result.case_id].faults_of_result(result)
+            yield from cases[result.case_id].result_errors(result)
         for report in (m for m in self.matters.values() if m.id[:3] == "rpt"):
             authors = {p.capacity for p in people[report.id]} & {"reporter", "informant"}
             for_reporter = (e for e in entries[report.id] if e.action in ACTIONS_FOR_REPORTER)
@@ -147,7 +147,7 @@ class DatabaseSnapshot:
                 yield "a reporter cannot read a question or an answer"
             is_owed = report.status in ("opened", "joined", "answered")
             if is_owed and self.matters[report.file_id].status == "published":
-                yield from cases[report.file_id].faults_of_answer(entries[report.id])
+                yield from cases[report.file_id].answer_errors(entries[report.id])
 
 
 def expected_watched_days(docket: Sequence[dict[str, Any]]) -> dict[str, bool]:
@@ -214,7 +214,7 @@ async def violations(walk: Walk, issuer: str) -> Counter[str]:
             wrong["watched days are not those of the docket"] += watched != expected_watched_days(
                 docket
             )
-        expected = snapshot.owed_to(reader)
+        expected = snapshot.expected_entries(reader)
         wrong["visible but should be hidden"] += len(shown - expected)
         wrong["hidden but should be visible"] += len(expected - shown)
     del wrong["nothing"]

@@ -31,7 +31,7 @@ class RandomBodies:
     promises: list[int]
     alleged: list[dict[str, Any]]
 
-    def of(self, action: str) -> dict[str, Any] | None:
+    def for_action(self, action: str) -> dict[str, Any] | None:
         """Return a random request body for ``action``, or None if the action takes no body."""
         of_kind = {"dsp": self._in_dispute, "rpt": self._in_report, "cas": self._in_case}
         line = f"{self.random.choice(self.promises or [1])}.1"
@@ -87,7 +87,7 @@ class RandomBodies:
             "decision": {
                 **STATEMENT,
                 "measure": pick(["circular", "cancellation", "circular", None]),
-                "findings": [self._departure()] if self._chance(0.3) else [],
+                "findings": [self._deviating_finding()] if self._chance(0.3) else [],
             },
             "publication": {"text": {"zh": "结果。"}},
             "addendum": {"text": {"zh": "更正。"}},
@@ -100,7 +100,7 @@ class RandomBodies:
         restored = "never_ceased" if outcome != "confirmed" and self._chance(0.2) else None
         body = {**STATEMENT, "outcome": outcome, "cancellation": restored}
         if outcome == "replaced":
-            body["findings"] = [self._departure()] if self._chance(0.8) else []
+            body["findings"] = [self._deviating_finding()] if self._chance(0.8) else []
             body["measure"] = pick([None, None, None, "none", "circular", "cancellation"])
         return body
 
@@ -108,7 +108,7 @@ class RandomBodies:
         conditions = {name: self._chance(0.85) for name in ("breach", "adverse", "verified")}
         return {"allegation": allegation, "reasons": "理由。", **conditions}
 
-    def _departure(self) -> dict[str, Any]:
+    def _deviating_finding(self) -> dict[str, Any]:
         provision = self.random.choice([None, *PROVISIONS])
         return {**self._finding(self.random.randint(1, 2)), "provision": provision}
 

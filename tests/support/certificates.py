@@ -27,13 +27,13 @@ class Authority:
     certificate: x509.Certificate
     now: datetime
 
-    def trusting(self) -> ssl.SSLContext:
+    def client_context(self) -> ssl.SSLContext:
         """Return a client SSL context that trusts only this certificate authority."""
         context = ssl.create_default_context(cadata=pem(self.certificate))
         context.minimum_version = ssl.TLSVersion.TLSv1_2  # Debian's Python leaves it unset
         return context
 
-    def serving(
+    def server_context(
         self, host: str, *, expired: bool = False, self_signed: bool = False
     ) -> ssl.SSLContext:
         """Return a server SSL context with a new certificate for ``host``."""

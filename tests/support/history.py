@@ -25,7 +25,7 @@ class EffectComparison:
     out_of_order: list[Effect] = field(default_factory=list)
 
     @property
-    def is_sound(self) -> bool:
+    def is_consistent(self) -> bool:
         """Whether each published event had exactly one effect, in order within its aggregate, and there were no other
         effects.
         """

@@ -54,7 +54,7 @@ class MockReceivers:
         """Return the requests that were sent to receivers with this behavior."""
         return [request for request in self.received if request.behaviour == behaviour]
 
-    async def leave(self) -> None:
+    async def close_connections(self) -> None:
         """Close all connections."""
         for visit in self._visits:
             visit.cancel()
@@ -105,7 +105,7 @@ async def running_receivers(tls: ssl.SSLContext | None = None) -> AsyncIterator[
         try:
             yield receivers
         finally:
-            await receivers.leave()
+            await receivers.close_connections()
 
 
 async def _read(reader: asyncio.StreamReader) -> Received:
@@ -182,7 +182,7 @@ class Exchange(NamedTuple):
     request: Received
     writer: asyncio.StreamWriter
 
-    async def answer(self, status: int, body: bytes = b"", *headers: str) -> None:
+    async def respond(self, status: int, body: bytes = b"", *headers: str) -> None:
         """Send a complete response."""
         lines = [f"HTTP/1.1 {status} Whatever", f"Content-Length: {len(body)}", *headers, "", ""]
         self.writer.write("\r\n".join(lines).encode("latin-1") + body)
@@ -191,29 +191,29 @@ class Exchange(NamedTuple):
 
 async def ok(exchange: Exchange) -> None:
     """Respond with 200 and a small body."""
-    await exchange.answer(200, b'{"ok":true}')
+    await exchange.respond(200, b'{"ok":true}')
 
 
 async def status(exchange: Exchange) -> None:
     """Respond with the status code given in the path, as in ``status/410``."""
     code = int(exchange.request.argument)
-    await exchange.answer(code, b"" if code in {204, 304} else b"because")
+    await exchange.respond(code, b"" if code in {204, 304} else b"because")
 
 
 async def late(exchange: Exchange) -> None:
     """Respond with 200 after the number of seconds given in the path, as in ``late/14``."""
     await asyncio.sleep(float(exchange.request.argument))
-    await exchange.answer(200)
+    await exchange.respond(200)
 
 
 async def retry_after(exchange: Exchange) -> None:
     """Respond with 429 and the percent-encoded ``Retry-After`` value given in the path, as in ``retry_after/120``."""
-    await exchange.answer(429, b"", f"Retry-After: {exchange.request.argument}")
+    await exchange.respond(429, b"", f"Retry-After: {exchange.request.argument}")
 
 
 async def redirect(exchange: Exchange) -> None:
     """Redirect to the ``ok`` receiver with the status code given in the path, as in ``redirect/308``."""
-    await exchange.answer(
+    await exchange.respond(
         int(exchange.request.argument), b"", f"Location: {exchange.zoo.url('ok')}"
     )
 
@@ -221,7 +221,7 @@ async def redirect(exchange: Exchange) -> None:
 async def echo(exchange: Exchange) -> None:
     """Respond with 200 and the request's headers and body as JSON."""
     request = {"headers": dict(exchange.request.headers), "body": exchange.request.body.decode()}
-    await exchange.answer(200, json.dumps(request).encode())
+    await exchange.respond(200, json.dumps(request).encode())
 
 
 async def never(_: Exchange) -> None:

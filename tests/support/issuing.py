@@ -97,7 +97,7 @@ class KeyServer:
         self.is_stuck = False
         self.is_asked = asyncio.Event()
 
-    def become(self, other: "KeyServer") -> None:
+    def respond_like(self, other: "KeyServer") -> None:
         """Copy the response body, status and headers of ``other`` to this server."""
         self.answer, self.status, self.headers = other.answer, other.status, other.headers
 
@@ -141,14 +141,14 @@ class VerifierHarness:
     async def verify(self, shown: str) -> Actor:
         return await self.verifier.verify(shown)
 
-    async def refuses(self, shown: str) -> bool:
+    async def rejects(self, shown: str) -> bool:
         try:
             await self.verifier.verify(shown)
         except BadToken:
             return True
         return False
 
-    async def cannot_tell(self, shown: str) -> bool:
+    async def has_no_keys_for(self, shown: str) -> bool:
         try:
             await self.verifier.verify(shown)
         except NoKeys:

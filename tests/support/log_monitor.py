@@ -49,7 +49,7 @@ class LogMonitor:
     verifier: str
     kept: dict[int, bytes] = field(default_factory=dict)
 
-    def opened(self, note: str) -> tuple[int, bytes]:
+    def verify_checkpoint(self, note: str) -> tuple[int, bytes]:
         """Verify the signature of the checkpoint ``note`` and return its tree size and root hash."""
         text, _, signatures = note.rpartition("\n\n")
         name, key_id, key = self.verifier.split("+", 2)
@@ -75,10 +75,10 @@ class LogMonitor:
                 content = content[end:]
         return found
 
-    async def look(self) -> list[bytes]:
+    async def fetch_and_verify(self) -> list[bytes]:
         """Fetch the whole log, verify it against all checkpoints seen so far, and return its entries."""
         answer = await self.http.get(f"{self.url}/checkpoint")
-        size, head = self.opened(answer.raise_for_status().text)
+        size, head = self.verify_checkpoint(answer.raise_for_status().text)
         entries = await self.entries(size)
         leaves = [hashlib.sha256(b"\0" + entry).digest() for entry in entries]
         self.kept.setdefault(size, head)

@@ -15,7 +15,7 @@ def _file(path: str) -> Callable[[World], Awaitable[Request]]:
         public = world.as_(Who.PUBLIC)
 
         async def is_signed() -> bool:
-            return (await public.ask("GET", "/v1/log")).is_success
+            return (await public.request("GET", "/v1/log")).is_success
 
         await eventually(is_signed)
         return Request("GET", f"/v1/log{path}", Who.PUBLIC)
@@ -28,9 +28,9 @@ async def _proof(world: World) -> Request:
     public, path = world.as_(Who.PUBLIC), "/v1/log/proof?name=register/1"
 
     async def is_proved() -> bool:
-        return (await public.ask("GET", path)).is_success
+        return (await public.request("GET", path)).is_success
 
-    await world.unit()
+    await world.create_member_with_representatives()
     await eventually(is_proved)
     return Request("GET", path, Who.PUBLIC)
 

@@ -62,7 +62,7 @@ class ServiceOffice:
         async with self.database.begin() as tx:
             await tx.run(text(statement), **values)
 
-    async def waits_for_lock(self, waiting: int = 1) -> None:
+    async def wait_until_blocked(self, waiting: int = 1) -> None:
         """Wait until at least ``waiting`` transactions are blocked on a lock."""
         await eventually(
             lambda: self.scalar(
@@ -90,37 +90,37 @@ class RosterOffice(ServiceOffice):
         self.mandates: dict[str, str] = {}
         self._told = 0
 
-    async def tell(self, *, again: bool = False) -> None:
+    async def sync_roster(self, *, again: bool = False) -> None:
         """Apply the register changes since the last call to the service's roster. With ``again``, resend all
         changes.
         """
         changes = self.register.changes[0 if again else self._told :]
         self._told = self.register.version
         async with self.database.begin() as tx:
-            await self.hear(tx, changes)
+            await self.apply_changes(tx, changes)
 
-    async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
+    async def apply_changes(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
         """Apply register changes as the service does when it receives them."""
         await apply_register_changes(tx, changes)
 
-    async def member(self, *sectors: str, scope: Scope, former: str | None = None) -> str:
+    async def add_member(self, *sectors: str, scope: Scope, former: str | None = None) -> str:
         """Add a member with a representative, or readmit the ``former`` member, and return the member id."""
         unit = self.register.accede(former, *sectors)
         subject = Subject(ISSUER, f"rep of {unit}")
         self.mandates[unit] = self.register.appoint(unit, subject, scope)
-        await self.tell()
+        await self.sync_roster()
         return unit
 
-    async def end(self, unit: str, ending: Ending = Ending.WITHDRAWN) -> None:
+    async def end_membership(self, unit: str, ending: Ending = Ending.WITHDRAWN) -> None:
         """Terminate the membership of ``unit`` and update the service's roster."""
         self.register.end(unit, ending)
-        await self.tell()
+        await self.sync_roster()
 
     def as_member(self, unit: str) -> Caller:
         """Return an API client for the representative of the member ``unit``."""
         return self.app.as_(f"rep of {unit}", member=unit)
 
-    async def advance(self, span: timedelta) -> None:
+    async def set_clock_offset(self, span: timedelta) -> None:
         """Set the service's test clock ``span`` ahead of real time. This replaces any earlier offset."""
         async with self.database.begin() as tx:
             await tx.save(test_clock, {"only": True, "advance": span})

@@ -19,7 +19,7 @@ class AuthenticatorApp:
         self._app = TOTP(secret)
         self._step = 0
 
-    async def number(self) -> str:
+    async def next_code(self) -> str:
         """Return the earliest unused TOTP code that stays valid for at least five seconds, waiting for it if
         necessary.
         """

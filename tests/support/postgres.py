@@ -71,7 +71,7 @@ class TestPostgres:
         return name
 
     @contextmanager
-    def giving_back(self) -> Iterator[None]:
+    def temporary_databases(self) -> Iterator[None]:
         """Drop the databases created in the block. They are dropped later, in batches of at least 20."""
         before = len(self._in_use)
         yield

@@ -16,7 +16,7 @@ class RestartingWorker:
         self._process: asyncio.subprocess.Process | None = None
         self.starts = 0
 
-    async def keep(self) -> None:
+    async def supervise(self) -> None:
         """Run the worker, restarting it after each exit, until this coroutine is cancelled."""
         try:
             while True:
@@ -41,7 +41,7 @@ class RestartingWorker:
 async def running_workers(*commands: Sequence[str]) -> AsyncIterator[list[RestartingWorker]]:
     """Run an auto-restarting worker process for each argument list in ``commands`` for the duration of the block."""
     workers = [RestartingWorker(arguments) for arguments in commands]
-    tasks = [asyncio.create_task(worker.keep()) for worker in workers]
+    tasks = [asyncio.create_task(worker.supervise()) for worker in workers]
     try:
         yield workers
     finally:

@@ -34,17 +34,17 @@ class PortalClient:
         """GET a URL that a page links to. Raise an exception unless the response is successful."""
         return (await self._http.get(address, headers=self._headers)).raise_for_status()
 
-    async def file(self, address: str) -> bytes:
+    async def download(self, address: str) -> bytes:
         """Download the URL ``address`` and return the response body."""
         return (await self.get(address)).content
 
-    async def answer(self, path: str, language: str = "en") -> httpx.Response:
+    async def get_page(self, path: str, language: str = "en") -> httpx.Response:
         """GET the portal page at ``path`` and return the response, whatever its status."""
         return await self._http.get(f"/{language}{path}", headers=self._headers)
 
     async def html(self, path: str, language: str = "en") -> str:
         """Return the HTML of the page's ``<main>`` element, asserting status 200."""
-        page = await self.answer(path, language)
+        page = await self.get_page(path, language)
         assert page.status_code == 200, page.text
         return main_of(page)
 
@@ -52,7 +52,7 @@ class PortalClient:
         """Return the text of the page's ``<main>`` element, without HTML tags."""
         return Markup(await self.html(path, language)).striptags()
 
-    async def send(self, path: str, act: str, **fields: Any) -> httpx.Response:
+    async def submit_form(self, path: str, act: str, **fields: Any) -> httpx.Response:
         """Submit the form for the action ``act`` on the English page at ``path``."""
         form = {"act": act, **fields}
         return await self._http.post(f"/en{path}", data=form, headers=self._headers)
@@ -66,9 +66,9 @@ class PortalClient:
         form, files = {"act": act, **fields}, {at: (at, file)}
         return await self._http.post(f"/en{path}", data=form, files=files, headers=self._headers)
 
-    async def done(self, path: str, act: str, **fields: Any) -> str:
+    async def submit_and_get_message(self, path: str, act: str, **fields: Any) -> str:
         """Submit the form for the action ``act``, follow the redirect and return the confirmation message."""
-        sent = await self.send(path, act, **fields)
+        sent = await self.submit_form(path, act, **fields)
         assert sent.status_code == 303, sent.text
         cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies[DONE]}"
         page = await self._http.get(sent.headers["location"], headers={"Cookie": cookies})

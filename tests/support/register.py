@@ -73,7 +73,7 @@ class FakeRegister:
         case: str | None = None,
     ) -> None:
         """Terminate a membership today, or retroactively from ``since``. ``into`` is the successor's member id."""
-        self._enter(
+        self._record(
             MemberEnded,
             member_id,
             period_id=self._period[member_id],
@@ -85,7 +85,7 @@ class FakeRegister:
 
     def change_particulars(self, member_id: str, *sectors: str, name: str = "新名") -> None:
         """Change a member's name and sectors."""
-        self._enter(
+        self._record(
             MemberParticularsChanged,
             member_id,
             valid_from=civil_day(self.now, ZONE),
@@ -102,7 +102,7 @@ class FakeRegister:
     ) -> str:
         """Authorize ``subject`` to represent a member, in all scopes if none are given, and return the mandate's id."""
         mandate_id = new_id("rep")
-        self._enter(
+        self._record(
             RepresentativeAppointed,
             member_id,
             representative_id=mandate_id,
@@ -118,7 +118,7 @@ class FakeRegister:
 
     def remove(self, member_id: str, mandate_id: str) -> None:
         """Revoke a representative's authorization (mandate)."""
-        self._enter(
+        self._record(
             RepresentativeRemoved,
             member_id,
             representative_id=mandate_id,
@@ -126,7 +126,7 @@ class FakeRegister:
             removed_at=self.now,
         )
 
-    def announced(self, changes: Sequence[RegisterChange]) -> list[Envelope]:
+    def to_envelopes(self, changes: Sequence[RegisterChange]) -> list[Envelope]:
         """Wrap ``changes`` in event envelopes, with consecutive sequence numbers per member."""
         envelopes = []
         for change in changes:
@@ -141,7 +141,7 @@ class FakeRegister:
     def _open(
         self, unit: str, basis: AccessionBasis, sectors: Sequence[str], on: date | None = None
     ) -> str:
-        self._enter(
+        self._record(
             MemberAcceded,
             unit,
             period_id=self._period[unit],
@@ -152,7 +152,7 @@ class FakeRegister:
         )
         return unit
 
-    def _enter(self, change_type: type[C], member_id: str, **fields: Any) -> C:
+    def _record(self, change_type: type[C], member_id: str, **fields: Any) -> C:
         change = change_type(
             member_id=member_id,
             register_version=self.version + 1,

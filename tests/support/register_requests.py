@@ -12,12 +12,12 @@ async def issue_claim_code(world: World) -> Request:
 
 
 async def issue_claim_codes(world: World) -> Request:
-    await world.imported()
+    await world.imported_member()
     return post(f"/v1/imports/{world.import_id}/claim-codes", Who.REGISTRAR)
 
 
 async def issue_missing_claim_codes(world: World) -> Request:
-    await world.imported()
+    await world.imported_member()
     return post("/v1/claim-codes", Who.REGISTRAR, {"also_again": True})
 
 

@@ -71,7 +71,7 @@ class SmallServer:
                 stderr=log,
             )
 
-    async def ready(self) -> None:
+    async def wait_until_ready(self) -> None:
         """Wait until ``/readyz`` succeeds. If the process exits first, fail with the end of its log."""
         async with asyncio.timeout(START_SECONDS), self.client() as http:
             while self.process and self.process.poll() is None:

@@ -23,7 +23,7 @@ class FakeService(Consumer):
         self._bus = bus
         self._announced: Counter[str] = Counter()
 
-    async def announce(self, *events: Event) -> list[Envelope]:
+    async def publish_events(self, *events: Event) -> list[Envelope]:
         """Publish ``events`` in order and return their envelopes. Fail unless each one reaches a consumer."""
         envelopes = [self._envelope(event) for event in events]
         await self.publish(envelopes)

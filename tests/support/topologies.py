@@ -197,7 +197,7 @@ class ServiceProcess:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self._end(signal.SIGTERM)
+        await self._terminate(signal.SIGTERM)
 
     @property
     def workers(self) -> list[int]:
@@ -216,18 +216,18 @@ class ServiceProcess:
 
     async def restart(self) -> None:
         """Kill the process with SIGKILL and start a new one."""
-        await self._end(signal.SIGKILL)
+        await self._terminate(signal.SIGKILL)
         await self.start()
 
     async def replace(self, folder: Path) -> None:
         """Stop the process with SIGTERM, and start one with the code in ``folder``."""
-        await self._end(signal.SIGTERM)
+        await self._terminate(signal.SIGTERM)
         self.folder = folder
         await self.start()
 
     async def stop(self) -> int:
         """Stop the process with SIGTERM and return its exit status."""
-        await self._end(signal.SIGTERM)
+        await self._terminate(signal.SIGTERM)
         return self._process.returncode or 0 if self._process else 0
 
     async def start(self) -> None:
@@ -258,7 +258,7 @@ class ServiceProcess:
                 return False
         return answer.status_code == 200
 
-    async def _end(self, how: signal.Signals) -> None:
+    async def _terminate(self, how: signal.Signals) -> None:
         if self._process is not None and self._process.returncode is None:
             self._process.send_signal(how)
             await asyncio.wait_for(self._process.wait(), 45)

@@ -67,7 +67,7 @@ class SignInCodes:
         self._mails, self._read = mails, 0
         self._codes: dict[str, str] = {}
 
-    async def of(self, address: str) -> str:
+    async def wait_for(self, address: str) -> str:
         """Return the latest sign-in code sent to ``address``, waiting for the e-mail if necessary."""
 
         async def arrived() -> str:
@@ -140,7 +140,7 @@ async def read_circular(browser: Browser, codes: SignInCodes, address: str) -> s
     """
     await browser.open("/sign-in?to=/zh/")
     await browser.open("", address=address)
-    await browser.open("", address=address, code=await codes.of(address))
+    await browser.open("", address=address, code=await codes.wait_for(address))
     inbox = await browser.open("/zh/inbox")
     link = re.search(rf'href="(/zh/inbox/[^"]+)">[^<]*{TITLE}', inbox)
     assert link, inbox

@@ -69,18 +69,18 @@ class Witness:
         return hashlib.sha256(f"{self.name}\n".encode() + public).digest()[:4]
 
     async def answer(self, request: Request) -> Response:
-        response = self._judge((await request.body()).decode())
+        response = self._add_checkpoint((await request.body()).decode())
         self.answers.append(response.status_code)
         return response
 
-    def _judge(self, body: str) -> Response:
+    def _add_checkpoint(self, body: str) -> Response:
         head, _, checkpoint = body.partition("\n\n")
         first, *proof = head.split("\n")
         text = checkpoint.rpartition("\n\n")[0] + "\n"
         origin = text.split("\n", 1)[0]
         if origin not in self.logs:
             return Response(status_code=404)
-        size, root = self.logs[origin].opened(checkpoint)
+        size, root = self.logs[origin].verify_checkpoint(checkpoint)
         known, before = self.seen.get(origin, (0, b""))
         if int(first.removeprefix("old ")) != known:
             return Response(f"{known}\n", 409, {"Content-Type": "text/x.tlog.size"})

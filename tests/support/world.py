@@ -156,7 +156,7 @@ class World:
         self, request: Request, by: Who | None = None, headers: Mapping[str, str] | None = None
     ) -> httpx.Response:
         """Send a request as its intended caller or as ``by``."""
-        return await self.as_(by or request.by, request.own).ask(
+        return await self.as_(by or request.by, request.own).request(
             request.method,
             request.path,
             request.json,
@@ -164,16 +164,21 @@ class World:
             headers={**request.headers, **(headers or {})},
         )
 
-    async def people(self) -> None:
+    async def populate(self) -> None:
         """Found the convention and create the members ``own`` and ``other`` and the former member ``left``."""
         await found_convention(
             self.as_(Who.SECRETARY), self.as_(Who.LEGAL), Who.LEGAL, invented_identifier(self._draw)
         )
-        await self.member(Who.LEGAL)  # with two members, LEGAL must say which one it acts for
-        self.own, self.other = await self.unit(), await self.member(Who.OTHER)
-        self.left = await self.member(Who.LEFT)
+        await self.create_member(
+            Who.LEGAL
+        )  # with two members, LEGAL must say which one it acts for
+        self.own, self.other = (
+            await self.create_member_with_representatives(),
+            await self.create_member(Who.OTHER),
+        )
+        self.left = await self.create_member(Who.LEFT)
         await self.as_(Who.LEFT).post(f"/v1/members/{self.left}/withdrawal", {})
-        await self.roster()
+        await self.wait_for_rosters()
 
     def an_application(self, legal: str = Who.LEGAL, **changes: Any) -> dict[str, Any]:
         """Return the request body of a membership application for a new organization."""
@@ -195,7 +200,7 @@ class World:
             made = await registrar.post(f"{path_of(made)}/{then}", json, headers=if_match(made))
         return made
 
-    async def member(self, legal: str) -> str:
+    async def create_member(self, legal: str) -> str:
         """Create a member whose legal representative is the subject ``legal``, and return its id."""
         applicant, registrar = self.as_(Who.APPLICANT), self.as_(Who.REGISTRAR)
         body = self.an_application(legal)
@@ -204,9 +209,9 @@ class World:
         unit: str = (await self.caller(legal).post(f"{path_of(made)}/instrument"))["member_id"]
         return unit
 
-    async def unit(self) -> str:
+    async def create_member_with_representatives(self) -> str:
         """Create a member with the representatives FULL, MACHINE and REMOVED, and return its id."""
-        unit = await self.member(Who.FULL)
+        unit = await self.create_member(Who.FULL)
         await self.mandate(unit, Who.MACHINE, "machine", "circulars")
         removed = await self.mandate(unit, Who.REMOVED, "entrusted", "all")
         await self.as_(Who.FULL, unit).post(f"{removed}/removal")
@@ -218,7 +223,7 @@ class World:
         body = a_mandate(sub, kind=kind, scopes=list(scopes or ("vote",)))
         return f"{path}/{(await self.as_(Who.FULL, unit).post(path, body, expect=201))['id']}"
 
-    async def imported(self) -> str:
+    async def imported_member(self) -> str:
         """Return the id of an unused imported member that has no representatives, importing more if needed."""
         if not self._imported:
             registrar = self.as_(Who.REGISTRAR)
@@ -243,7 +248,7 @@ class World:
 
     async def issued_code(self, by: str = Who.REGISTRAR) -> tuple[str, str]:
         """Issue a claim code as the registrar ``by``, without approving it. Return the code and the id of its batch."""
-        path = f"/v1/members/{await self.imported()}/claim-code"
+        path = f"/v1/members/{await self.imported_member()}/claim-code"
         issued = await self.caller(by, Role.REGISTRAR).post(path, expect=201)
         return issued["code"], issued["batch_id"]
 
@@ -252,12 +257,12 @@ class World:
         publish it.
         """
         if not self._has_bulletin:
-            await self.pass_time(timedelta(days=32))
+            await self.advance_clock(timedelta(days=32))
             self._has_bulletin = True
         number: int = (await self.as_(Who.PUBLIC).get("/v1/bulletins"))["items"][-1]["number"]
         return number
 
-    async def pass_time(self, span: timedelta) -> None:
+    async def advance_clock(self, span: timedelta) -> None:
         """Advance the test clock by ``span`` and run all timers that become due."""
         clock = TestClock(
             [ClockedService(app.state.service, app.state.database) for app in self.apps.values()]
@@ -286,7 +291,7 @@ class World:
         newest = (await self.as_(Who.FULL).get("/v1/inbox?unacknowledged=true"))["items"][0]
         return f"/v1/inbox/{newest['id']}"
 
-    async def roster(self) -> None:
+    async def wait_for_rosters(self) -> None:
         """Wait until the other services' local copies of the member register (rosters) are up to date."""
         version: int = (await self.as_(Who.PUBLIC).get("/v1/register"))["register_version"]
 
@@ -404,5 +409,5 @@ async def populated_world(postgres: TestPostgres) -> AsyncIterator[World]:
     """
     services = await asyncio.to_thread(fresh_services, postgres)
     async with running_world(services) as world:
-        await world.people()
+        await world.populate()
         yield world

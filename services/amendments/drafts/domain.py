@@ -29,7 +29,7 @@ class ProposalDraft:
     version: int = 1
     proposal_id: str | None = None
 
-    def is_of(self, actor: Actor) -> bool:
+    def is_owned_by(self, actor: Actor) -> bool:
         """Check whether ``actor`` owns the draft: a representative of its member, or the secretary who wrote it.
 
         Other secretaries are excluded. If a colleague could submit the draft, its author could later promulgate their
@@ -39,20 +39,20 @@ class ProposalDraft:
             return actor.member_id == self.member_id
         return actor.has(Role.SECRETARY) and actor.subject == self.written_by
 
-    def open_to(self, actor: Actor, *, is_outdated: bool) -> list[str]:
+    def allowed_actions(self, actor: Actor, *, is_outdated: bool) -> list[str]:
         """Return the names of the actions that ``actor`` can take on this draft."""
-        if self.proposal_id is not None or not self.is_of(actor):
+        if self.proposal_id is not None or not self.is_owned_by(actor):
             return []
         always = ["change", "removal", "new-address"]
         return always if is_outdated else ["submission", *always]
 
-    def check_open_to(self, actor: Actor) -> None:
+    def check_editable_by(self, actor: Actor) -> None:
         """Check that ``actor`` may edit, submit or discard this draft.
 
         Raises ``NotFound`` if ``actor`` does not own the draft, and ``DraftSubmitted`` if it has already been
         submitted.
         """
-        if not self.is_of(actor):
+        if not self.is_owned_by(actor):
             raise NotFound
         if self.proposal_id is not None:
             raise DraftSubmitted
@@ -66,7 +66,7 @@ def normalize_draft(draft: Draft, base_version: int, base: Base, annexes: Collec
     """
     if base.number != base_version:
         raise BaseOutdated(latest_version=base.number)
-    tidy = base.numbered(replace(draft, changes=tuple(map(_trimmed, draft.changes))), annexes)
+    tidy = base.renumber(replace(draft, changes=tuple(map(_trimmed, draft.changes))), annexes)
     base.with_changes(tidy)
     return tidy
 

@@ -104,7 +104,7 @@ def _secret_id() -> str:
 
 async def _lock_own(tx: Transaction, draft_id: str, actor: Actor) -> ProposalDraft:
     stored = await store.lock_draft(tx, draft_id)
-    stored.check_open_to(actor)
+    stored.check_editable_by(actor)
     return stored
 
 

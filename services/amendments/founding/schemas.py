@@ -203,7 +203,7 @@ class FoundingOut(View):
                     legal_name_en=str(unit.particulars["legal_name_en"]),
                     signed_at=unit.signed_at,
                     has_lost_sector=unit.has_lost_sector,
-                    emails=unit.signs_at if actor.has(Role.SECRETARY) else [],
+                    emails=unit.signatory_emails if actor.has(Role.SECRETARY) else [],
                     particulars=NamedUnitOut.of(unit) if actor.has(Role.SECRETARY) else None,
                 )
                 for unit in founding.units

@@ -109,20 +109,20 @@ class ProposalsContext(AmendmentsContext):
 
         Also sets the ETag header and, if ``created``, the Location header.
         """
-        shown = await self.listed_proposal(await self.row(proposal_id))
+        shown = await self.proposal_from_row(await self.row(proposal_id))
         self.versioned(shown, shown.version)
         return self.created(shown) if created else shown
 
     async def proposals(self, rows: Page[Any]) -> Page[ProposalOut]:
         """Convert a page of proposal rows to response models."""
-        items = [await self.listed_proposal(row) for row in rows.items]
+        items = [await self.proposal_from_row(row) for row in rows.items]
         return Page(items=items, next_cursor=rows.next_cursor)
 
-    async def listed_proposal(self, row: Any) -> ProposalOut:
+    async def proposal_from_row(self, row: Any) -> ProposalOut:
         """Convert a proposal's row to a response model that includes the caller's allowed and withheld actions."""
         proposal = from_row(Proposal, row)
         standing, status = from_row(Standing, row), proposal.status_at(row.now)
-        actions = standing.open_to(self.actor, proposal, status)
+        actions = standing.allowed_actions(self.actor, proposal, status)
         if ProposalAction.EXTENSION in actions:
             rulebook = await find_rulebook(self.db, proposal.rule.basis.rulebook_version)
             if rulebook and not proposal.can_be_extended(rulebook, self.db.zone):

@@ -148,6 +148,6 @@ def _sealer_for_reports(ctx: CurrentContext) -> Sealer:
 
     Clients that encrypt a report themselves must not receive the random fallback key either.
     """
-    if not ctx.settings.takes_oversight_reports(ctx.suite):
+    if not ctx.settings.accepts_oversight_reports(ctx.suite):
         raise NoAuthorityKey
     return ctx.settings.sealer

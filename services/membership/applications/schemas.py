@@ -168,7 +168,7 @@ class ResubmitApplication(Body):
         Field(description="A note for the registrar, such as why an item is missing."),
     ] = None
 
-    def represented_by(self, issuer: Issuer, applicant: Subject) -> Subject:
+    def representative_subject(self, issuer: Issuer, applicant: Subject) -> Subject:
         """Return the legal representative's account, which defaults to the applicant."""
         given = self.legal_representative_subject
         return given.within(issuer) if given else applicant

@@ -72,7 +72,7 @@ async def withdraw(
     on = next(f.effective_on for f in happened if isinstance(f, EndingAnnounced | PeriodEnded))
     await notify_unit_of_changes(tx, member, by, ["withdrawal"], on)
     await notify_registrars_of_withdrawal(tx, member, "withdrawal", on)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def merge_members(
@@ -92,7 +92,7 @@ async def merge_members(
     act = apply_house_rules(act, await rulebook_in_force(tx))
     happened = merge(member, successor, new_id("end"), act, awaited.values(), register.moment)
     await notify_of_unconfirmed_ending(tx, member, Ending.MERGED)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def dissolve_member(
@@ -109,7 +109,7 @@ async def dissolve_member(
     act = apply_house_rules(act, await rulebook_in_force(tx))
     happened = dissolve(member, new_id("end"), act, dissolved_on, awaited.values(), register.moment)
     await notify_of_unconfirmed_ending(tx, member, Ending.DISSOLVED)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def record_withdrawal(
@@ -124,7 +124,7 @@ async def record_withdrawal(
     notice, act = rulebook.wait(WITHDRAWAL_TERM), apply_house_rules(act, rulebook)
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
     await notify_of_unconfirmed_ending(tx, member, Ending.WITHDRAWN)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def retract_ending(
@@ -142,7 +142,7 @@ async def retract_ending(
         await notify_unit_of_changes(tx, member, by, ["withdrawal_retraction"])
     if not by.has(Role.REGISTRAR):
         await notify_registrars_of_withdrawal(tx, member, "withdrawal_retraction", tx.today)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def confirm_ending(
@@ -159,7 +159,7 @@ async def confirm_ending(
     if rulebook.has_four_eyes:
         ending = await store.get_parties(tx, ending_id)
         await check_no_conflict_of_interest(tx, registrar, ending.member_id, ending.successor_id)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     await publish_reversal_errata(tx, member, happened)
 
 
@@ -167,7 +167,9 @@ async def object_to_ending(tx: Transaction, ending_id: str, objection: Objection
     """Record an objection to a termination by the unit or its successor. A registrar must then decide again."""
     register = await lock_register(tx)
     member = await _lock_member_of_ending(tx, ending_id, objection.member_id)
-    await register.enter((member, object_to(member, ending_id, objection, register.moment)))
+    await register.record_changes(
+        (member, object_to(member, ending_id, objection, register.moment))
+    )
 
 
 async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) -> None:
@@ -180,7 +182,7 @@ async def reverse_ending(tx: Transaction, ending_id: str, reversal: Reversal) ->
     happened = reverse(member, ending_id, reversal, register.moment, has_four_eyes=four_eyes)
     if not happened:
         await notify_second_registrar(tx, "reversal", f"endings/{ending_id}", member)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     await publish_reversal_errata(tx, member, happened)
 
 
@@ -197,14 +199,14 @@ async def cancel_membership(tx: Transaction, member_id: str, cancellation: Cance
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     happened = expel(member, new_id("end"), cancellation, register.moment)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def stay_cancellation(tx: Transaction, member_id: str, case_id: str) -> None:
     """Suspend the cancellation of a membership until its violation case upholds or annuls it (Art. 23)."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
-    await register.enter((member, stay(member, case_id, register.moment)))
+    await register.record_changes((member, stay(member, case_id, register.moment)))
 
 
 async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulment) -> None:
@@ -212,7 +214,7 @@ async def annul_cancellation(tx: Transaction, member_id: str, annulment: Annulme
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id)
     happened = annul(member, annulment, new_id("per"), register.moment)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
 
 
 async def _lock_member_of_ending(

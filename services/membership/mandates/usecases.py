@@ -59,7 +59,7 @@ async def appoint_representative(
     mandate_id = new_id("rep")
     await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
     happened = member.appoint(mandate_id, appointment, tx.now, subject_of(by))
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     given = mandate_of(member, mandate_id)
     await follow_handover(tx, register, member, given)
     return member, given
@@ -73,7 +73,7 @@ async def remove_representative(
     member = await members.lock_member(tx, member_id, expected)
     await notify_unit_of_changes(tx, member, by, ["representative_removed"])
     happened = member.remove(mandate_id, tx.now, subject_of(by))
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     return member, mandate_of(member, mandate_id)
 
 
@@ -96,7 +96,7 @@ async def set_reading(
     )
     if happened:
         await notify_unit_of_changes(tx, member, by, ["representative_appointed"])
-        await register.enter((member, happened))
+        await register.record_changes((member, happened))
     return member, mandate
 
 
@@ -116,7 +116,7 @@ async def revoke_representative(
     elif rulebook.has_four_eyes:
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
     await notify_unit_of_changes(tx, member, by, ["representative_removed"] if happened else [])
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     return member, mandate_of(member, mandate_id)
 
 
@@ -125,7 +125,7 @@ async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     take_over(member, subject_of(by), tx.now)
-    await register.enter((member, ()))
+    await register.record_changes((member, ()))
 
 
 def mandate_of(member: Member, mandate_id: str) -> Mandate:
@@ -153,7 +153,7 @@ async def issue_claim_code(
     """
     await lock_register(tx)  # Prevent this member's codes from being redeemed concurrently.
     member = await members.lock_member(tx, member_id)
-    member.running(tx.now)
+    member.require_active_period(tx.now)
     if is_represented(member, tx.now):
         if not reasons:
             raise ReasonsMissing
@@ -254,7 +254,7 @@ async def _appoint_named(
         (known[code.member_id], appoint_named(code, known[code.member_id], new_id("rep"), at))
         for code in codes
     ]
-    await register.enter(*(entry for entry in entries if entry[1]))
+    await register.record_changes(*(entry for entry in entries if entry[1]))
     await store.save_codes(tx, *codes)
 
 
@@ -317,7 +317,7 @@ async def claim_membership(
             tx, member, Actor(claimed.issued_by), ["representative_appointed"]
         )
     await store.save_codes(tx, claimed)
-    await register.enter((member, happened))
+    await register.record_changes((member, happened))
     given = mandate_of(member, mandate_id)
     await follow_handover(tx, register, member, given)
     return member, given

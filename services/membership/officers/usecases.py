@@ -53,8 +53,8 @@ class Staffing:
         before = next((one for one in known if one.account == subject.sub), new)
         if before.roles and self.by_mail:
             raise AccountTaken
-        after = replace(self._given(before, office), name=name)
-        return await self._decide(before, after, known, Text("任命{}", "Appoint {}"))
+        after = replace(self._with_office(before, office), name=name)
+        return await self._apply_change(before, after, known, Text("任命{}", "Appoint {}"))
 
     async def change(
         self,
@@ -68,10 +68,10 @@ class Staffing:
         known = await lock_officers(self.tx)
         before = find_officer(known, officer_id)
         expected.check(before.version)
-        after = before if office is None else self._given(before, office)
+        after = before if office is None else self._with_office(before, office)
         after = replace(after, name=name or before.name, account=account or before.account)
         title = Text("变更{}的登记", "Change the entry of {}")
-        return await self._decide(before, after, known, title)
+        return await self._apply_change(before, after, known, title)
 
     async def dismiss(self, officer_id: str) -> Officer:
         """Remove an officer's roles and case assignment.
@@ -82,15 +82,15 @@ class Staffing:
         before = find_officer(known, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
         after = replace(before, roles=roles, only_case=None)
-        return await self._decide(before, after, known, Text("{}离任", "{} leaves"))
+        return await self._apply_change(before, after, known, Text("{}离任", "{} leaves"))
 
-    def _given(self, officer: Officer, office: Office) -> Officer:
+    def _with_office(self, officer: Officer, office: Office) -> Officer:
         roles, only_case = office
         retained_roles = [Role.AUTHORITY] if self.by_mail and officer.has(Role.AUTHORITY) else []
         given = validate_roles([*roles, *retained_roles], only_case, by_mail=self.by_mail)
         return replace(officer, roles=given, only_case=only_case)
 
-    async def _decide(
+    async def _apply_change(
         self, before: Officer, after: Officer, known: Sequence[Officer], title: Text
     ) -> Officer:
         """Validate and save a change to an officer, requiring a second officer's approval where needed.
@@ -127,7 +127,7 @@ async def sync_officers_from_settings(
     ]
     changed_in = "settings" if any(one.roles for one in known) else None
     for before in (*new, *known):
-        await _save_and_publish(tx, before, before.following(named), changed_in)
+        await _save_and_publish(tx, before, before.with_settings(named), changed_in)
 
 
 def find_officer(known: Sequence[Officer], officer_id: str) -> Officer:

@@ -157,7 +157,7 @@ async def read_deletion_request(request_id: RequestId, ctx: CurrentContext) -> D
     request = await get_request(ctx.db, request_id, ctx.actor)
     is_preview = request.status is RequestStatus.SUBMITTED and ctx.actor.has(Role.REGISTRAR)
     findings = await findings_of(ctx.db, request, ctx.issuer) if is_preview else ()
-    return ctx.once(_request_out(ctx, request, findings))
+    return ctx.no_store(_request_out(ctx, request, findings))
 
 
 @router.post(

@@ -169,7 +169,7 @@ class DeletionRequest:
         """
         found: list[tuple[Subject | None, str | None]] = []
         if self.subject:
-            found.append((self.subject, issuer.address_of(self.subject)))
+            found.append((self.subject, issuer.email_of(self.subject)))
         if self.address:
             account = issuer.subject(self.address) if issuer.names_addresses else None
             found.append((account, self.address))

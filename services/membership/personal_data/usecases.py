@@ -230,7 +230,7 @@ class DeletionRequestActions:
         request.end(action, self.tx.now, findings)
         await save_request(self.tx, request)
         await store.erase_stored_responses(self.tx, [request.id], {one for one in named if one})
-        email = request.subject and self.issuer.address_of(request.subject)
+        email = request.subject and self.issuer.email_of(request.subject)
         if email and request.subject != self.by.subject:
             await self.tx.publish(DeletionAnswered(request_id=request.id, email=email))
         return request

@@ -62,7 +62,7 @@ class CircularsContext(NotificationsContext):
 
     async def circular(self, circular: Circular, *, created: bool = False) -> CircularOut:
         """Build the response for a circular, with the fields that the caller may see, and set its ``ETag``."""
-        can_remind = CircularAction.REMINDER in circular.open_to(self.actor.roles)
+        can_remind = CircularAction.REMINDER in circular.allowed_actions(self.actor.roles)
         reminded = can_remind and await was_reminded_today(self.db, circular.id)
         shown = CircularOut.of(circular, self.actor, self.url, reminded_today=reminded)
         self.versioned(shown, circular.version)

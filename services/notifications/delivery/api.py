@@ -73,7 +73,7 @@ class EndpointsContext(NotificationsContext):
         ``Cache-Control: no-store``.
         """
         shown = IssuedSecretOut.issued(issued, self.url)
-        return self.once(self.versioned(shown, issued.endpoint.version))
+        return self.no_store(self.versioned(shown, issued.endpoint.version))
 
 
 CurrentEndpointsContext = Annotated[EndpointsContext, Depends(EndpointsContext.of_request)]

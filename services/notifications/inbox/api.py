@@ -89,7 +89,7 @@ async def load_headings(db: Reader, rows: Sequence[Row[Any]], public_url: str) -
             _heading_cache.clear()
         _heading_cache.update(islice(found.items(), MAX_CACHED_HEADINGS))
         known |= found
-    return [known[row.id].as_read(row, reading_from(row)) for row in rows]
+    return [known[row.id].for_reader(row, reading_from(row)) for row in rows]
 
 
 READERS = Access(

@@ -36,7 +36,7 @@ async def record_petition_step(tx: Transaction, ids: Sequence[str], step: Step) 
         raise PetitionsUnknown(pointers=[f"/petitions/{index}" for index in unknown])
     taken = [known[id] for id in ids]
     for petition in taken:
-        petition.take(step)
+        petition.add_step(step)
     await store.save_petitions(tx, *taken)
     await tx.publish(
         *(

@@ -227,7 +227,7 @@ class _Pages:
             kind: [self._hub_title] for kind in self._own_errors
         }
         for app in self._apps.values():
-            for kind in app.state.service.all_refusals():
+            for kind in app.state.service.all_errors():
                 titles.setdefault(kind, []).append(app.state.service.title)
         pages = [
             ProblemPage(

@@ -28,7 +28,7 @@ from shared.kernel.terms import civil_day, end_of
 
 DAYS = 90
 DEFAULT_LIMIT, MAX_AGENDA_ITEMS = 100, 500
-CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"
+CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105
 
 DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
 """A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``Span``."""
@@ -258,7 +258,7 @@ async def _end_of_day(db: Reader, days: int) -> datetime:
 def _agenda(
     span: AgendaQuery, found: Iterable[Due], url: str, db: Reader, *, with_titles: bool = True
 ) -> AgendaOut:
-    wanted, until = span.first_of(found)
+    wanted, until = span.first_page(found)
     items = [
         DueOut(
             **BasisOut.of(due.basis).model_dump(),

@@ -100,7 +100,7 @@ def personal_router(service: str, find: PersonalDataFinder) -> APIRouter:
         Free-text fields are not searched.
         """
         own = ctx.own_subject
-        found = await find(ctx.db, own, ctx.issuer.address_of(own))
-        return ctx.once(PersonalDataOut(places=[PlaceOut.of(one, ctx.url) for one in found]))
+        found = await find(ctx.db, own, ctx.issuer.email_of(own))
+        return ctx.no_store(PersonalDataOut(places=[PlaceOut.of(one, ctx.url) for one in found]))
 
     return router

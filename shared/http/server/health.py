@@ -54,7 +54,7 @@ def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
     A failing background task is ignored if the process also serves the API, so that a working API is not taken out of
     service.
     """
-    checks = state.keys() - {"parts"} if app.state.background.is_beside_api else state.keys()
+    checks = state.keys() - {"parts"} if app.state.background.serves_api else state.keys()
     return all(state[name] == "ok" for name in checks)
 
 

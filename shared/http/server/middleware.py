@@ -92,7 +92,7 @@ class RecordingMiddleware:
             return
         headers = dict(scope["headers"])
         if scope["method"] == "OPTIONS" and b"access-control-request-method" in headers:
-            await self._allowing(Headers(scope=scope))(scope, receive, send)
+            await self._preflight_response(Headers(scope=scope))(scope, receive, send)
         else:
             await self._handle(scope, receive, send, headers)
 
@@ -141,11 +141,11 @@ class RecordingMiddleware:
                 await self._problem(scope, refusal)(scope, receive, sending)
             finally:
                 self._record(scope["method"], record, time.perf_counter() - started)
-                if record.is_noted:
+                if record.should_log:
                     name, status = f"{scope['method']} {record.route}", record.status
                     end_span(span, name, {"http.response.status_code": status})
 
-    def _allowing(self, request_headers: Headers) -> ASGIApp:
+    def _preflight_response(self, request_headers: Headers) -> ASGIApp:
         """Return the response to a CORS preflight request. A rejection names the setting that allows origins."""
         if self._cors.is_allowed_origin(request_headers.get("origin", "")):
             return self._cors.preflight_response(request_headers)
@@ -165,7 +165,7 @@ class RecordingMiddleware:
             log.error("request_failed", route=record.route, method=method, exc_info=error)
 
     def _record(self, method: str, record: AccessLogEntry, seconds: float) -> None:
-        if not record.is_noted:
+        if not record.should_log:
             return
         self._metrics.request(method, record.route, record.status, seconds)
         log.info(

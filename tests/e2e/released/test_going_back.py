@@ -74,7 +74,7 @@ async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str)
     joined = (await as_(signer).post(f"{path_of(application)}/instrument"))["member_id"]
 
     async def file_dispute() -> str | None:
-        answer = await unit.ask("POST", "/v1/disputes", {"parties": [joined], "text": "争议。"})
+        answer = await unit.request("POST", "/v1/disputes", {"parties": [joined], "text": "争议。"})
         return path_of(answer.json()) if answer.is_success else None
 
     dispute = await eventually(file_dispute)  # once the event about the new member has arrived

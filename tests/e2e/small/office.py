@@ -57,7 +57,7 @@ class Office:
         self.sheet = ""
         self.http = server.client(follow_redirects=True)
 
-    async def types(self, words: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
+    async def run_documented(self, words: str, dialogue: Dialogue = (), *, status: int = 0) -> str:
         """Run the page's command that matches the pattern ``words`` and return its output."""
         (command,) = {line for line in self._commands if re.search(words, line)}
         self.untried.discard(command)
@@ -92,7 +92,7 @@ class Office:
         """Point the repository's ``main`` branch at the named release."""
         await self.run(f"sudo git -C {PUBLISHED} branch -f main {self._published.commits[name]}")
 
-    async def runs(self) -> str:
+    async def running_release(self) -> str:
         """Return the name of the running release."""
         pid = await self.run("systemctl show --value --property MainPID gongyue")
         line = await self.run(f"cat /proc/{pid.strip()}/cmdline")
@@ -108,11 +108,11 @@ class Office:
             ("password", password),
         ]
 
-    def number(self) -> Dialogue:
+    def verification_code(self) -> Dialogue:
         """Return the answer to the prompt for the verification code, read from the latest e-mail."""
         return [("Type its number", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
 
-    def place(self, password: str = backup_place.PASSWORD) -> Dialogue:
+    def backup_destination(self, password: str = backup_place.PASSWORD) -> Dialogue:
         """Return the answers to the prompts for the SFTP backup destination."""
         return [
             ("SFTP", backup_place.HOST),
@@ -121,7 +121,7 @@ class Office:
             ("folder", ""),
         ]
 
-    def printing(self, *, is_first: bool = False) -> Dialogue:
+    def backup_password(self, *, is_first: bool = False) -> Dialogue:
         """Return the answers that confirm the backup password, which is copied from the screen to ``sheet``.
 
         The first release's installer (``is_first``) asks only for the password's last group of characters.
@@ -155,9 +155,9 @@ class Office:
     async def kill(self) -> None:
         """Kill the process, and wait until systemd has started another one."""
         await self.run("sudo systemctl kill --signal KILL gongyue")
-        await self.is_up()
+        await self.wait_until_ready()
 
-    async def is_up(self) -> None:
+    async def wait_until_ready(self) -> None:
         """Wait until the suite is ready."""
 
         async def is_ready() -> bool:
@@ -182,14 +182,14 @@ async def new_office(
         place.serve(server)
         shutil.copytree(published.folder / ".git", server.root / PUBLISHED.lstrip("/"))
         options = {"auth_callback": lets_in, "auth_require_tls": False}
-        tls, listener = server.authority.serving(MAIL_HOST), server.listen(MAIL_HOST, 465)
+        tls, listener = server.authority.server_context(MAIL_HOST), server.listen(MAIL_HOST, 465)
         async with mailbox(tls=tls, listener=listener, **options) as mails:
             office = Office(page, server, mails, published)
-            await office.types("apt-get")
+            await office.run_documented("apt-get")
             await office.run(f"sudo git -C {PUBLISHED} config core.bare true")
             await office.run(f"sudo git -C {PUBLISHED} symbolic-ref HEAD refs/heads/main")
             await office.publish(release)
-            await office.types("git clone")
+            await office.run_documented("git clone")
             async with office.http:
                 yield office
 
@@ -201,8 +201,8 @@ def first_answers(office: Office) -> Dialogue:
         ("Your e-mail address", LI),
         ("second officer", ""),
         *office.mail_account(),
-        *office.number(),
-        *office.place(),
-        *office.printing(is_first=True),
+        *office.verification_code(),
+        *office.backup_destination(),
+        *office.backup_password(is_first=True),
         ("at night", "是"),
     ]

@@ -60,11 +60,11 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
             await kill_and_stop_caddy(office)
             await refuse_a_replaced_backup(office, place, saved.read_bytes())
             await upgrade_to_a_broken_release(office)
-            await office.types("journalctl")
+            await office.run_documented("journalctl")
             register, sheet, untried = await state_of(office), office.sheet, office.untried
         async with new_office(CHINESE, published, "first", place) as office:
-            office.server.put("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
-            assert "完成。" in await office.types("/install", first_answers(office))
+            office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
+            assert "完成。" in await office.run_documented("/install", first_answers(office))
             await restore_a_backup_of_1e62f0d(office, tmp_path)
             await upgrade_and_roll_back(office)
             await restore_the_lost_server(office, sheet, register, app)
@@ -93,10 +93,10 @@ def copy_latest_backup(office: Office, folder: Path) -> Path:
 
 async def install_with_mistakes(office: Office) -> None:
     begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
-    await office.types("/install", begun, status=1)
+    await office.run_documented("/install", begun, status=1)
     await office.run(f"echo GONGYUE_ZONE={zone_at_noon()} | sudo tee --append /etc/gongyue/env")
     people = [("Your e-mail address", LI), ("second officer", WANG)]
-    screen = await office.types(
+    screen = await office.run_documented(
         "/install",
         [
             *people,
@@ -104,11 +104,11 @@ async def install_with_mistakes(office: Office) -> None:
             ("The e-mail was not sent", LI),
             *people[1:],
             *office.mail_account(),
-            *office.number(),
-            *office.place("wrong"),
-            ("cannot be used", office.place()[0][1]),
-            *office.place()[1:],
-            *office.printing(),
+            *office.verification_code(),
+            *office.backup_destination("wrong"),
+            ("cannot be used", office.backup_destination()[0][1]),
+            *office.backup_destination()[1:],
+            *office.backup_password(),
             ("at night", ""),
         ],
     )
@@ -163,27 +163,33 @@ async def kill_during_a_circular(office: Office, officer: Caller) -> None:
     await office.run("sudo systemctl kill --signal KILL gongyue")
     assert not await all_have_it()
     office.mails.seconds = 0
-    await office.is_up()
+    await office.wait_until_ready()
     await eventually(all_have_it, within=300)
     assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
 
 
 async def change_every_setting(office: Office, place: SftpServer) -> None:
-    await office.types("change address", [("host name", "")])
-    await office.types("change mail", [*office.mail_account(MAIL_PASSWORD), *office.number()])
+    await office.run_documented("change address", [("host name", "")])
+    await office.run_documented(
+        "change mail", [*office.mail_account(MAIL_PASSWORD), *office.verification_code()]
+    )
     officers = f"{LI} secretary registrar operator， {WANG} mediator"
-    await office.types("change officers", [("all officers", f"{LI} boss"), ("be read", officers)])
-    await office.types("change authority", [("authority", f"CASES_AUTHORITY_KEY={'ab' * 32}")])
+    await office.run_documented(
+        "change officers", [("all officers", f"{LI} boss"), ("be read", officers)]
+    )
+    await office.run_documented(
+        "change authority", [("authority", f"CASES_AUTHORITY_KEY={'ab' * 32}")]
+    )
     assert (await Caller(office.http).get("/v1/oversight-reports/key"))[
         "authority_key"
     ] == "ab" * 32
     first_sheet = office.sheet
-    await office.types("change password", office.printing())
+    await office.run_documented("change password", office.backup_password())
     assert office.sheet != first_sheet
-    place.change_key()
-    assert "another fingerprint" in await office.types("server backup", status=1)
-    await office.types("change backups", office.place())
-    await office.types("change upgrades", [("at night", "yes")])
+    place.change_host_key()
+    assert "another fingerprint" in await office.run_documented("server backup", status=1)
+    await office.run_documented("change backups", office.backup_destination())
+    await office.run_documented("change upgrades", [("at night", "yes")])
 
 
 async def miss_a_backup(office: Office, place: SftpServer) -> None:
@@ -201,17 +207,17 @@ async def miss_a_backup(office: Office, place: SftpServer) -> None:
     assert b"membership/" not in sent.read_bytes(), "a zip file shows the names in it"
     await office.run(MORNING)
     assert office.mails.to(LI)[-1] is warning
-    assert "All is well" in await office.types("server check")
+    assert "All is well" in await office.run_documented("server check")
 
 
 async def kill_and_stop_caddy(office: Office) -> None:
     await office.run("sudo systemctl kill --signal KILL caddy")
-    await office.is_up()
+    await office.wait_until_ready()
     assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
     await office.run("sudo systemctl stop caddy")
-    assert "Caddy does not run" in await office.types("server check", status=1)
+    assert "Caddy does not run" in await office.run_documented("server check", status=1)
     await office.run("sudo systemctl start caddy")
-    await office.is_up()
+    await office.wait_until_ready()
 
 
 async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: bytes) -> None:
@@ -220,9 +226,11 @@ async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: byt
     chosen = ("Which one", lambda screen: backup_numbers(screen, "another")[0])
     other.write_bytes(plain)
     other.chmod(0o644)
-    assert "is not encrypted" in await office.types("server restore", [chosen], status=1)
+    assert "is not encrypted" in await office.run_documented("server restore", [chosen], status=1)
     other.write_bytes(real.read_bytes().replace(b"-> X25519 ", b"-> \x01\x02 ", 1))
-    screen = await office.types("server restore", [chosen, ("your sheet", office.sheet)], status=1)
+    screen = await office.run_documented(
+        "server restore", [chosen, ("your sheet", office.sheet)], status=1
+    )
     assert "The file is damaged" in screen
     other.unlink()
 
@@ -234,13 +242,15 @@ async def upgrade_to_a_broken_release(office: Office) -> None:
     assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", email.get_content())
     await office.run(MORNING, status=1)
     assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
-    assert "no earlier release" in await office.types("server back$", status=1)
+    assert "no earlier release" in await office.run_documented("server back$", status=1)
     await office.run(membership_psql_command(A_DELETION))
-    await office.types("server backup")  # Backs up databases that the broken release has migrated.
-    await office.types(
+    await office.run_documented(
+        "server backup"
+    )  # Backs up databases that the broken release has migrated.
+    await office.run_documented(
         "server restore", [("Which one", lambda s: backup_numbers(s, "this")[-1]), CONFIRM]
     )
-    assert (await office.runs(), (await state_of(office))[0]) == ("today", MEMBERS)
+    assert (await office.running_release(), (await state_of(office))[0]) == ("today", MEMBERS)
 
 
 def backup_numbers(screen: str, which: str) -> list[str]:
@@ -250,14 +260,14 @@ def backup_numbers(screen: str, which: str) -> list[str]:
 
 async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
     file, register = await backup_of_release(folder / "released", members=3)
-    office.server.put("/srv/old.zip", file.read_bytes())
+    office.server.write_file("/srv/old.zip", file.read_bytes())
     restore = "sudo gongyue-server restore /srv/old.zip"
     assert "--other-keys" in await office.run(restore, [CONFIRM], status=1)
     await office.run(f"{restore} --other-keys", [CONFIRM])
     assert await state_of(office) == (3, register["register_head"])
-    office.server.put("/srv/old.zip", (ROOT / "tests/released/1e62f0d.zip").read_bytes())
+    office.server.write_file("/srv/old.zip", (ROOT / "tests/released/1e62f0d.zip").read_bytes())
     assert "TEST_CLOCK" in await office.run(f"{restore} --other-keys", [CONFIRM], status=1)
-    await office.is_up()
+    await office.wait_until_ready()
     assert await state_of(office) == (3, register["register_head"])
 
 
@@ -265,18 +275,18 @@ async def upgrade_and_roll_back(office: Office) -> None:
     await office.publish("today")
     await office.run(NIGHT)
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
-    assert await office.runs() == "today"
+    assert await office.running_release() == "today"
     before = await state_of(office)
-    await office.types("server back$")
+    await office.run_documented("server back$")
     await office.run(NIGHT)
-    assert (await office.runs(), await state_of(office)) == ("first", before)
-    assert "90.0.0" in await office.types("server upgrade")
-    assert await office.runs() == "today"
+    assert (await office.running_release(), await state_of(office)) == ("first", before)
+    assert "90.0.0" in await office.run_documented("server upgrade")
+    assert await office.running_release() == "today"
 
 
 async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
     mistyped = ("Q" if sheet[0] != "Q" else "P") + sheet[1:]
-    await office.types(
+    await office.run_documented(
         "server restore",
         [
             # The backup from before the broken release.
@@ -294,10 +304,10 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
     assert int(await office.run(emptied)) == 1, "only the list in the place knows this deletion"
     assert "FORMER_MARKS" in await office.run("sudo grep -o FORMER_MARKS /etc/gongyue/server")
     await asyncio.to_thread(office.server.reboot)
-    await office.is_up()
+    await office.wait_until_ready()
     officer, _ = await office.sign_in(LI, app)
-    assert [c["title"]["zh"] for c in await officer.pages("/v1/circulars")] == ["年度会议"]
-    assert "一切正常" in await office.types("server check")
+    assert [c["title"]["zh"] for c in await officer.list_all("/v1/circulars")] == ["年度会议"]
+    assert "一切正常" in await office.run_documented("server check")
     await office.run(f"sudo gongyue-server new-phone {LI}")
     await office.sign_in(LI)
 
@@ -306,5 +316,5 @@ async def migrate_from_containers(office: Office, folder: Path) -> None:
     manual = (ROOT / "docs/operations/containers.md").read_text(encoding="utf-8")
     (command,) = re.findall(r"^sudo gongyue-server restore .*$", manual, re.MULTILINE)
     for name in ("backup.zip", ".env", "sign-in.tar"):
-        office.server.put(f"/home/office/{name}", (folder / name).read_bytes())
+        office.server.write_file(f"/home/office/{name}", (folder / name).read_bytes())
     await office.run(command, [CONFIRM])

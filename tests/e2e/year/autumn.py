@@ -34,7 +34,7 @@ async def september_email_fails_for_a_day(they: People) -> None:
     they.mails.refusals[SENDER] = "550 Daily sending limit exceeded"
     await they.ask_for_code(LIN)
     await they.enter("备用码", they.printed[0])
-    await they.enter("六位数字", await they.phones[LIN].number())
+    await they.enter("六位数字", await they.phones[LIN].next_code())
     await they.reads("发不出邮件", "上限", "邮件不会丢失")
 
     await they.go(LIN, "通函", MEETING, "再写给这些单位")

@@ -85,7 +85,7 @@ class People(Visitor):
         if hint in (LIN, WANG, ZHAO):
             if hint not in self.phones:
                 self.phones[hint] = AuthenticatorApp(await self.page.locator("code").inner_text())
-            await self.enter("六位数字", await self.phones[hint].number())
+            await self.enter("六位数字", await self.phones[hint].next_code())
         await expect(self.in_header("退出")).to_be_visible()
 
     async def ask_for_code(self, who: str) -> None:

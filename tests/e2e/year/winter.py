@@ -32,7 +32,7 @@ async def january_the_office_sets_up_the_system(they: People) -> None:
     await they.go(LIN, "官员")
     await they.reads("林晓", "王磊", "赵敏")
     await they.follow("打印备用码")
-    await they.do("打印新的备用码", {"number": await they.phones[LIN].number()})
+    await they.do("打印新的备用码", {"number": await they.phones[LIN].next_code()})
     they.printed = await they.page.locator("main code").all_inner_texts()
 
     await they.go(LIN, "首页", "导入公约文本")

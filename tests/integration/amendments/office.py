@@ -54,9 +54,9 @@ class Office(RosterOffice):
 
     async def members(self, count: int, scope: Scope = Scope.VOTE) -> list[str]:
         """Add members and return their ids."""
-        return [await self.member(scope=scope) for _ in range(count)]
+        return [await self.add_member(scope=scope) for _ in range(count)]
 
-    async def hear(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
+    async def apply_changes(self, tx: Transaction, changes: Sequence[RegisterChange]) -> None:
         """Apply the register changes and recount the supporters of proposals."""
         for handle in self.service.handlers[MemberAcceded]:
             await handle.handle(tx, changes)
@@ -85,7 +85,9 @@ class Office(RosterOffice):
 
     async def vote(self, ballot: Json, unit: str, choice: str = "for") -> httpx.Response:
         """Vote as the representative of a unit."""
-        return await self.as_member(unit).ask("PUT", f"{path_of(ballot)}/vote", {"choice": choice})
+        return await self.as_member(unit).request(
+            "PUT", f"{path_of(ballot)}/vote", {"choice": choice}
+        )
 
     async def votes(self, ballot: Json, units: Sequence[str], choice: str = "for") -> list[Json]:
         """Vote for several units at the same time. Returns the receipts."""
@@ -108,7 +110,9 @@ class Office(RosterOffice):
     async def promulgate(self, proposal: Json, in_force_on: str | None = None) -> httpx.Response:
         """Promulgate a proposal as the second secretary."""
         body = {"in_force_on": in_force_on} if in_force_on else {}
-        return await self.second_secretary.ask("POST", f"{path_of(proposal)}/promulgation", body)
+        return await self.second_secretary.request(
+            "POST", f"{path_of(proposal)}/promulgation", body
+        )
 
     def current_members(self) -> list[str]:
         """Return the ids of the current members in the register."""

@@ -25,7 +25,7 @@ async def service(postgres: TestPostgres) -> Service:
 async def office(service: Service) -> AsyncIterator[CaseOffice]:
     """The running API. Tests call the timers themselves."""
     async with running(service, MemoryBus(), parts={Part.API}) as app:
-        yield await CaseOffice.opened(app, service)
+        yield await CaseOffice.create(app, service)
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ async def test_migration_backfills_unit_identifiers_from_received_events(service
         now = await db.fetchval("SELECT now()")
         register = FakeRegister(now)
         unit = register.accede()
-        (event,) = register.announced(register.changes)
+        (event,) = register.to_envelopes(register.changes)
         await db.execute(RECEIVED, event.id, unit, event.type, event.model_dump_json())
         await asyncio.to_thread(upgrade, url, service.migrations)
         assert [tuple(row) for row in await db.fetch("SELECT * FROM unit_identifiers")] == [

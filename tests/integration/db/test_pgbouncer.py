@@ -94,10 +94,10 @@ async def test_commit_wakes_another_process(pgbouncer_url):
     ]
     relay = relaying.wakeups.alarm(Topic.OUTGOING_EVENTS)
     async with asyncio.timeout(30):
-        assert await relay.rest(nothing_due)  # The first wakeup comes when listening starts.
+        assert await relay.sleep(nothing_due)  # The first wakeup comes when listening starts.
         async with answering.begin() as tx:
             tx.wakes.add(Topic.OUTGOING_EVENTS)
-        assert await relay.rest(nothing_due)
+        assert await relay.sleep(nothing_due)
     for task in tasks:
         task.cancel()
     await asyncio.gather(*tasks, return_exceptions=True)

@@ -148,7 +148,7 @@ async def test_start_over_undoes_changes_and_the_rest_is_still_a_transaction(
         pass
     async with database.begin() as tx:
         await tx.add(announcement_counts, {"aggregate_id": "undone", "last": 1})
-        await tx.start_over()
+        await tx.rollback()
         await tx.add(announcement_counts, {"aggregate_id": "stored", "last": 1})
         async with database.read() as db:
             assert await db.rows(COUNTS) == []

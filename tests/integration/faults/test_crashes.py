@@ -84,7 +84,7 @@ async def test_rabbitmq_events_are_applied_exactly_once_when_broker_is_killed(
     """The relays also crash after the broker's confirmation, so some events are published twice."""
     verdict, crashes = await _run(new_database, breakable_rabbit, relays=relays)
     assert crashes > 0, "no relay crashed, so the test proves nothing"
-    assert verdict.is_sound, verdict
+    assert verdict.is_consistent, verdict
 
 
 @pytest.mark.soak
@@ -96,7 +96,7 @@ async def test_long_run_over_rabbitmq_with_five_crashes_of_the_broker(
         new_database, breakable_rabbit, relays=3, kills=5, transactions=10_000, crash=0.02
     )
     assert crashes > 0
-    assert verdict.is_sound, verdict
+    assert verdict.is_consistent, verdict
 
 
 @pytest.mark.soak
@@ -147,7 +147,7 @@ async def test_in_memory_events_are_applied_exactly_once_when_process_is_killed(
         await eventually(lambda: _all_arrived(listener, committed), within=120)
         assert worker.starts > 10
     verdict = compare_effects(committed, await recorded_effects(listener))
-    assert verdict.is_sound, verdict
+    assert verdict.is_consistent, verdict
 
 
 def _progress_probe(

@@ -48,9 +48,9 @@ class CountingIngestor(Ingestor):
         self.attempts += 1
         await super().store_and_handle(bodies)
 
-    async def ingest_in_doubt(self, body):
+    async def ingest_redelivered(self, body):
         self.attempts += 1
-        await super().ingest_in_doubt(body)
+        await super().ingest_redelivered(body)
 
 
 class FaultyIngestor(CountingIngestor):
@@ -60,7 +60,7 @@ class FaultyIngestor(CountingIngestor):
         super().__init__(*parts)
         self._seen = set()
 
-    async def ingest_in_doubt(self, body):
+    async def ingest_redelivered(self, body):
         self.attempts += 1
         if body in self._seen:
             async with self._database.begin_untimed() as tx:

@@ -52,7 +52,7 @@ class Callers:
         self._is_over = False
 
     @asynccontextmanager
-    async def asking(self):
+    async def sending_requests(self):
         tasks = [asyncio.create_task(self._ask()) for _ in range(CONCURRENT_CALLERS)]
         try:
             yield
@@ -77,7 +77,7 @@ class Callers:
         while not self._is_over:
             for method, body in (("GET", None), ("POST", {})):
                 path = "/v1/members" if method == "GET" else UNKNOWN
-                answer = await caller.ask(method, path, body)
+                answer = await caller.request(method, path, body)
                 assert answer.status_code != 503 or answer.headers["retry-after"] == "5"
                 self._answers[f"{method} {answer.status_code}"] += 1
                 # Yield to other tasks, which an immediate error response would not do.
@@ -87,7 +87,7 @@ class Callers:
 async def test_requests_get_503_until_the_database_is_back(server, service):
     async with running(service, MemoryBus()) as suite:
         callers = Callers(suite)
-        async with callers.asking():
+        async with callers.sending_requests():
             for end in (server.kill, server.stop):
                 await callers.get(WORKING)
                 await asyncio.to_thread(end)

@@ -93,7 +93,7 @@ async def test_unroutable_events_are_published_once_the_queue_is_bound_again(
             await _bind(rabbit, "notifications", BULLETINS)
             await eventually(lambda: _arrived(listener, committed), within=60)
     verdict = compare_effects(committed, await recorded_effects(listener))
-    assert verdict.is_sound, verdict
+    assert verdict.is_consistent, verdict
 
 
 async def test_consumer_that_lost_its_binding_requests_the_missing_events(
@@ -140,7 +140,7 @@ async def test_consumer_that_lost_its_binding_requests_the_missing_events(
 
         await eventually(asked_and_arrived, within=30)
     verdict = compare_effects(committed, await recorded_effects(listener))
-    assert verdict.is_sound, verdict
+    assert verdict.is_consistent, verdict
 
 
 async def _wait_for_consumer(node: RabbitNode, service: str) -> None:

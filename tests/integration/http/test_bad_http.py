@@ -39,7 +39,7 @@ async def test_unsupported_methods_get_405(world: World, log: pytest.LogCaptureF
         for template in document_of(app)["paths"]:
             path = re.sub(r"{\w+}", "1", template)
             for method in UNSUPPORTED:
-                answer = await public.ask(method, path)
+                answer = await public.request(method, path)
                 assert_problem(answer, 405, log)
                 assert method not in answer.headers["allow"].split(", ")
 
@@ -47,7 +47,7 @@ async def test_unsupported_methods_get_405(world: World, log: pytest.LogCaptureF
 @pytest.mark.parametrize("name", ["X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"])
 async def test_headers_cannot_override_the_method(world: World, name: str) -> None:
     path = f"/v1/members/{world.own}/withdrawal"
-    answer = await world.as_(Who.FULL).ask("GET", path, headers={name: "POST"})
+    answer = await world.as_(Who.FULL).request("GET", path, headers={name: "POST"})
     assert answer.status_code == 405
 
 
@@ -66,11 +66,13 @@ async def test_spoofed_headers_cannot_change_the_base_url_of_links(
 ) -> None:
     applicant = world.as_(Who.APPLICANT)
     body = world.an_application()
-    made = await applicant.ask("POST", "/v1/applications", body, headers=dict(spoof), expect=201)
+    made = await applicant.request(
+        "POST", "/v1/applications", body, headers=dict(spoof), expect=201
+    )
     assert made.headers["location"] == made.json()["url"]
     assert made.json()["url"].startswith(f"{SUITE.public_url}/v1/applications/app_")
     for path in ("/v1/applications/app_" + "0" * 32, "/v1/members/", "/v1/circulars/"):
-        answer = await applicant.ask("GET", path, headers=dict(spoof))
+        answer = await applicant.request("GET", path, headers=dict(spoof))
         assert_problem(answer, 404, log)
         assert "location" not in answer.headers
 
@@ -121,7 +123,7 @@ async def test_import_of_an_unsupported_file_is_refused(
     headers: dict[str, str],
     status: int,
 ) -> None:
-    answer = await world.as_(Who.REGISTRAR).ask(
+    answer = await world.as_(Who.REGISTRAR).request(
         "POST", "/v1/imports?dry_run=true", content=content, headers=headers
     )
     assert_problem(answer, status, log)

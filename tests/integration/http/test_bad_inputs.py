@@ -33,7 +33,7 @@ async def submit(
     world: World, body: bytes, content_type: str = JSON, **headers: str
 ) -> httpx.Response:
     sent = {"Content-Type": content_type, **headers} if content_type else headers
-    return await world.as_(Who.APPLICANT).ask(
+    return await world.as_(Who.APPLICANT).request(
         "POST", "/v1/applications", content=body, headers=sent
     )
 
@@ -208,7 +208,7 @@ async def test_invalid_timestamp_is_refused(
     world: World, log: pytest.LogCaptureFixture, timestamp: Any
 ) -> None:
     made = await world.circular()
-    answer = await world.as_(Who.SECRETARY).ask(
+    answer = await world.as_(Who.SECRETARY).request(
         "POST", f"{path_of(made)}/scheduling", {"issue_at": timestamp}, headers=if_match(made)
     )
     assert_problem(answer, 422, log)
@@ -219,7 +219,7 @@ async def test_invalid_date_is_refused(
     world: World, log: pytest.LogCaptureFixture, day: Any
 ) -> None:
     path = f"/v1/members/{world.own}/withdrawal"
-    answer = await world.as_(Who.FULL).ask("POST", path, {"effective_on": day})
+    answer = await world.as_(Who.FULL).request("POST", path, {"effective_on": day})
     assert_problem(answer, 422, log)
 
 
@@ -239,7 +239,7 @@ async def test_invalid_date_is_refused(
 async def test_value_with_a_wrong_format_is_refused(
     world: World, log: pytest.LogCaptureFixture, method: str, path: str, body: dict[str, Any]
 ) -> None:
-    answer = await world.as_(Who.FULL).ask(
+    answer = await world.as_(Who.FULL).request(
         method, f"/v1/members/{world.own}{path}", body, headers={"If-Match": "*"}
     )
     assert_problem(answer, 422, log)
@@ -262,7 +262,7 @@ async def test_invalid_audience_is_refused(
     world: World, log: pytest.LogCaptureFixture, audience: Any
 ) -> None:
     body = a_circular(audience=audience)
-    answer = await world.as_(Who.SECRETARY).ask("POST", "/v1/circulars", body)
+    answer = await world.as_(Who.SECRETARY).request("POST", "/v1/circulars", body)
     assert_problem(answer, 422, log)
 
 

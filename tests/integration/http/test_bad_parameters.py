@@ -50,7 +50,7 @@ async def test_invalid_query_parameter_is_refused(
     world: World, log: pytest.LogCaptureFixture, name: str
 ) -> None:
     query, status = QUERIES[name]
-    answer = await world.as_(Who.PUBLIC).ask("GET", f"/v1/members?{query}")
+    answer = await world.as_(Who.PUBLIC).request("GET", f"/v1/members?{query}")
     if status == 200:
         assert answer.json()["items"] == []
     else:
@@ -80,7 +80,7 @@ async def test_search_term_is_not_interpreted_as_pattern_or_sql(world: World, te
 async def test_cursor_is_valid_only_for_the_same_caller_list_and_filters(
     world: World, log: pytest.LogCaptureFixture
 ) -> None:
-    await world.imported()
+    await world.imported_member()
     await world.application()
     await world.application()
     public, applicant = world.as_(Who.PUBLIC), world.as_(Who.APPLICANT)
@@ -96,7 +96,7 @@ async def test_cursor_is_valid_only_for_the_same_caller_list_and_filters(
         (world.as_(Who.FULL), f"/v1/members?limit=1&cursor={cursor}"),
         (world.as_(Who.REGISTRAR), f"/v1/applications?limit=1&cursor={own}"),
     ):
-        assert_problem(await caller.ask("GET", path), 400, log)
+        assert_problem(await caller.request("GET", path), 400, log)
 
 
 PATHS: Mapping[str, int] = {
@@ -129,14 +129,14 @@ PATHS: Mapping[str, int] = {
 async def test_invalid_path_is_refused(
     world: World, log: pytest.LogCaptureFixture, path: str
 ) -> None:
-    assert_problem(await world.as_(Who.REGISTRAR).ask("GET", path), PATHS[path], log)
+    assert_problem(await world.as_(Who.REGISTRAR).request("GET", path), PATHS[path], log)
 
 
 @pytest.mark.parametrize("path", [f"/{CANARY}", f"/v1/{CANARY}", f"/v1/members;{CANARY}", "/v1"])
 async def test_path_outside_all_services_gets_404(
     world: World, log: pytest.LogCaptureFixture, path: str
 ) -> None:
-    answer = await world.as_(Who.REGISTRAR).ask("GET", path)
+    answer = await world.as_(Who.REGISTRAR).request("GET", path)
     assert (answer.status_code, answer.headers["content-type"]) == (404, MEDIA_TYPE)
     assert CANARY not in answer.text + log.text
 
@@ -153,7 +153,7 @@ async def test_csv_export_escapes_formulas(world: World) -> None:
         content = json.dumps({**kept, "movements": lines})
         update = text("UPDATE bulletins SET content = :content WHERE number = :number")
         await tx.run(update, number=number, content=content)
-    answer = await world.as_(Who.PUBLIC).ask(
+    answer = await world.as_(Who.PUBLIC).request(
         "GET", f"/v1/bulletins/{number}", headers={"Accept": "text/csv"}, expect=200
     )
     rows = csv.DictReader(io.StringIO(answer.text, newline=""))

@@ -85,10 +85,10 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
     """Prepares the requests while all workers run, then restarts only the API."""
     services = await asyncio.to_thread(fresh_services, postgres)
     async with running_world(services) as whole:
-        await whole.people()
+        await whole.populate()
         await whole.bulletin()  # first, because it moves the clock and claim codes expire
         requests = {o: await REQUESTS[o](whole) for o in (*READS, *ONE_OF_EACH)}
-        await whole.roster()
+        await whole.wait_for_rosters()
     async with running_world(services, parts=[Part.API]) as world:
         world.own = whole.own
         for app in world.apps.values():

@@ -23,13 +23,13 @@ async def test_long_responses_are_compressed_for_clients_that_accept_it(world: W
 
 
 async def test_etag_of_compressed_response_is_accepted_in_if_match(world: World) -> None:
-    unit = await world.unit()
+    unit = await world.create_member_with_representatives()
     path, full = f"/v1/members/{unit}", world.as_(Who.FULL, unit)
-    read = await full.ask("GET", path, headers={"Accept-Encoding": "gzip"})
+    read = await full.request("GET", path, headers={"Accept-Encoding": "gzip"})
     assert read.headers["content-encoding"] == "gzip"
     seen = {"If-Match": read.headers["etag"]}
     for status in (200, 412):
-        await full.ask("PATCH", path, {"legal_name_en": "B"}, headers=seen, expect=status)
+        await full.request("PATCH", path, {"legal_name_en": "B"}, headers=seen, expect=status)
 
 
 def with_proxy_compression(configuration: str) -> str:
@@ -39,7 +39,7 @@ def with_proxy_compression(configuration: str) -> str:
 
 
 async def test_conditional_requests_work_through_a_compressing_proxy(world: World) -> None:
-    unit = await world.unit()
+    unit = await world.create_member_with_representatives()
     path, headers = f"/v1/members/{unit}", world.headers(Who.FULL, unit)
     async with (
         listening(world.host) as server,
@@ -58,7 +58,7 @@ async def test_conditional_requests_work_through_a_compressing_proxy(world: Worl
 
 async def is_not_modified(world: World, path: str, etag: str) -> bool:
     """Check whether a conditional GET with this ETag returns 304 and the same ETag."""
-    answer: httpx.Response = await world.as_(Who.PUBLIC).ask(
+    answer: httpx.Response = await world.as_(Who.PUBLIC).request(
         "GET", path, headers={"If-None-Match": etag}
     )
     return (answer.status_code, answer.headers["etag"]) == (304, etag)

@@ -29,7 +29,7 @@ def certificates(tmp_path: Path) -> tuple[ssl.SSLContext, SuiteSettings]:
     own = authority(tmp_path, datetime.now(UTC))  # noqa: TID251 - TLS checks the machine's clock
     file = tmp_path / "authority.pem"
     file.write_text(pem(own.certificate))
-    return own.serving("localhost"), SuiteSettings(ca_file=str(file))
+    return own.server_context("localhost"), SuiteSettings(ca_file=str(file))
 
 
 @asynccontextmanager

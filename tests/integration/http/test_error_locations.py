@@ -18,7 +18,7 @@ PARTICULARS = {
 
 async def validation_errors(world: World, who: Who, method: str, path: str, **request: Any) -> Any:
     """Send a request that must get 422. Return the problem's code, and the error code for each field or parameter."""
-    problem = (await world.as_(who).ask(method, path, expect=422, **request)).json()
+    problem = (await world.as_(who).request(method, path, expect=422, **request)).json()
     assert all(error["message"] for error in problem["errors"])
     locations = {e.get("parameter", e.get("pointer")): e["code"] for e in problem["errors"]}
     assert len(locations) == len(problem["errors"])
@@ -82,7 +82,7 @@ async def test_invalid_email_error_message_mentions_email_address(
     world: World, address: str, language: str, text: str
 ) -> None:
     body, headers = application(contact_email=address), {"Accept-Language": language}
-    answer = await world.as_(Who.SECRETARY).ask(
+    answer = await world.as_(Who.SECRETARY).request(
         "POST", "/v1/applications", body, headers=headers, expect=422
     )
     (error,) = answer.json()["errors"]
@@ -94,7 +94,7 @@ async def test_invalid_email_error_message_mentions_email_address(
 async def test_unknown_sector_error_lists_chinese_sector_names_with_their_keys(
     world: World,
 ) -> None:
-    answer = await world.as_(Who.PUBLIC).ask(
+    answer = await world.as_(Who.PUBLIC).request(
         "GET", "/v1/members?sector=bakery", headers={"Accept-Language": "zh"}, expect=422
     )
     (error,) = answer.json()["errors"]

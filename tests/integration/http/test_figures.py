@@ -18,7 +18,7 @@ async def get_statistics(world: World, service: str, query: str = "") -> dict[st
 
 async def test_new_members_and_circulars_are_counted_only_in_their_period(world: World) -> None:
     before = await get_statistics(world, "membership"), await get_statistics(world, "notifications")
-    await world.unit()
+    await world.create_member_with_representatives()
     await world.circular("issue")
     after = await get_statistics(world, "membership"), await get_statistics(world, "notifications")
     assert after[0]["members_joined"] == before[0]["members_joined"] + 1
@@ -33,6 +33,8 @@ async def test_new_members_and_circulars_are_counted_only_in_their_period(world:
 @pytest.mark.parametrize("accept", ["text/csv", "text/csv, */*"])
 async def test_statistics_are_available_as_csv(world: World, accept: str) -> None:
     secretary = world.as_(Who.SECRETARY)
-    answer = await secretary.ask("GET", "/v1/cases-figures", headers={"Accept": accept}, expect=200)
+    answer = await secretary.request(
+        "GET", "/v1/cases-figures", headers={"Accept": accept}, expect=200
+    )
     rows = {row["name"]: int(row["count"]) for row in csv.DictReader(io.StringIO(answer.text))}
     assert rows == await get_statistics(world, "cases")

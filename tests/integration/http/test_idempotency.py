@@ -58,7 +58,9 @@ async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: Wo
     secretary, body = world.as_(Who.SECRETARY), circular_titled("五十次")
     answers = await asyncio.gather(
         *(
-            secretary.ask("POST", "/v1/circulars", body, expect=201, headers=key_header("fifty"))
+            secretary.request(
+                "POST", "/v1/circulars", body, expect=201, headers=key_header("fifty")
+            )
             for _ in range(50)
         )
     )
@@ -82,7 +84,9 @@ async def test_fifty_concurrent_applications_with_one_key_get_the_same_response(
     applicant, body = world.as_(Who.APPLICANT), world.an_application()
     answers = await asyncio.gather(
         *(
-            applicant.ask("POST", "/v1/applications", body, expect=201, headers=key_header("apply"))
+            applicant.request(
+                "POST", "/v1/applications", body, expect=201, headers=key_header("apply")
+            )
             for _ in range(50)
         )
     )
@@ -94,7 +98,7 @@ async def test_key_cannot_be_reused_for_another_body(world: World) -> None:
     await secretary.post(
         "/v1/circulars", circular_titled("甲"), expect=201, headers=key_header("body")
     )
-    answer = await secretary.ask(
+    answer = await secretary.request(
         "POST", "/v1/circulars", circular_titled("乙"), headers=key_header("body")
     )
     assert (answer.status_code, answer.json()["code"]) == (422, "key_used_differently")
@@ -104,7 +108,7 @@ async def test_key_cannot_be_reused_for_another_body(world: World) -> None:
 async def test_same_key_is_independent_for_each_user_and_route(world: World) -> None:
     one, another = (world.caller(f"{name}.secretary", Role.SECRETARY) for name in ("li", "wu"))
     for caller in (one, another):
-        answer = await caller.ask(
+        answer = await caller.request(
             "POST",
             "/v1/circulars",
             circular_titled("同键"),
@@ -123,7 +127,7 @@ async def test_same_key_is_independent_for_each_user_and_route(world: World) -> 
 
 @pytest.mark.parametrize("key", ["k" * 10_240, "k" * 256, "", "two words"])
 async def test_malformed_key_is_rejected(world: World, key: str) -> None:
-    answer = await world.as_(Who.SECRETARY).ask(
+    answer = await world.as_(Who.SECRETARY).request(
         "POST", "/v1/circulars", circular_titled("坏键"), headers=key_header(key)
     )
     assert (answer.status_code, answer.json()["code"]) == (400, "key_malformed")
@@ -133,22 +137,22 @@ async def test_malformed_key_is_rejected(world: World, key: str) -> None:
 async def test_error_response_is_not_stored_under_the_key(world: World) -> None:
     made, legal = await world.application(), world.as_(Who.LEGAL)
     sign = f"{path_of(made)}/instrument"
-    refused = await legal.ask("POST", sign, headers=key_header("sign"))
+    refused = await legal.request("POST", sign, headers=key_header("sign"))
     assert refused.status_code == 409
     approval = f"{path_of(made)}/approval"
     await world.as_(Who.REGISTRAR).post(approval, headers=if_match(made))
-    signed = await legal.ask("POST", sign, headers=key_header("sign"))
+    signed = await legal.request("POST", sign, headers=key_header("sign"))
     assert (signed.status_code, REPLAYED in signed.headers) == (200, False)
 
 
 async def test_removed_representative_gets_no_replay(world: World) -> None:
-    unit = await world.unit()
+    unit = await world.create_member_with_representatives()
     mandate = await world.mandate(unit, "zhou", "entrusted", "all")
     representative = world.caller("zhou", member=unit)
     path = f"/v1/members/{unit}/representatives"
 
     async def appoint() -> httpx.Response:
-        return await representative.ask(
+        return await representative.request(
             "POST", path, a_mandate("qian"), headers=key_header("appoint")
         )
 
@@ -162,25 +166,25 @@ async def test_removed_representative_gets_no_replay_from_a_service_with_a_roste
     world: World,
 ) -> None:
     mandate = await world.mandate(world.own, "sun", "entrusted", "circulars")
-    await world.roster()
+    await world.wait_for_rosters()
     path = f"{await world.notice()}/acknowledgement"
     representative = world.caller("sun", member=world.own)
     for replayed in (None, "true"):
-        answer = await representative.ask(
+        answer = await representative.request(
             "POST", path, expect=200, headers=key_header("acknowledge")
         )
         assert answer.headers.get(REPLAYED) == replayed
     await world.as_(Who.FULL).post(f"{mandate}/removal")
-    await world.roster()
-    answer = await representative.ask("POST", path, headers=key_header("acknowledge"))
+    await world.wait_for_rosters()
+    answer = await representative.request("POST", path, headers=key_header("acknowledge"))
     assert answer.status_code == 404
 
 
 async def test_response_with_a_secret_is_not_stored(world: World) -> None:
     registrar = world.as_(Who.REGISTRAR)
-    path = f"/v1/members/{await world.imported()}/claim-code"
+    path = f"/v1/members/{await world.imported_member()}/claim-code"
     answers = [
-        await registrar.ask("POST", path, expect=201, headers=key_header("secret"))
+        await registrar.request("POST", path, expect=201, headers=key_header("secret"))
         for _ in range(2)
     ]
     assert all(answer.headers["cache-control"] == "no-store" for answer in answers)
@@ -201,7 +205,7 @@ async def test_retry_gets_409_while_the_first_request_is_running(
         await tx.run(text("LOCK TABLE circulars IN SHARE MODE"))
         both = [
             asyncio.create_task(
-                secretary.ask("POST", "/v1/circulars", body, headers=key_header("slow"))
+                secretary.request("POST", "/v1/circulars", body, headers=key_header("slow"))
             )
             for _ in range(2)
         ]
@@ -288,7 +292,7 @@ async def test_retry_after_a_crash_between_commit_and_response_gets_the_stored_r
                     "/v1/applications", body, headers=key_header("killed")
                 )
         async with membership_process(*options) as http:
-            answer = await Caller(http, world.bearer(Who.APPLICANT)).ask(
+            answer = await Caller(http, world.bearer(Who.APPLICANT)).request(
                 "POST", "/v1/applications", body, expect=201, headers=key_header("killed")
             )
         assert answer.headers[REPLAYED] == "true"

@@ -79,7 +79,7 @@ async def test_workbook_that_expands_beyond_the_size_limit_is_rejected(world: Wo
             return (await registrar.get(path_of(job)))["status"] in ("checked", "refused")
 
         await eventually(is_finished)
-        rows = await registrar.pages(f"{path_of(job)}/rows")
+        rows = await registrar.list_all(f"{path_of(job)}/rows")
         return [problem for row in rows for problem in row["problems"]]
 
     assert await checked("") == []

@@ -114,7 +114,7 @@ async def test_traces_follow_a_request_to_its_events_and_contain_no_ids(
         oversight = await REQUESTS["cases", "file_oversight_report"](world)
         await world.send(oversight)
         await world.send(await REQUESTS["amendments", "submit_proposal"](world))
-        await world.pass_time(timedelta(minutes=1))  # waits until all events are handled
+        await world.advance_clock(timedelta(minutes=1))  # waits until all events are handled
         await asyncio.to_thread(
             provider.shutdown
         )  # flushes the spans to the server, which runs in this thread

@@ -172,8 +172,8 @@ async def test_mandate_of_another_unit_is_not_found_under_the_callers_unit(world
     registrar, full = world.as_(Who.REGISTRAR), world.as_(Who.FULL)
     (foreign,) = (await registrar.get(f"/v1/members/{world.other}/representatives"))["items"]
     path = f"/v1/members/{world.own}/representatives/{foreign['id']}"
-    assert (await full.ask("GET", path)).status_code == 404
-    assert (await full.ask("POST", f"{path}/removal")).status_code == 404
+    assert (await full.request("GET", path)).status_code == 404
+    assert (await full.request("POST", f"{path}/removal")).status_code == 404
 
 
 async def test_routes_without_access_control_are_detected(

@@ -69,10 +69,10 @@ async def test_lists_exempt_from_export_are_not_paginated(world: World) -> None:
 
 async def test_export_applies_the_filter_and_ignores_the_page_limit(world: World) -> None:
     for _ in range(3):
-        await world.imported()
+        await world.imported_member()
     public = world.as_(Who.PUBLIC)
     counted = await public.get("/v1/members?sector=product_maker&limit=1")
-    file = await public.ask(
+    file = await public.request(
         "GET", "/v1/members?sector=product_maker&limit=1", headers={"Accept": CSV}, expect=200
     )
     rows = list(csv.DictReader(io.StringIO(file.text)))
@@ -91,5 +91,5 @@ async def test_spreadsheet_is_returned_only_if_accept_header_prefers_it_to_json(
         "text/csv, */*": "text/csv",
         "application/json;q=0.5, Text/CSV": CSV,
     }.items():
-        answer = await world.as_(Who.REGISTRAR).ask("GET", path, headers={"Accept": accept})
+        answer = await world.as_(Who.REGISTRAR).request("GET", path, headers={"Accept": accept})
         assert answer.headers["content-type"].partition(";")[0] == expected, accept

@@ -79,7 +79,9 @@ async def test_only_recorded_routes_leave_a_trace(
     app: RunningApp, caplog: pytest.LogCaptureFixture, route: str, is_traced: bool
 ) -> None:
     with caplog.at_level(logging.INFO):
-        answer = await app.public.ask("POST", f"/v1/claims/{route}", headers=HEADERS, expect=200)
+        answer = await app.public.request(
+            "POST", f"/v1/claims/{route}", headers=HEADERS, expect=200
+        )
     assert ("x-request-id" in answer.headers) is is_traced
     assert ("claims" in caplog.text) is is_traced
     assert (f"claims/{route}".encode() in await app.app.state.metrics.exposition()) is is_traced
@@ -98,8 +100,8 @@ async def test_only_recorded_routes_leave_a_trace(
 
 async def test_unrecorded_public_route_ignores_the_token(app: RunningApp) -> None:
     headers = {"Authorization": "Bearer expired"}
-    await app.public.ask("POST", "/v1/claims/in-confidence", headers=headers, expect=200)
-    await app.public.ask("POST", "/v1/claims/openly", headers=headers, expect=401)
+    await app.public.request("POST", "/v1/claims/in-confidence", headers=headers, expect=200)
+    await app.public.request("POST", "/v1/claims/openly", headers=headers, expect=401)
 
 
 async def test_calls_of_an_uncounted_route_are_logged_and_counted_only_if_it_fails(
@@ -107,13 +109,13 @@ async def test_calls_of_an_uncounted_route_are_logged_and_counted_only_if_it_fai
 ) -> None:
     path = "/v1/claims/uncounted"
     with caplog.at_level(logging.INFO):
-        answer = await app.public.ask("POST", path, headers=HEADERS, expect=200)
-        await app.public.ask("POST", f"{path}?fails=perhaps", expect=422)
+        answer = await app.public.request("POST", path, headers=HEADERS, expect=200)
+        await app.public.request("POST", f"{path}?fails=perhaps", expect=422)
     assert answer.headers["x-request-id"] == HEADERS["X-Request-ID"]
     assert "uncounted" not in caplog.text
     assert path.encode() not in await app.app.state.metrics.exposition()
     with caplog.at_level(logging.INFO):
-        await app.public.ask("POST", f"{path}?fails=true", expect=500)
+        await app.public.request("POST", f"{path}?fails=true", expect=500)
     assert "request_failed" in caplog.text
     exposition = (await app.app.state.metrics.exposition()).decode()
     assert f'{{method="POST",route="{path}",service="membership",status="500"}} 1.0' in exposition

@@ -55,7 +55,7 @@ async def test_caller_over_the_rate_limit_gets_429_with_retry_after(service: Ser
     limited = replace(service, suite=SUITE.model_copy(update={"requests_per_minute": 5}))
     async with running(limited, MemoryBus(), parts={Part.API}) as app:
         answers = await asyncio.gather(
-            *(app.as_("li").ask("GET", "/v1/register") for _ in range(9))
+            *(app.as_("li").request("GET", "/v1/register") for _ in range(9))
         )
         refused = [answer for answer in answers if answer.status_code != 200]
         assert {answer.status_code for answer in refused} == {429}

@@ -88,7 +88,7 @@ def in_force(instant: datetime, version: int, **days: int) -> RulebookInForce:
 
 async def one_registrar_decides(office: Office, **days: int) -> None:
     """Publish a rulebook without two-person approval. ``days`` overrides time limits, in days."""
-    await office.tell(office.amendments, single_registrar_rulebook(await office.now(), **days))
+    await office.deliver(office.amendments, single_registrar_rulebook(await office.now(), **days))
 
 
 def single_registrar_rulebook(at: datetime, **days: int) -> RulebookInForce:
@@ -116,11 +116,11 @@ async def test_initiating_units_become_members_without_an_application(office: Of
     today = await office.today()
     units = [office.unit(), office.unit()]
     valid_on = today - 3 * DAY
-    await office.tell(office.amendments, founded(valid_on.isoformat(), *units))
-    members = await office.public.pages("/v1/members")
+    await office.deliver(office.amendments, founded(valid_on.isoformat(), *units))
+    members = await office.public.list_all("/v1/members")
     assert [m["identifier"] for m in members] == [unit.identifier for unit in units]
     assert {m["member_since"] for m in members} == {valid_on.isoformat()}
-    events = await office.announced(MemberAcceded)
+    events = await office.published_events(MemberAcceded)
     assert {(e.data["basis"], e.data["application_id"]) for e in events} == {("founding", None)}
     chair = office.app.as_(units[0].chair, member=members[0]["id"])
     await chair.get(f"/v1/members/{members[0]['id']}/representatives")
@@ -135,12 +135,12 @@ async def test_repeated_founding_has_no_second_effect(office: Office) -> None:
     application = await office.apply(applying)
     founding = founded(today, member, applying)
     for _ in range(2):
-        (event,) = await office.tell(office.amendments, founding)
+        (event,) = await office.deliver(office.amendments, founding)
         assert await office.status_of(event) == ("done", None)
     assert (await office.public.get("/v1/register"))["members_count"] == 2
     seen = await office.liaison(applying).get(f"/v1/applications/{application['id']}")
     assert seen["closed_because"] == "superseded"
-    assert len(await office.announced(MemberAcceded)) == 2
+    assert len(await office.published_events(MemberAcceded)) == 2
 
 
 async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Office) -> None:
@@ -148,7 +148,7 @@ async def test_founding_with_an_invalid_unit_is_refused_as_a_whole(office: Offic
     founding = founded(today, office.unit(), office.unit())
     wrong = founding.initiating_units[1].model_copy(update={"identifier": "91110108"})
     broken = founding.model_copy(update={"initiating_units": [founding.initiating_units[0], wrong]})
-    (event,) = await office.tell(office.amendments, broken)
+    (event,) = await office.deliver(office.amendments, broken)
     assert await office.status_of(event) == ("refused", "identifier_not_valid")
     assert (await office.public.get("/v1/register"))["register_version"] == 0
 
@@ -160,7 +160,7 @@ async def test_deadlines_come_from_the_rulebook_in_force(office: Office) -> None
     rulebook = in_force(
         await office.now(), 2, application__review_term=10, withdrawal__notice_term=7
     )
-    await office.tell(office.amendments, rulebook)
+    await office.deliver(office.amendments, rulebook)
     after = await office.apply(office.unit())
     today = await office.today()
     assert after["review_due_on"] == (today + 10 * DAY).isoformat()
@@ -179,7 +179,7 @@ async def test_rulebook_applies_only_from_the_instant_at_which_it_is_in_force(
     office: Office,
 ) -> None:
     rulebook = in_force(await office.now() + 5 * DAY, 2, application__review_term=10)
-    await office.tell(office.amendments, rulebook)
+    await office.deliver(office.amendments, rulebook)
     assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 1
     await office.advance(6 * DAY)
     assert (await office.apply(office.unit()))["review_basis"]["rulebook_version"] == 2
@@ -193,7 +193,7 @@ async def request_replay(office: Office, **fields: object) -> list[Envelope]:
     await office.clock.settle()
     async with office.notifications.listening():
         office.notifications.heard.clear()
-        await office.tell(office.notifications, request)
+        await office.deliver(office.notifications, request)
         await eventually(lambda: office.scalar("SELECT count(*) = 0 FROM outgoing_replays"))
     return [event for event in office.notifications.heard if event.source == "/membership"]
 
@@ -204,9 +204,9 @@ async def member_with_changes(office: Office) -> Unit:
     """
     unit, other = await office.member(), await office.member()
     await office.withdraw(unit, await office.today() + 9 * DAY)
-    await office.chair(unit).ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+    await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)
     seen = await office.read(unit)
-    await office.chair(unit).ask(
+    await office.chair(unit).request(
         "PATCH", unit.path, {"legal_name_zh": "新名"}, headers=if_match(seen), expect=200
     )
     await office.withdraw(other)
@@ -256,7 +256,7 @@ async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
     }
     await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
     listener = await new_database()
-    await store_and_handle(listener, await office.announced(*ROSTER_EVENTS))
+    await store_and_handle(listener, await office.published_events(*ROSTER_EVENTS))
     for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):
         async with listener.begin() as tx:
             tx.now = await office.now() + span

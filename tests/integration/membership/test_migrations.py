@@ -76,9 +76,9 @@ async def test_upgrade_announces_the_contact_addresses_of_members(
     unit = await office.member()
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0003")
-    assert await office.announced(ContactsAnnounced) == []
+    assert await office.published_events(ContactsAnnounced) == []
     await asyncio.to_thread(upgrade, url, service.migrations)
-    (event,) = await office.announced(ContactsAnnounced)
+    (event,) = await office.published_events(ContactsAnnounced)
     assert ContactsAnnounced.model_validate(event.data).contacts == [
         Contact(member_id=unit.member_id, email="liaison@unit.example")
     ]

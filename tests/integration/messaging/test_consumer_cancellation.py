@@ -22,7 +22,7 @@ class Idle:
     async def ingest(self, bodies: Sequence[bytes]) -> None:
         raise NotImplementedError
 
-    store_and_handle = ingest_in_doubt = ingest
+    store_and_handle = ingest_redelivered = ingest
 
 
 async def ends_when_cancelled(work: Coroutine[None, None, None]) -> bool:

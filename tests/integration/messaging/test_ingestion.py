@@ -121,7 +121,7 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
         )
         published = await tx.value(text("SELECT count(*) FROM outgoing_events"))
     assert (unhandled, published) == (0, 4)
-    assert await alarm.rest(subscriber.handler.handle_waiting)
+    assert await alarm.sleep(subscriber.handler.handle_waiting)
 
 
 async def test_handler_sees_the_test_clock_time(subscriber: Subscriber) -> None:

@@ -76,7 +76,7 @@ class Release:
 
     async def start(self) -> int:
         """Handle the events that older releases stored as unknown, and return their number."""
-        count = await self.kept.take_up()
+        count = await self.kept.requeue()
         await self.handle()
         return count
 
@@ -159,7 +159,7 @@ async def test_requeued_unknown_event_is_not_lost_if_an_older_process_takes_it(
     earlier = Release(database, BulletinPublished)
     await earlier.receive(*known_and_unknown_events(new_id("bul")))
     later = Release(database, BulletinPublished, BulletinPraised)
-    await later.kept.take_up()
+    await later.kept.requeue()
     await earlier.handle()
     assert await later.effects() == [1, 3]
     assert await later.start() == 2
@@ -173,7 +173,7 @@ async def test_new_event_waits_for_a_requeued_unknown_event_of_its_aggregate(
     *before, last = known_and_unknown_events(aggregate)
     await Release(database, BulletinPublished).receive(*before)
     later = Release(database, BulletinPublished, BulletinPraised)
-    await later.kept.take_up()
+    await later.kept.requeue()
     await later.receive(last)
     assert await later.effects() == [1, 3, 2, 4]
 
@@ -208,7 +208,7 @@ async def test_deliberately_ignored_events_are_not_handled_after_an_upgrade(
         register_version=1,
     )
     earlier = RosterRelease(database, *ROSTER_EVENTS)
-    await earlier.receive(*register.announced(register.changes), make_envelope(ignored, 2))
+    await earlier.receive(*register.to_envelopes(register.changes), make_envelope(ignored, 2))
     assert await Release(database, *ROSTER_EVENTS, MemberEndingNotified).start() == 0
 
 
@@ -230,10 +230,10 @@ async def test_roster_resumes_once_a_release_knows_all_change_types(
 ) -> None:
     register = FakeRegister(SOME_DAY)
     unit = register.accede()
-    register._enter(MemberPraised, unit)
+    register._record(MemberPraised, unit)
     register.accede()
     earlier = RosterRelease(database, *ROSTER_EVENTS)
-    await earlier.receive(*register.announced(register.changes))
+    await earlier.receive(*register.to_envelopes(register.changes))
     async with database.begin() as tx:
         assert (await watermark(tx)).version == 1
     await RosterRelease(database, *ROSTER_EVENTS, MemberPraised).start()

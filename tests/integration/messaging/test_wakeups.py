@@ -62,7 +62,7 @@ async def nothing_due() -> None:
 
 async def wait_for_wakeup(alarm: Alarm) -> None:
     async with asyncio.timeout(20):
-        assert await alarm.rest(nothing_due)
+        assert await alarm.sleep(nothing_due)
 
 
 @contextmanager

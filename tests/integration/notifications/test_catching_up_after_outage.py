@@ -41,7 +41,7 @@ async def test_after_an_outage_each_member_has_each_notice_once_and_in_order(
             register.appoint(unit, Subject(ISSUER, unit), Scope.CIRCULARS)
         bus = RabbitBus(rabbit.url)
         await bus.ready()
-        changes = register.announced(register.changes)
+        changes = register.to_envelopes(register.changes)
         await eventually(lambda: _publish(bus, changes))
         await eventually(lambda: _roster_is_at_version(app, register.version))
 

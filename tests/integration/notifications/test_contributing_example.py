@@ -28,7 +28,7 @@ async def noop_endpoint() -> None:
 async def test_example_routes_in_contributing_guide_work(office: Office, service: Service) -> None:
     module: dict[str, Any] = {"__name__": __name__}
     exec(EXAMPLE, module)
-    await office.member()
+    await office.add_member()
     await office.issue()
     draft = await office.draft()
     with_example = replace(service, routers=[module["router"], *service.routers])

@@ -21,14 +21,14 @@ async def _deliver(office: Office, *envelopes: Envelope) -> None:
 
 async def test_a_bulletin_and_its_register_changes_can_arrive_in_one_batch(office: Office) -> None:
     unit = office.register.accede()
-    changes = office.register.announced(office.register.changes)
+    changes = office.register.to_envelopes(office.register.changes)
     await _deliver(office, _in_envelope(office, example_event(BulletinPublished)), *changes)
     assert await office.scalar("SELECT count(*) FROM notices") == 1
     assert await office.scalar("SELECT member_id FROM roster_periods") == unit
 
 
 async def test_the_rulebook_sets_the_acknowledgement_deadline(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     entry = {
         "key": "circular.acknowledgement_term",
         "value": {"months": 0, "days": 3},

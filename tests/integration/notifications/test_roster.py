@@ -253,14 +253,14 @@ async def test_a_gap_older_than_a_minute_is_requested_from_the_watermark_on(offi
     assert await office.run_timer("request_missing_register") == 1
     assert (await _replay_requests(office))[-1] == (3, "membership", "notifications")
     assert await office.run_timer("request_missing_register") == 0, "the gap was requested just now"
-    await office.tell()
+    await office.sync_roster()
     await _backdate(office, seconds=61)
     assert await office.run_timer("request_missing_register") == 0, "the gap is closed"
 
 
 async def test_a_reset_roster_requests_the_whole_register_at_once(office: Office) -> None:
     office.register.accede()
-    await office.tell()
+    await office.sync_roster()
     office.register.accede()
     await _apply_changes(office.database, [tampered(office.register.changes[-1])])
     assert await office.run_timer("request_missing_register") == 1
@@ -272,7 +272,7 @@ async def test_register_events_in_random_order_build_the_same_roster(
 ) -> None:
     """The service's own handlers process the events, and each event arrives twice."""
     history = make_history([(i % MEMBERS, 7 * i) for i in range(CHANGES)])
-    announced = office.register.announced(history) * 2
+    announced = office.register.to_envelopes(history) * 2
     random.Random(19).shuffle(announced)
     for start in range(0, len(announced), 7):
         await consume_events(office.database, office.service.handlers, announced[start : start + 7])

@@ -38,12 +38,12 @@ async def test_new_member_receives_and_acknowledges_a_circular(running_service: 
     unit = register.accede()
     register.appoint(unit, Subject(ISSUER, "clerk"), Scope.CIRCULARS)
     await running_service.bus.publish(
-        [Message(e.id, e.type, e.to_json()) for e in register.announced(register.changes)]
+        [Message(e.id, e.type, e.to_json()) for e in register.to_envelopes(register.changes)]
     )
     clerk = app.as_("clerk", member=unit)
 
     async def may_open() -> bool:
-        return (await clerk.ask("GET", "/v1/inbox")).status_code == 200
+        return (await clerk.request("GET", "/v1/inbox")).status_code == 200
 
     await eventually(may_open)
     secretary = app.as_("secretary", Role.SECRETARY)

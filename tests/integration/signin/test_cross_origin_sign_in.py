@@ -216,27 +216,27 @@ async def test_signing_in_as_another_user_revokes_the_previous_refresh_tokens(vi
 
 async def test_no_token_outlasts_the_session(visit: Visit) -> None:
     signer = Signer(visit.key_file, issuer=SUITE.issuer)
-    session = signer.proof(ZHAO, 600)
+    session = signer.sign_proof(ZHAO, 600)
     visit.browser.cookies.set(SESSION_COOKIE, session)
     renewed = await visit.renew(await visit.open_window())
     for token in ("access_token", "id_token"):
         assert claims_in(renewed[token])["exp"] == claims_in(session)["exp"]
     assert renewed["expires_in"] <= 600
-    visit.browser.cookies.set(SESSION_COOKIE, signer.proof(ZHAO, 60))
+    visit.browser.cookies.set(SESSION_COOKIE, signer.sign_proof(ZHAO, 60))
     assert await visit.open_window() == REFUSED
 
 
 def test_long_lived_credentials_are_not_added_to_the_session_revocation_list() -> None:
     signer = Signer(None, issuer=SUITE.issuer)
-    sessions, credential = Sessions(signer), signer.proof("system-a", 2 * SESSION_SECONDS)
-    sessions.end(credential)
+    sessions, credential = Sessions(signer), signer.sign_proof("system-a", 2 * SESSION_SECONDS)
+    sessions.revoke(credential)
     assert sessions.name_in(credential) == "system-a"
 
 
 async def test_second_browser_window_does_not_change_auth_time(visit: Visit) -> None:
     """Client libraries reject a refreshed ID token whose ``auth_time`` has changed."""
     signer = Signer(visit.key_file, issuer=SUITE.issuer)
-    session = signer.proof(ZHAO, SESSION_SECONDS - 300)
+    session = signer.sign_proof(ZHAO, SESSION_SECONDS - 300)
     visit.browser.cookies.set(SESSION_COOKIE, session)
     first, second = await visit.open_window(), await visit.open_window()
     given = first, second, await visit.renew(first), await visit.renew(second)

@@ -156,7 +156,7 @@ async def test_new_issuer_key_invalidates_all_credentials_but_allows_reenrollmen
 ) -> None:
     browser, phone, now = await set_up(office)
     system = "system-1"
-    credential = system, Signer(office.key_file, issuer=SUITE.issuer).proof(system, 3600)
+    credential = system, Signer(office.key_file, issuer=SUITE.issuer).sign_proof(system, 3600)
     office.key_file.unlink()
     office.start()
     assert 'name="address"' in (await browser.send("GET")).text, "the session is over"

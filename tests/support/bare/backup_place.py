@@ -71,7 +71,7 @@ class SftpServer:
         for name in ("root", "keys", "files"):
             (self._folder / name).mkdir(parents=True)
         os.chown(self.files, _USER_ID, _USER_ID)
-        self.change_key()
+        self.change_host_key()
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -90,7 +90,7 @@ class SftpServer:
         thread.start()
         self._listeners.append((listener, thread))
 
-    def change_key(self) -> None:
+    def change_host_key(self) -> None:
         """Generate a new SSH host key, as if another machine had replaced this one."""
         (self._folder / "keys/host_key").unlink(missing_ok=True)
         keygen = ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/mnt/host_key"]

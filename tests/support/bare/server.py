@@ -126,11 +126,13 @@ class BareServer:
             if memory:
                 (memory / "memory.limit_in_bytes").write_text(str(MEMORY))
                 ended = threading.Event()
-                watcher = threading.Thread(target=self._watch, args=(memory, ended), daemon=True)
+                watcher = threading.Thread(
+                    target=self._track_peak_memory, args=(memory, ended), daemon=True
+                )
                 watcher.start()
                 stack.callback(watcher.join)
                 stack.callback(ended.set)
-            self._furnish()
+            self._write_config_files()
             self._boot()
             self.run("sudo update-ca-certificates")
             self._stack = stack.pop_all()
@@ -161,7 +163,7 @@ class BareServer:
         done = subprocess.CompletedProcess(command, process.returncode, *printed)
         return _assert_succeeded(done) if check else done
 
-    def put(self, path: str, content: str | bytes) -> None:
+    def write_file(self, path: str, content: str | bytes) -> None:
         """Write a root-owned file on the server, creating its parent directories."""
         file = self.root / path.lstrip("/")
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -171,11 +173,11 @@ class BareServer:
         """Return a listening socket for a mock service, which this Debian server can reach as ``host`` on ``port``."""
         return self._machine.listen(host, port)
 
-    def port(self, number: int) -> int:
+    def forward_port(self, number: int) -> int:
         """Forward a free local port on 127.0.0.1 to port ``number`` on the server's loopback, and return the local
         port.
         """
-        return self._machine.port(number)
+        return self._machine.forward_port(number)
 
     def client(self, **options: Any) -> httpx.AsyncClient:
         """Return an HTTP client for ``https://HOST`` that verifies the certificate. ``options`` go to httpx."""
@@ -185,7 +187,9 @@ class BareServer:
                 str(socket_path), family=socket.AF_UNIX, backlog=1024
             ) as listener:
                 self._machine.forward(listener, 443)
-        transport = httpx.AsyncHTTPTransport(uds=str(socket_path), verify=self.authority.trusting())
+        transport = httpx.AsyncHTTPTransport(
+            uds=str(socket_path), verify=self.authority.client_context()
+        )
         usual: dict[str, Any] = {"base_url": f"https://{HOST}", "timeout": 60, "trust_env": False}
         return httpx.AsyncClient(transport=transport, **(usual | options))
 
@@ -197,16 +201,18 @@ class BareServer:
         _assert_succeeded(self._machine.run(empty))
         self._boot()
 
-    def _furnish(self) -> None:
+    def _write_config_files(self) -> None:
         self.authority = self._trusting or authority(self._folder, datetime.now(UTC))  # noqa: TID251
         key = self.authority.key.private_bytes(
             Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()
         )
-        self.put("/usr/local/share/authority/root.key", key)
-        self.put("/usr/local/share/authority/root.crt", pem(self.authority.certificate))
-        self.put("/usr/local/share/ca-certificates/tests.crt", pem(self.authority.certificate))
-        self.put("/etc/systemd/system/caddy.service.d/authority.conf", _CADDY)
-        self.put("/etc/profile.d/language.sh", "export LANG=C.UTF-8\n")
+        self.write_file("/usr/local/share/authority/root.key", key)
+        self.write_file("/usr/local/share/authority/root.crt", pem(self.authority.certificate))
+        self.write_file(
+            "/usr/local/share/ca-certificates/tests.crt", pem(self.authority.certificate)
+        )
+        self.write_file("/etc/systemd/system/caddy.service.d/authority.conf", _CADDY)
+        self.write_file("/etc/profile.d/language.sh", "export LANG=C.UTF-8\n")
         names = f"127.0.0.1 localhost\n127.0.1.1 server\n{ADDRESS} {HOST}\n"
         (self._machine.root / "run/hosts").write_text(names)
 
@@ -230,7 +236,7 @@ class BareServer:
             assert time.monotonic() < deadline, console.read_text()
             time.sleep(0.2)
 
-    def _watch(self, memory: Path, ended: threading.Event) -> None:
+    def _track_peak_memory(self, memory: Path, ended: threading.Event) -> None:
         while not ended.wait(0.25):
             held = dict(map(str.split, (memory / "memory.stat").read_text().splitlines()))
             self.peak = max(self.peak, int(held["total_rss"]) + int(held["total_shmem"]))

@@ -35,7 +35,7 @@ class Compose:
         """Emulate ``docker compose config``: print the service names with ``--services``, otherwise only the ``name:``
         line.
         """
-        print(*self._file.chosen([]) if given.services else [f"name: {PROJECT}"], sep="\n")
+        print(*self._file.select_services([]) if given.services else [f"name: {PROJECT}"], sep="\n")
 
     def volume(self, given: Namespace) -> None:
         """Emulate ``docker volume inspect``: fail if the volume does not exist, and print nothing."""
@@ -44,13 +44,13 @@ class Compose:
             raise ComposeError(f"get {given.name}: no such volume")
 
     def up(self, given: Namespace) -> None:
-        names = self._file.chosen(given.names, alone=given.no_deps)
+        names = self._file.select_services(given.names, alone=given.no_deps)
         self._converge(names, build=given.build)
         if given.wait:
             jobs = {
                 need
                 for name in names
-                for need, how in self._file.needs(name).items()
+                for need, how in self._file.dependencies(name).items()
                 if how == COMPLETED
             }
             known = existing_containers()
@@ -59,8 +59,8 @@ class Compose:
                     time.sleep(POLL_SECONDS)
 
     def run(self, given: Namespace) -> None:
-        needs = [] if given.no_deps else list(self._file.needs(given.name))
-        needed = self._converge(self._file.chosen(needs) if needs else [])
+        needs = [] if given.no_deps else list(self._file.dependencies(given.name))
+        needed = self._converge(self._file.select_services(needs) if needs else [])
         while not self._can_start(given.name, needed):
             time.sleep(POLL_SECONDS)
         image = self._image(given.name)
@@ -72,7 +72,7 @@ class Compose:
         container = existing_containers().get(given.name)
         if container is None or container.status != "running":
             raise ComposeError(f'service "{given.name}" is not running')
-        command = container.further_process(given.command, given.user)
+        command = container.exec_command(given.command, given.user)
         os.execvpe(command[0], command, dict(container.environment))
 
     def stop(self, given: Namespace) -> None:
@@ -80,13 +80,13 @@ class Compose:
         known = existing_containers()
         running = {n for n in given.names or known if known[n].status == "running"}
         while running:
-            needed = {need for name in running for need in self._file.needs(name)}
+            needed = {need for name in running for need in self._file.dependencies(name)}
             stop_containers(known[name] for name in running - needed)
             running &= needed
 
     def kill(self, given: Namespace) -> None:
         for name in given.names:
-            os.kill(existing_containers()[name].first_pid, signal.SIGKILL)
+            os.kill(existing_containers()[name].main_pid, signal.SIGKILL)
         self.stop(given)
 
     def restart(self, given: Namespace) -> None:
@@ -106,7 +106,9 @@ class Compose:
             state, status = container.state, container.status
             if given.all or status == "running":
                 shown = {
-                    "ID": (container.place / "keeper").read_text() if status != "created" else "",
+                    "ID": (container.directory / "keeper").read_text()
+                    if status != "created"
+                    else "",
                     "Service": name,
                     "State": status,
                     "Health": state["health"],
@@ -137,13 +139,13 @@ class Compose:
         changed = [
             known[new.name]
             for new in wanted
-            if new.name in known and new.made_of != known[new.name].made_of
+            if new.name in known and new.config_json != known[new.name].config_json
         ]
         stop_containers(changed)
         for container in changed:
             container.remove()
         for container in wanted:
-            if not container.place.exists():
+            if not container.directory.exists():
                 container.create()
         waiting = {container.name: container for container in wanted}
         started: dict[str, Container] = {}
@@ -162,7 +164,7 @@ class Compose:
 
         Dependencies that are in neither ``started`` nor ``waiting`` are ignored, which happens only with ``--no-deps``.
         """
-        needs = self._file.needs(name).items()
+        needs = self._file.dependencies(name).items()
         return not any(need in waiting for need, _ in needs) and all(
             is_ready(started[need], how) for need, how in needs if need in started
         )

@@ -31,7 +31,7 @@ class ComposeFile:
     networks: Mapping[str, Mapping[str, Any]]
     profiles: frozenset[str]
 
-    def chosen(self, names: Sequence[str], *, alone: bool = False) -> list[str]:
+    def select_services(self, names: Sequence[str], *, alone: bool = False) -> list[str]:
         """Return the named services, preceded by their dependencies unless ``alone`` is set.
 
         If ``names`` is empty, select all services of the active profiles.
@@ -41,9 +41,11 @@ class ComposeFile:
         wanted = names or [name for name in self.services if self._is_active(name)]
         if alone:
             return list(wanted)
-        return list(dict.fromkeys(found for name in wanted for found in self._with_needed(name)))
+        return list(
+            dict.fromkeys(found for name in wanted for found in self._with_dependencies(name))
+        )
 
-    def needs(self, name: str) -> Mapping[str, str]:
+    def dependencies(self, name: str) -> Mapping[str, str]:
         """Return the service's dependencies, each mapped to its ``depends_on`` condition."""
         given = self.services.get(name, {}).get("depends_on", {})
         if isinstance(given, list):
@@ -54,9 +56,9 @@ class ComposeFile:
         profiles = self.services[name].get("profiles", [])
         return not profiles or not self.profiles.isdisjoint(profiles)
 
-    def _with_needed(self, name: str) -> Iterator[str]:
-        for needed in self.needs(name):
-            yield from self._with_needed(needed)
+    def _with_dependencies(self, name: str) -> Iterator[str]:
+        for needed in self.dependencies(name):
+            yield from self._with_dependencies(needed)
         yield name
 
 

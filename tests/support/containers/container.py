@@ -50,12 +50,12 @@ class Container:
     health: Mapping[str, Any] | None
 
     @property
-    def place(self) -> Path:
+    def directory(self) -> Path:
         """The directory that holds the container's configuration, state and log."""
         return CONTAINERS / self.name
 
     @property
-    def made_of(self) -> str:
+    def config_json(self) -> str:
         """The container's configuration, serialized as JSON."""
         return json.dumps(asdict(self))
 
@@ -66,7 +66,7 @@ class Container:
         The status is derived from a file lock that the supervisor process holds while it is alive.
         """
         try:
-            with (self.place / "keeper").open() as keeper:
+            with (self.directory / "keeper").open() as keeper:
                 fcntl.flock(keeper, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except FileNotFoundError:
             return "created"
@@ -77,7 +77,7 @@ class Container:
     @property
     def state(self) -> dict[str, Any]:
         """A dict with the container's ``health``, its exit ``code`` and its number of ``starts``."""
-        file = self.place / "state"
+        file = self.directory / "state"
         return (
             json.loads(file.read_text())
             if file.exists()
@@ -87,30 +87,32 @@ class Container:
     @property
     def log(self) -> str:
         """The container's output so far (stdout and stderr)."""
-        file = self.place / "log"
+        file = self.directory / "log"
         return file.read_text(errors="replace") if file.exists() else ""
 
     @property
-    def first_pid(self) -> int:
+    def main_pid(self) -> int:
         """The PID of the container's main process, as seen from the enclosing ``Machine``."""
-        return int((self.place / "pid").read_text())
+        return int((self.directory / "pid").read_text())
 
     def create(self) -> None:
         """Create the container's directory and save its configuration there."""
-        self.place.mkdir(parents=True)
-        (self.place / "made-of").write_text(self.made_of)
+        self.directory.mkdir(parents=True)
+        (self.directory / "made-of").write_text(self.config_json)
 
     def start(self) -> None:
         """Start the container in the background, appending its output to its log."""
-        (self.place / "state").unlink(missing_ok=True)
-        with (self.place / "log").open("ab") as log:
-            self._keep(stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        (self.directory / "state").unlink(missing_ok=True)
+        with (self.directory / "log").open("ab") as log:
+            self._start_keeper(
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+            )
 
     def run(self) -> int:
         """Run the container in the foreground, remove it afterwards, and return its exit status."""
         self.create()
         try:
-            return self._keep().wait()
+            return self._start_keeper().wait()
         finally:
             self.remove()
 
@@ -118,7 +120,7 @@ class Container:
         """Signal the supervisor process to stop the container, without waiting."""
         if self.status == "running":
             with suppress(ProcessLookupError):
-                os.kill(int((self.place / "keeper").read_text()), signal.SIGTERM)
+                os.kill(int((self.directory / "keeper").read_text()), signal.SIGTERM)
 
     def wait_until_ended(self) -> None:
         """Block until the container is not running."""
@@ -127,11 +129,11 @@ class Container:
 
     def remove(self) -> None:
         """Remove the container and its files, but not its volumes."""
-        shutil.rmtree(self.place)
+        shutil.rmtree(self.directory)
 
-    def first_process(self) -> list[str]:
+    def main_command(self) -> list[str]:
         """Return the command line that runs the container's main process."""
-        at, upper, work = (self.place / name for name in ("root", "upper", "work"))
+        at, upper, work = (self.directory / name for name in ("root", "upper", "work"))
         for folder in (upper, work):
             folder.mkdir(exist_ok=True)
         layers = f"lowerdir={Image(self.digest).root},upperdir={upper},workdir={work}"
@@ -145,20 +147,20 @@ class Container:
             read_only=self.read_only,
             has_rights=self.has_rights,
             files=self.files,
-            pid_file=self.place / "pid",
+            pid_file=self.directory / "pid",
         )
 
-    def further_process(self, command: Sequence[str], user: str | None = None) -> list[str]:
+    def exec_command(self, command: Sequence[str], user: str | None = None) -> list[str]:
         """Return the command line that runs ``command`` inside the running container, like ``docker exec``.
 
         The caller must run it with the container's ``environment``.
         """
         who = as_user(user or self.user, self.folder, has_rights=self.has_rights)
-        return [*nsenter_prefix(self.first_pid), *who, *command]
+        return [*nsenter_prefix(self.main_pid), *who, *command]
 
-    def _keep(self, **options: Any) -> subprocess.Popen[bytes]:
+    def _start_keeper(self, **options: Any) -> subprocess.Popen[bytes]:
         with ExitStack() as opened:
-            keeper = opened.enter_context((self.place / "keeper").open("w"))
+            keeper = opened.enter_context((self.directory / "keeper").open("w"))
             fcntl.flock(keeper, fcntl.LOCK_EX)
             ports = [
                 opened.enter_context(socket.create_server((host, port)))

@@ -30,12 +30,12 @@ class Keeper:
         self._state: dict[str, Any] = {"health": "", "code": 0, "starts": 0}
         self._stopping = asyncio.Event()
 
-    async def keep(self) -> int:
+    async def supervise(self) -> int:
         """Run the container until it exits and is not restarted, and return its exit status."""
         loop = asyncio.get_running_loop()
         for ending in (signal.SIGTERM, signal.SIGINT):
             loop.add_signal_handler(ending, self._stopping.set)
-        self._tell(health="starting" if self.container.health else "")
+        self._update_state(health="starting" if self.container.health else "")
         names = await self._connect()
         try:
             await self._run()
@@ -49,7 +49,7 @@ class Keeper:
         addresses = connect(container.networks)
         own = next(iter(addresses.values()))
         socket.sethostname(container.hostname)
-        hosts = container.place / "upper/etc/hosts"
+        hosts = container.directory / "upper/etc/hosts"
         hosts.parent.mkdir(parents=True, exist_ok=True)
         hosts.write_text(f"127.0.0.1 localhost\n{own} {container.hostname}\n")
         await asyncio.get_running_loop().create_datagram_endpoint(
@@ -66,41 +66,41 @@ class Keeper:
         pause = FIRST_PAUSE
         stopping = asyncio.create_task(self._stopping.wait())
         while not stopping.done():
-            (self.container.place / "pid").unlink(missing_ok=True)
+            (self.container.directory / "pid").unlink(missing_ok=True)
             process = await asyncio.create_subprocess_exec(
-                *self.container.first_process(), env=dict(self.container.environment)
+                *self.container.main_command(), env=dict(self.container.environment)
             )
-            self._tell(starts=self._state["starts"] + 1)
-            watching = asyncio.create_task(self._watch())
+            self._update_state(starts=self._state["starts"] + 1)
+            watching = asyncio.create_task(self._check_health())
             ended = asyncio.create_task(process.wait())
             await asyncio.wait({ended, stopping}, return_when=asyncio.FIRST_COMPLETED)
             if not ended.done():
-                await self._end(ended)
+                await self._terminate(ended)
             watching.cancel()
             code = await ended
-            self._tell(code=code if code >= 0 else 128 - code)
+            self._update_state(code=code if code >= 0 else 128 - code)
             if not self.container.restarts:
                 return
             await asyncio.wait({stopping}, timeout=pause)
             pause = min(2 * pause, MAX_PAUSE)
 
-    async def _end(self, ended: "asyncio.Task[int]") -> None:
+    async def _terminate(self, ended: "asyncio.Task[int]") -> None:
         """Send the stop signal to the container's main process, and kill it after the grace period."""
-        while not (self.container.place / "pid").exists() and not ended.done():
+        while not (self.container.directory / "pid").exists() and not ended.done():
             await asyncio.wait({ended}, timeout=MIN_INTERVAL)  # the process is still starting
         for how in (self.container.stop_signal, "SIGKILL"):
             if not ended.done():
-                os.kill(self.container.first_pid, signal.Signals[how])
+                os.kill(self.container.main_pid, signal.Signals[how])
                 await asyncio.wait({ended}, timeout=self.container.stop_seconds)
 
-    async def _watch(self) -> None:
+    async def _check_health(self) -> None:
         """Run the container's health check periodically until the task is cancelled."""
         health = self.container.health
         if health is None:
             return
         checked_at = started = time.monotonic()
         failed = 0
-        self._tell(health="starting")
+        self._update_state(health="starting")
         while True:
             is_starting = self._state["health"] == "starting"
             # Check more often during startup so that tests wait less, but not so often that the checks take most of the
@@ -110,17 +110,17 @@ class Keeper:
             checked_at = time.monotonic()
             if await self._succeeds(health["command"], health["timeout"]):
                 failed = 0
-                self._tell(health="healthy")
+                self._update_state(health="healthy")
             elif not is_starting or time.monotonic() > started + health["start_period"]:
                 failed += 1
                 if failed >= health["retries"]:
-                    self._tell(health="unhealthy")
+                    self._update_state(health="unhealthy")
 
     async def _succeeds(self, command: Sequence[str], timeout: float) -> bool:
         environment = dict(self.container.environment)
         with suppress(OSError, TimeoutError):  # the container may have just ended
             check = await asyncio.create_subprocess_exec(
-                *self.container.further_process(command),
+                *self.container.exec_command(command),
                 env=environment,
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
@@ -132,14 +132,14 @@ class Keeper:
                     check.kill()
         return False
 
-    def _tell(self, **changes: Any) -> None:
+    def _update_state(self, **changes: Any) -> None:
         self._state |= changes
-        draft = self.container.place / "state.new"
+        draft = self.container.directory / "state.new"
         draft.write_text(json.dumps(self._state))
-        draft.rename(self.container.place / "state")
+        draft.rename(self.container.directory / "state")
 
 
 if __name__ == "__main__":
     name, *numbers = sys.argv[1:]
     listening = [socket.socket(fileno=int(number)) for number in numbers]
-    sys.exit(asyncio.run(Keeper(existing_containers()[name], listening).keep()))
+    sys.exit(asyncio.run(Keeper(existing_containers()[name], listening).supervise()))

@@ -115,7 +115,7 @@ class Machine:
             _, numbers, _, _ = socket.recv_fds(ours, 1, 1)
         return socket.socket(fileno=numbers[0])
 
-    def port(self, number: int) -> int:
+    def forward_port(self, number: int) -> int:
         """Forward a free local port on 127.0.0.1 to port ``number`` on the sandbox's loopback, and return the local
         port.
         """

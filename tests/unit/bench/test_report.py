@@ -22,12 +22,12 @@ def test_a_ratio_compares_medians() -> None:
 
 @pytest.mark.parametrize(("ours", "is_held"), [(1500, True), (1499, False)])
 def test_a_rate_must_reach_its_target(ours: float, is_held: bool) -> None:
-    assert a_rate([ours], [100]).is_held is is_held
+    assert a_rate([ours], [100]).meets_target is is_held
 
 
 @pytest.mark.parametrize(("ours", "is_held"), [(4, True), (4.01, False)])
 def test_a_duration_must_not_exceed_its_target(ours: float, is_held: bool) -> None:
-    assert a_duration([ours], [2]).is_held is is_held
+    assert a_duration([ours], [2]).meets_target is is_held
 
 
 def test_p99_is_the_99th_percentile() -> None:

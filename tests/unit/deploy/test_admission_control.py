@@ -133,13 +133,13 @@ async def test_requests_over_the_rate_limit_get_429(monkeypatch: pytest.MonkeyPa
 async def test_without_a_free_slot_forms_get_503_but_health_checks_succeed() -> None:
     recording_app, slots = RecordingApp(), Slots(1, max_wait=0, lease=LONG)
     http = client_for(AdmissionControl(recording_app, slots))
-    taken = await slots.take("another")
+    taken = await slots.acquire("another")
     answer = await http.post("/", data={"a": "b"}, headers=PERSON)
     assert (answer.status_code, recording_app.got) == (503, [])
     assert "您填写的内容没有提交" in answer.text
     for path in ("/livez", "/readyz", "/pages/portal.css"):
         assert (await http.get(path)).status_code == 200
-    taken.leave()
+    taken.release()
     assert (await http.post("/", data={"a": "b"})).status_code == 200
 
 
@@ -147,10 +147,10 @@ async def test_waiting_clients_are_served_round_robin() -> None:
     slots, served = Slots(1, max_wait=LONG, lease=LONG), []
 
     async def visit(name: str) -> None:
-        slot = await slots.take(name)
+        slot = await slots.acquire(name)
         served.append(name)
         await asyncio.sleep(0)
-        slot.leave()
+        slot.release()
 
     await asyncio.gather(*map(visit, "aaaabc"))
     assert "".join(served) == "aabcaa"
@@ -158,19 +158,21 @@ async def test_waiting_clients_are_served_round_robin() -> None:
 
 async def test_full_queue_rejects_immediately_and_cancelled_waiters_leak_no_slot() -> None:
     slots = Slots(1, max_wait=LONG, lease=LONG)
-    taken = await slots.take("first")
-    line = [asyncio.ensure_future(slots.take(str(number))) for number in range(MAX_WAITING_CLIENTS)]
+    taken = await slots.acquire("first")
+    line = [
+        asyncio.ensure_future(slots.acquire(str(number))) for number in range(MAX_WAITING_CLIENTS)
+    ]
     await asyncio.sleep(0)
     with pytest.raises(Busy):
-        await slots.take("late")
-    taken.leave()
+        await slots.acquire("late")
+    taken.release()
     for waiting in line:
         waiting.cancel()
     await asyncio.wait(line)
-    (await slots.take("late")).leave()
+    (await slots.acquire("late")).release()
 
 
 async def test_hanging_request_loses_its_slot_when_the_lease_expires() -> None:
     slots = Slots(1, max_wait=LONG, lease=0.01)
-    await slots.take("hangs")
-    (await slots.take("next")).leave()
+    await slots.acquire("hangs")
+    (await slots.acquire("next")).release()

@@ -44,8 +44,8 @@ def test_tokens_have_the_standard_access_token_claims() -> None:
 
 def test_access_token_is_not_accepted_as_a_session() -> None:
     issuer = Signer(None, issuer=ISSUER, audience=ISSUER)
-    assert issuer.proven(issuer.proof("u1", 60)) == "u1"
-    assert issuer.proven(issuer.token(sub="u1")) == ""
+    assert issuer.verify_proof(issuer.sign_proof("u1", 60)) == "u1"
+    assert issuer.verify_proof(issuer.token(sub="u1")) == ""
 
 
 async def test_tokens_expire() -> None:

@@ -18,29 +18,29 @@ def encoded(*keys: bytes) -> str:
 @given(st.binary(), st.text())
 def test_value_can_be_decrypted_for_its_row(value: bytes, row: str) -> None:
     keyring = Keyring([ONE])
-    assert keyring.open(keyring.seal(value, row), row) == value
+    assert keyring.decrypt(keyring.encrypt(value, row), row) == value
 
 
 def test_value_cannot_be_decrypted_for_another_row() -> None:
     """Write access to the table is not enough to give an endpoint the secret of another one."""
     keyring = Keyring([ONE])
-    sealed = keyring.seal(b"secret", "whe_1")
-    assert keyring.open(sealed, "whe_2") is None
+    sealed = keyring.encrypt(b"secret", "whe_1")
+    assert keyring.decrypt(sealed, "whe_2") is None
 
 
 def test_value_cannot_be_decrypted_with_another_key() -> None:
-    assert Keyring([OTHER]).open(Keyring([ONE]).seal(b"secret", "whe_1"), "whe_1") is None
+    assert Keyring([OTHER]).decrypt(Keyring([ONE]).encrypt(b"secret", "whe_1"), "whe_1") is None
 
 
 def test_rotated_key_decrypts_old_values_but_does_not_encrypt_new_ones() -> None:
     old, both = Keyring([ONE]), Keyring([OTHER, ONE])
-    assert both.open(old.seal(b"secret", "whe_1"), "whe_1") == b"secret"
-    assert old.open(both.seal(b"secret", "whe_1"), "whe_1") is None
+    assert both.decrypt(old.encrypt(b"secret", "whe_1"), "whe_1") == b"secret"
+    assert old.decrypt(both.encrypt(b"secret", "whe_1"), "whe_1") is None
 
 
 def test_encrypting_a_value_twice_gives_different_ciphertexts() -> None:
     keyring = Keyring([ONE])
-    first, second = (keyring.seal(b"secret", "whe_1") for _ in range(2))
+    first, second = (keyring.encrypt(b"secret", "whe_1") for _ in range(2))
     assert first != second
     assert b"secret" not in first
 
@@ -48,21 +48,21 @@ def test_encrypting_a_value_twice_gives_different_ciphertexts() -> None:
 @pytest.mark.parametrize("place", [0, 11, 12, 20, -1])
 def test_value_with_a_flipped_bit_cannot_be_decrypted(place: int) -> None:
     keyring = Keyring([ONE])
-    sealed = bytearray(keyring.seal(b"secret", "whe_1"))
+    sealed = bytearray(keyring.encrypt(b"secret", "whe_1"))
     sealed[place] ^= 1
-    assert keyring.open(bytes(sealed), "whe_1") is None
+    assert keyring.decrypt(bytes(sealed), "whe_1") is None
 
 
 @pytest.mark.parametrize("length", [0, 5, 12, 20])
 def test_truncated_value_cannot_be_decrypted(length: int) -> None:
     keyring = Keyring([ONE])
-    assert keyring.open(keyring.seal(b"secret", "whe_1")[:length], "whe_1") is None
+    assert keyring.decrypt(keyring.encrypt(b"secret", "whe_1")[:length], "whe_1") is None
 
 
 @pytest.mark.parametrize("written", [encoded(ONE), ONE.hex()])
 def test_keys_are_parsed_from_comma_separated_base64_or_hexadecimal(written: str) -> None:
     keyring = Keyring.parse(f" {encoded(OTHER)} , {written}")
-    assert keyring.open(Keyring([ONE]).seal(b"secret", "whe_1"), "whe_1") == b"secret"
+    assert keyring.decrypt(Keyring([ONE]).encrypt(b"secret", "whe_1"), "whe_1") == b"secret"
 
 
 @pytest.mark.parametrize(
@@ -74,4 +74,6 @@ def test_invalid_keys_are_rejected(text: str) -> None:
 
 
 def test_generated_keys_differ() -> None:
-    assert Keyring.draw().open(Keyring.draw().seal(b"secret", "whe_1"), "whe_1") is None
+    assert (
+        Keyring.generate().decrypt(Keyring.generate().encrypt(b"secret", "whe_1"), "whe_1") is None
+    )

@@ -25,20 +25,20 @@ class FailingWorker:
 def test_worker_is_unhealthy_only_after_a_minute_of_failures() -> None:
     part = FailingWorker()
     part.fail_for(30)
-    assert not part.failures.are_lasting
+    assert not part.failures.is_persistent
     part.fail_for(60)
-    assert part.failures.are_lasting
+    assert part.failures.is_persistent
 
 
 def test_worker_is_healthy_again_after_a_period_without_failures() -> None:
     part = FailingWorker()
     part.fail_for(600)
     part.now += 30
-    assert part.failures.are_lasting
+    assert part.failures.is_persistent
     part.now += 60
-    assert not part.failures.are_lasting
+    assert not part.failures.is_persistent
     part.fail_for(1)
-    assert not part.failures.are_lasting, "an earlier outage does not count"
+    assert not part.failures.is_persistent, "an earlier outage does not count"
 
 
 def test_retries_start_quickly_and_back_off_during_a_long_outage() -> None:

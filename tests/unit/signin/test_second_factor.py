@@ -34,7 +34,7 @@ def apps_of(key_file: Path | None, clock: Clock) -> AuthenticatorStore:
 def start_challenge(key_file: Path | None, clock: Clock) -> SecondFactor:
     """Return a ``SecondFactor`` with a pending challenge for Li, who has just entered the e-mail code."""
     factor = SecondFactor(apps_of(key_file, clock), "a.example")
-    factor.ask(ID, OFFICER)
+    factor.start_attempt(ID, OFFICER)
     return factor
 
 
@@ -49,7 +49,7 @@ def test_2fa_challenge_expires() -> None:
     clock = Clock()
     factor = start_challenge(None, clock)
     clock.now += ATTEMPT_LIFETIME_SECONDS
-    assert not factor.is_asked(ID)
+    assert not factor.has_attempt(ID)
     with pytest.raises(CodeExpired):
         set_up(factor, clock)
 
@@ -58,7 +58,7 @@ def test_authenticators_are_stored_in_memory_without_a_key_file() -> None:
     clock = Clock()
     factor = start_challenge(None, clock)
     set_up(factor, clock)
-    factor.ask(ID, OFFICER)
+    factor.start_attempt(ID, OFFICER)
     assert factor.setup(ID) is None
 
 
@@ -89,21 +89,21 @@ class EnrolledOfficer:
         self.phone = set_up(self.factor, self.clock)
         self.sheet = self.print_codes()
         self.clock.now += 60
-        self.factor.ask(ID, OFFICER)
+        self.factor.start_attempt(ID, OFFICER)
 
     def print_codes(self) -> list[str]:
         app = self.apps.find(OFFICER)
         assert app
-        return self.apps.print_codes(OFFICER, app)
+        return self.apps.generate_recovery_codes(OFFICER, app)
 
     def get_code(self) -> str:
         app = self.apps.find(OFFICER)
         assert app
-        return self.apps.give_code(OFFICER, app)
+        return self.apps.generate_reset_code(OFFICER, app)
 
     def is_refused(self, typed: str, *, is_by_paper: bool = False) -> bool:
         """Start a new sign-in attempt and check whether the code ``typed`` is rejected."""
-        self.factor.ask(ID, OFFICER, is_recovery_code=is_by_paper)
+        self.factor.start_attempt(ID, OFFICER, is_recovery_code=is_by_paper)
         with suppress(WrongTotpCode):
             self.factor.redeem(ID, typed)
             return False
@@ -137,9 +137,9 @@ def test_totp_is_required_when_a_recovery_code_replaced_the_email_code(
 def test_recovery_code_alone_cannot_set_up_2fa_after_an_operator_reset(
     officer: EnrolledOfficer, tmp_path: Path
 ) -> None:
-    officer.factor.ask(ID, OFFICER, is_recovery_code=True)
+    officer.factor.start_attempt(ID, OFFICER, is_recovery_code=True)
     (tmp_path / APPS_DIR / LI).unlink()
-    assert not officer.factor.is_asked(ID)
+    assert not officer.factor.has_attempt(ID)
 
 
 def test_lockout_blocks_recovery_codes_but_not_a_colleagues_reset_code(
@@ -159,7 +159,9 @@ def test_reset_code_is_single_use_lasts_a_day_and_only_allows_2fa_setup(
     officer.clock.now += DAY
     assert officer.is_refused(late)
     code = officer.get_code()
-    assert not officer.apps.take_printed(OFFICER, code), "it does not stand in for the e-mail"
+    assert not officer.apps.consume_recovery_code(OFFICER, code), (
+        "it does not stand in for the e-mail"
+    )
     assert officer.factor.redeem(ID, code) is None
     assert officer.factor.setup(ID)
     assert officer.is_refused(code)
@@ -177,9 +179,9 @@ def test_new_authenticator_revokes_the_old_one_with_its_sessions_and_codes(
         "colleague": code,
     }
     assert officer.factor.redeem(ID, typed[proof], is_new_phone=True) is None
-    assert not officer.factor.is_missing(OFFICER, old.salt), "only with its first number"
+    assert not officer.factor.is_required(OFFICER, old.salt), "only with its first number"
     new = set_up(officer.factor, officer.clock)
-    assert officer.factor.is_missing(OFFICER, old.salt)
+    assert officer.factor.is_required(OFFICER, old.salt)
     officer.clock.now += 60
     assert all(
         map(officer.is_refused, (officer.phone.at(officer.clock.now), officer.sheet[1], code))
@@ -191,12 +193,12 @@ def test_2fa_survives_an_email_change_but_is_revoked_on_dismissal(
     officer: EnrolledOfficer, tmp_path: Path
 ) -> None:
     moved = OFFICER._replace(account="li@elsewhere.example")
-    officer.factor.ask(ID, moved)
+    officer.factor.start_attempt(ID, moved)
     assert officer.factor.setup(ID) is None, "who reads the new address needs the phone"
     assert officer.factor.redeem(ID, officer.sheet[0])
     assert authenticator_files(tmp_path)[moved.account] == authenticator_files(tmp_path)[LI]
 
     again = moved._replace(departures=1)
-    assert not officer.apps.take_printed(again, officer.sheet[1])
-    officer.factor.ask(ID, again)
+    assert not officer.apps.consume_recovery_code(again, officer.sheet[1])
+    officer.factor.start_attempt(ID, again)
     assert set_up(officer.factor, officer.clock).secret != officer.phone.secret

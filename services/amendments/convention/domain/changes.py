@@ -127,7 +127,7 @@ class Base:
             + [p.id for i in repealed for p in self.text.within(i)]
         )
 
-    def numbered(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
+    def renumber(self, draft: Draft, taken: Collection[str] = ()) -> Draft:
         """Return ``draft`` with its inserted provisions renumbered where their numbers are already in use.
 
         Another amendment may have taken a number since the draft was submitted. The provision then gets the next free
@@ -175,18 +175,18 @@ class _Outline:
         for provision in text.provisions:
             self.children[provision.parent].append(provision.id)
 
-    def below(self, parent: str | None) -> Iterator[Provision]:
+    def descendants(self, parent: str | None) -> Iterator[Provision]:
         """Yield all descendants of ``parent`` in document order, or all provisions if ``parent`` is None."""
         for child in self.children.get(parent, ()):
             yield self.by_id[child]
-            yield from self.below(child)
+            yield from self.descendants(child)
 
-    def holders(self, parent: str | None = None) -> Iterator[str]:
+    def chapters_and_sections(self, parent: str | None = None) -> Iterator[str]:
         """Yield the ids of the chapters and sections, in document order."""
         for child in self.children.get(parent, ()):
             if self.by_id[child].kind in PARENT_KINDS[ProvisionKind.ARTICLE]:
                 yield child
-                yield from self.holders(child)
+                yield from self.chapters_and_sections(child)
 
 
 def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
@@ -204,7 +204,7 @@ def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
                 _insert(outline, change, at)
             case RepealProvision():
                 _repeal(outline, change, changed, at)
-    return replace(text, provisions=tuple(outline.below(None)))
+    return replace(text, provisions=tuple(outline.descendants(None)))
 
 
 def changed_provisions(before: ConventionText, after: ConventionText) -> list[str]:
@@ -212,8 +212,8 @@ def changed_provisions(before: ConventionText, after: ConventionText) -> list[st
 
     Only the binding text and the repeal status are compared, not translations.
     """
-    was = {p.id: p.law for p in before.provisions}
-    return [p.id for p in after.provisions if was.get(p.id) != p.law]
+    was = {p.id: p.legal_content for p in before.provisions}
+    return [p.id for p in after.provisions if was.get(p.id) != p.legal_content]
 
 
 def _replace(text: _Outline, change: ReplaceProvision, at: str) -> None:
@@ -221,18 +221,18 @@ def _replace(text: _Outline, change: ReplaceProvision, at: str) -> None:
     texts = _validate_texts(change.texts, present.kind, text.binding, at)
     if texts[text.binding] == present.texts[text.binding]:
         raise _not_applicable("nothing changed", f"{at}/texts/{text.binding}")
-    text.by_id[change.id] = present.reworded(texts)
+    text.by_id[change.id] = present.with_texts(texts)
 
 
 def _repeal(text: _Outline, change: RepealProvision, changed: set[str], at: str) -> None:
     repealed = _in_force(text, change.id, at)
-    affected = {p.id: p for p in (repealed, *text.below(change.id)) if not p.is_repealed}
+    affected = {p.id: p for p in (repealed, *text.descendants(change.id)) if not p.is_repealed}
     if not changed.isdisjoint(affected.keys() - {change.id}):
         raise _not_applicable("twice", f"{at}/id")
     changed.update(affected)
     nothing: Wording = dict.fromkeys(LANGUAGES)
     text.by_id |= {
-        key: replace(p.reworded(nothing), is_repealed=True) for key, p in affected.items()
+        key: replace(p.with_texts(nothing), is_repealed=True) for key, p in affected.items()
     }
 
 
@@ -291,7 +291,7 @@ def _parent(
 def _keeps_order(text: _Outline, number: Number, chapter: str) -> bool:
     """Check whether articles remain in numerical order if an article with ``number`` is added to ``chapter``."""
     is_before = True
-    for holder in text.holders():
+    for holder in text.chapters_and_sections():
         if holder == chapter:
             is_before = False
             continue

@@ -65,7 +65,9 @@ def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
     An approver would not spot a single changed word by reading the whole text. Nothing is yielded if more than
     ``MAX_REWORDED`` provisions differ.
     """
-    old, new = ({p.id: p.law[0] for p in one.text.provisions} for one in (replaced, version))
+    old, new = (
+        {p.id: p.legal_content[0] for p in one.text.provisions} for one in (replaced, version)
+    )
     differing = [id for id in {**new, **old} if old.get(id) != new.get(id)]
     for id in differing if len(differing) <= MAX_REWORDED else ():
         text = version.text if id in new else replaced.text

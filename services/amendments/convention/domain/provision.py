@@ -88,22 +88,22 @@ class Provision:
     labels: Mapping[Language, str] = field(default_factory=dict)
 
     @property
-    def shown(self) -> Wording:
+    def display_texts(self) -> Wording:
         """The provision's texts for display, falling back to the outdated English translation if there is no current
         one.
         """
         return {**self.texts, "en": self.texts.get("en") or self.older_translation}
 
-    def reworded(self, texts: Wording) -> "Provision":
+    def with_texts(self, texts: Wording) -> "Provision":
         """Return a copy of the provision with new texts.
 
         If the new texts have no English version, the existing one is retained as ``older_translation``.
         """
-        older = None if texts.get("en") or not texts.get("zh") else self.shown["en"]
+        older = None if texts.get("en") or not texts.get("zh") else self.display_texts["en"]
         return replace(self, texts=texts, older_translation=older)
 
     @property
-    def law(self) -> tuple[str | None, bool]:
+    def legal_content(self) -> tuple[str | None, bool]:
         """The legally relevant content of the provision: a tuple of its binding text and whether it is repealed."""
         return binding_text(self.texts), self.is_repealed
 
@@ -161,7 +161,7 @@ class ConventionText:
         """The SHA-256 hex digest of the legally binding text as canonical JSON. Translations do not affect it."""
         law = {
             "title": binding_text(self.titles),
-            "provisions": [[p.id, p.parent, *p.law] for p in self.provisions],
+            "provisions": [[p.id, p.parent, *p.legal_content] for p in self.provisions],
         }
         return hashlib.sha256(canonical(law)).hexdigest()
 
@@ -209,7 +209,7 @@ class ConventionText:
         other: Language = "en" if self.binding == "zh" else "zh"
         for p in self.provisions:
             binding = found[self.binding][p.id]
-            if not p.shown.get(other) and re.fullmatch(r"|(\d+\.)+\d+\.?", binding):
+            if not p.display_texts.get(other) and re.fullmatch(r"|(\d+\.)+\d+\.?", binding):
                 found[other][p.id] = binding
         return found
 

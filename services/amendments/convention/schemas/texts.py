@@ -134,7 +134,7 @@ def provisions_out(
             citation=citation(provision.id),
             label=WordingOut(zh=text.label(provision, "zh"), en=text.label(provision, "en")),
             parent=provision.parent,
-            texts=WordingOut.of(provision.shown),
+            texts=WordingOut.of(provision.display_texts),
             is_translation_older=provision.older_translation is not None,
             is_repealed=provision.is_repealed,
             changed_in=changed.get(provision.id, version.number),
@@ -300,10 +300,10 @@ class RedlineOut(View):
         """Diff two convention texts and build the response. Runs in a thread, because long texts are slow to
         compare.
         """
-        return await asyncio.to_thread(cls._compared, old, new)
+        return await asyncio.to_thread(cls._compare, old, new)
 
     @classmethod
-    def _compared(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
+    def _compare(cls, old: ConventionText, new: ConventionText) -> "RedlineOut":
         pairs = zip(redline(old, new, "zh"), redline(old, new, "en"), strict=True)
         return cls(
             provisions=[

@@ -51,7 +51,7 @@ class InitiatingUnit:
         return str(self.particulars["contact_email"]).lower()
 
     @property
-    def signs_at(self) -> list[str]:
+    def signatory_emails(self) -> list[str]:
         """The e-mail addresses of the unit's signatories.
 
         A signatory's sign-in name is used if it is an e-mail address, and otherwise the unit's contact address.
@@ -59,7 +59,7 @@ class InitiatingUnit:
         subs = (one.sub.lower() for one in (self.legal_representative, self.entrusted) if one)
         return sorted({sub if is_mail_address(sub) else self.contact for sub in subs})
 
-    def is_as(self, other: "InitiatingUnit | None") -> bool:
+    def is_same_as(self, other: "InitiatingUnit | None") -> bool:
         """Check whether ``other`` is the same unit, with identical details and representatives."""
         return other is not None and all(
             getattr(self, name) == getattr(other, name)
@@ -153,7 +153,7 @@ class Founding:
         changes = max(len(were - are), len(are - were))
         for unit in self.units:
             old = before.get(unit.identifier)
-            if old and unit.is_as(old) and changes <= old.bears_changes:
+            if old and unit.is_same_as(old) and changes <= old.bears_changes:
                 unit.signed_by, unit.signed_at = old.signed_by, old.signed_at
                 unit.bears_changes = old.bears_changes - changes
         self.version = earlier.version + 1

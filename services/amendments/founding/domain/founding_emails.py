@@ -36,7 +36,7 @@ def emails_about_text(founding: Founding) -> Iterator[Email]:
     """
     for unit in founding.units:
         if not unit.has_lost_sector:
-            yield from (Email("text_changed", address, unit) for address in unit.signs_at)
+            yield from (Email("text_changed", address, unit) for address in unit.signatory_emails)
 
 
 def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> Iterator[Email]:
@@ -47,14 +47,14 @@ def emails_about_list(earlier: Sequence[InitiatingUnit], founding: Founding) -> 
     """
     before, after = ({u.identifier: u for u in units} for units in (earlier, founding.units))
     dropped = [unit for unit in earlier if unit.identifier not in after]
-    entered = [unit for unit in founding.units if not unit.is_as(before.get(unit.identifier))]
+    entered = [unit for unit in founding.units if not unit.is_same_as(before.get(unit.identifier))]
     is_changed = bool(dropped or entered)
     for unit in entered if is_changed else founding.unsigned:
         yield from _requests_to_sign(unit, before.get(unit.identifier))
     for unit in earlier:
         new = after.get(unit.identifier)
         yield from (Email("dropped", address, unit) for address in _removed_addresses(unit, new))
-        if is_changed and new and unit.signed_at and new.is_as(unit):
+        if is_changed and new and unit.signed_at and new.is_same_as(unit):
             yield from _list_change_emails(new, _names(dropped), _names(entered))
 
 
@@ -63,8 +63,8 @@ def _requests_to_sign(unit: InitiatingUnit, old: InitiatingUnit | None) -> Itera
 
     If the unit had signed its ``old`` entry, the signatories of that entry are notified that it has changed.
     """
-    previous_signatories = old.signs_at if old and old.signed_at else ()
-    for address in unit.signs_at:
+    previous_signatories = old.signatory_emails if old and old.signed_at else ()
+    for address in unit.signatory_emails:
         yield Email("entry_changed" if address in previous_signatories else "asked", address, unit)
 
 
@@ -74,7 +74,7 @@ def _list_change_emails(unit: InitiatingUnit, dropped: str, entered: str) -> Ite
     If its signature has lapsed, the unit is asked to sign again.
     """
     reason: Reason = "list_changed" if unit.signed_at else "asked"
-    for address in unit.signs_at:
+    for address in unit.signatory_emails:
         yield Email(reason, address, unit, dropped, entered)
 
 
@@ -84,8 +84,8 @@ def _removed_addresses(old: InitiatingUnit, new: InitiatingUnit | None) -> list[
     Replacing a signatory or the contact address takes control of the unit from those people, so they are notified as if
     the unit had been removed.
     """
-    signing, contact = (set(new.signs_at), {new.contact}) if new else (set(), set())
-    return sorted((set(old.signs_at) - signing) | ({old.contact} - signing - contact))
+    signing, contact = (set(new.signatory_emails), {new.contact}) if new else (set(), set())
+    return sorted((set(old.signatory_emails) - signing) | ({old.contact} - signing - contact))
 
 
 def _names(units: Iterable[InitiatingUnit]) -> str:

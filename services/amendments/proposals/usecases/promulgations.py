@@ -157,7 +157,7 @@ async def _publish(
         promulgated_at=tx.now,
         source=proposal.id,
     )
-    new_versions, replaced = promulgation.made(head)
+    new_versions, replaced = promulgation.build_versions(head)
     for version in new_versions:
         await publish_version(tx, version, "amendment")
     for version in replaced:

@@ -47,9 +47,9 @@ def _is_translation(english: Sequence[Line], chinese: Sequence[Line]) -> bool:
     """Check whether the numbered English lines translate the Chinese text, rather than being a list within it."""
     if not chinese or len(english) < min(2, len(chinese)):
         return False
-    if not any(label.is_known for line in chinese for label in line.labels):
+    if not any(label.has_keyword for line in chinese for label in line.labels):
         return True
-    has_articles = any(e.is_known and not e.is_annex for line in english for e in line.labels)
+    has_articles = any(e.has_keyword and not e.is_annex for line in english for e in line.labels)
     is_as_long = 2 * len(english) > len(chinese) and any(line.is_sentence for line in english)
     return has_articles or is_as_long
 
@@ -68,7 +68,7 @@ def _chinese_first(lines: list[Line], english: Sequence[Line]) -> Parts:
 
     The Chinese part ends at the last Chinese line before the first English article.
     """
-    begins = next((one for one in english if one.labels and one.labels[0].is_known), english[0])
+    begins = next((one for one in english if one.labels and one.labels[0].has_keyword), english[0])
     cut = max(n for n in _chinese_indexes(lines) if lines[n].number < begins.number) + 1
     return {"zh": lines[:cut], "en": lines[cut:]}
 

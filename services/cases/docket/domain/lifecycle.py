@@ -316,7 +316,7 @@ class DeadlineRule:
     still: frozenset[str]
 
     @property
-    def by_name(self) -> frozenset[Capacity]:
+    def responsible_capacities(self) -> frozenset[Capacity]:
         """The capacities personally responsible for the deadline. For the association's deadlines, the assigned
         officers.
         """

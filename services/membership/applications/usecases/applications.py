@@ -267,7 +267,7 @@ async def sign_instrument(
         )
     )
     member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
-    await register.enter((member, member_facts))
+    await register.record_changes((member, member_facts))
     await store.save_application(tx, application)
     return application
 

@@ -94,7 +94,7 @@ async def issue_claim_code(
     )
     is_released = issued.released_by is not None
     view = ClaimCodeOut.from_row(issued, object="claim_code", code=code, is_released=is_released)
-    return ctx.once(view)
+    return ctx.no_store(view)
 
 
 @router.post(
@@ -263,7 +263,7 @@ def _named_representative_view(row: Row[Any]) -> NamedRepresentativeOut:
 
 async def _conflicted_batch_ids(ctx: MandatesContext) -> frozenset[str]:
     """Return the ids of the claim code batches in which the calling registrar has a conflict of interest."""
-    await ctx.read_rules()
+    await ctx.load_approval_rules()
     return (
         await second_registrar.unreleased_batches_for(ctx.db, list(ctx.interests))
         if ctx.interests

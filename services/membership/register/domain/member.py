@@ -120,7 +120,7 @@ class Member:
         """The people who took part in any decision to cancel the unit's membership that ended one of its periods."""
         return frozenset().union(*(p.ended.deciders for p in self.memberships if p.ended))
 
-    def running(self, now: datetime) -> Period:
+    def require_active_period(self, now: datetime) -> Period:
         """Return the membership period that is active at ``now``, or raise ``NotMember``."""
         winner = self._ending_in_effect(now)
         if winner is not None:
@@ -190,7 +190,7 @@ class Member:
         A withdrawal needs no approval (Art. 28). It takes effect immediately if the date is today, otherwise at 00:00
         on that date, and replaces any pending withdrawal. Raises ``NotMember`` or ``WithdrawalDayTooEarly``.
         """
-        self.running(at.now)
+        self.require_active_period(at.now)
         earliest = notice.day_of_effect(at.today)
         on = earliest if day is None else day
         if on < earliest:
@@ -203,12 +203,12 @@ class Member:
         It replaces any pending termination of the same kind. If it has the id of a pending termination, it is treated
         as an update of that termination. Raises ``NotMember``.
         """
-        self.running(at.now)
+        self.require_active_period(at.now)
         self.pending = [other for other in self.pending if other.id != ending.id]
-        self._settle(self.waiting(ending.kind), EndingOutcome.REPLACED, at.now)
+        self._settle(self.pending_endings(ending.kind), EndingOutcome.REPLACED, at.now)
         return self._end_or_schedule(ending, at)
 
-    def waiting(self, kind: Ending) -> list[AnnouncedEnding]:
+    def pending_endings(self, kind: Ending) -> list[AnnouncedEnding]:
         """Return the pending terminations of the given kind. Only for cancellations can there be more than one."""
         return [ending for ending in self.pending if ending.kind is kind]
 
@@ -217,15 +217,15 @@ class Member:
 
         Raises ``NotMember``, ``NoWithdrawalPending``, ``NoMergerPending`` or ``NoDissolutionPending``.
         """
-        self.running(now)
-        waiting = self.waiting(kind)
+        self.require_active_period(now)
+        waiting = self.pending_endings(kind)
         if not waiting:
             raise NOTHING_TO_RETRACT_ERRORS[kind]
         return self._call_off(waiting, EndingOutcome.RETRACTED, now)
 
     def let_merger_lapse(self, successor_id: str, now: datetime) -> tuple[Fact, ...]:
         """Call off a pending merger into ``successor_id``, whose membership has ended. This unit remains a member."""
-        lost = [e for e in self.waiting(Ending.MERGED) if e.successor_id == successor_id]
+        lost = [e for e in self.pending_endings(Ending.MERGED) if e.successor_id == successor_id]
         return self._call_off(lost, EndingOutcome.LAPSED, now)
 
     def decide_cancellation(
@@ -243,7 +243,7 @@ class Member:
         if winner is not None:
             self.version += 1
             return self._make_moot([ending], winner, at.now)
-        self.running(at.now)
+        self.require_active_period(at.now)
         return self._end_or_schedule(ending, at)
 
     def apply_due(self, at: Moment) -> tuple[Fact, ...]:
@@ -268,7 +268,7 @@ class Member:
         """
         pending = [ending for ending in self.pending if ending.case_id == annulment.case_id]
         if pending:
-            self.running(at.now)
+            self.require_active_period(at.now)
             return self._call_off(pending, EndingOutcome.ANNULLED, at.now)
         for rule in ANNULMENT_RULES:
             rule(annulment, self.periods)
@@ -296,7 +296,7 @@ class Member:
         representative, or None if the appointment does not come from the unit. Raises ``NotMember``,
         ``NotTheLegalRepresentative`` or an error from ``APPOINTMENT_RULES``.
         """
-        period = self.running(now)
+        period = self.require_active_period(now)
         requested = replace(appointment, valid_from=max(appointment.valid_from, now))
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
         for rule in APPOINTMENT_RULES:
@@ -304,7 +304,7 @@ class Member:
         replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
         removals = [_end_mandate(m, requested.valid_from) for m in replaced]
-        given = Mandate.given(mandate_id, period.id, requested)
+        given = Mandate.from_appointment(mandate_id, period.id, requested)
         self.mandates.append(given)
         self.version += 1
         return (*removals, MandateGiven(given))
@@ -321,15 +321,17 @@ class Member:
 
         Raises ``NotMember``, ``MandateUnknown``, ``NotTheLegalRepresentative`` or an error from ``REMOVAL_RULES``.
         """
-        mandate = self.removable(mandate_id, now, by)
+        mandate = self.require_removable_mandate(mandate_id, now, by)
         self.version += 1
         return (_end_mandate(mandate, now),)
 
-    def removable(self, mandate_id: str, now: datetime, by: Subject | None) -> Mandate:
+    def require_removable_mandate(
+        self, mandate_id: str, now: datetime, by: Subject | None
+    ) -> Mandate:
         """Return the mandate with this id if ``by`` can remove it now. Otherwise, raise the error that ``remove`` would
         raise.
         """
-        period = self.running(now)
+        period = self.require_active_period(now)
         held = [mandate for mandate in self.mandates if mandate.period_id == period.id]
         for mandate in held:
             if mandate.id == mandate_id:

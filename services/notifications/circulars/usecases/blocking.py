@@ -56,7 +56,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
     for one in same:
         if one.issued_at:
             digest = entry_of_notice(await blocking.notice_about(tx, one.id)).digest
-            one.note_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
+            one.record_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
         one.block_text(reasons, tx.now)
         await blocking.erase_text(tx, one.id, one.content.body)
         await erase_slip(tx, one.id)
@@ -79,7 +79,7 @@ async def block_document(
             if copy.sha256 == file.sha256:
                 await CIRCULAR_FILES.delete(tx, copy.id)
                 about = {"document_id": copy.id, "file_name": copy.title, "sha256": copy.sha256}
-                one.note_block(Block(**about, reasons=reasons, blocked_at=tx.now))
+                one.record_block(Block(**about, reasons=reasons, blocked_at=tx.now))
                 same[one.id] = one
     await _finish_blocking(tx, circular, list(same.values()), reasons, file.title)
     return circular

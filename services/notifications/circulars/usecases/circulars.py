@@ -48,7 +48,7 @@ async def draft_circular(tx: Transaction, content: Content, slip: str | None = N
     circular = Circular(
         new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
     )
-    circular.ask(slip)
+    circular.set_reply_slip(slip)
     await circulars.save_circular(tx, circular)
     return circular
 
@@ -63,7 +63,7 @@ async def edit_circular(
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_sector(tx, content)
     circular.edit(content, tx.now)
-    circular.ask(circular.reply_slip if slip is None else slip)
+    circular.set_reply_slip(circular.reply_slip if slip is None else slip)
     await circulars.save_circular(tx, circular)
     return circular
 
@@ -86,7 +86,7 @@ async def schedule_circular(
 ) -> Circular:
     """Schedule a circular to be issued at ``issue_at``, to the units that are members at that time."""
     circular = await _lock_expected(tx, circular_id, expected)
-    circular.check_days(civil_day(issue_at, tx.zone))
+    circular.check_deadline(civil_day(issue_at, tx.zone))
     circular.schedule(issue_at, subject_of(actor), tx.now)
     await circulars.save_circular(tx, circular)
     return circular
@@ -107,7 +107,7 @@ async def discard_circular(tx: Transaction, circular_id: str, expected: Expected
     await circulars.save_circular(tx, circular)
     if circular.corrects is not None:
         corrected = await circulars.lock_circular(tx, circular.corrects)
-        corrected.note_correction_discarded(tx.now)
+        corrected.record_correction_discarded(tx.now)
         await circulars.save_circular(tx, corrected)
     return circular
 
@@ -127,13 +127,13 @@ async def correct_circular(
 async def add_document(tx: Transaction, circular_id: str, title: str, upload: Upload) -> StoredFile:
     """Attach a file to a draft circular and return the file's metadata."""
     circular = await circulars.lock_circular(tx, circular_id)
-    circular.check_takes_document(len(await documents_of(tx, circular_id)))
+    circular.check_can_add_document(len(await documents_of(tx, circular_id)))
     return await CIRCULAR_FILES.add(tx, title, upload, circular_id=circular_id)
 
 
 async def delete_document(tx: Transaction, circular_id: str, document_id: str) -> None:
     """Delete a file attached to a draft circular."""
-    (await circulars.lock_circular(tx, circular_id)).check_takes_document(0)
+    (await circulars.lock_circular(tx, circular_id)).check_can_add_document(0)
     await CIRCULAR_FILES.delete(tx, document_id, circular_id=circular_id)
 
 
@@ -191,7 +191,7 @@ async def _remove_former_members(tx: Transaction, circular: Circular) -> None:
     roster = await _roster_for(tx, circular)
     if not roster.absent:
         return
-    left = circular.leave_out(roster.absent)
+    left = circular.remove_addressees(roster.absent)
     names = await notices.names_of(tx, left)
     await tx.publish(
         CircularNotSentToAll(
@@ -280,7 +280,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
     await issue_notice(tx, replace(notice, body=with_documents(notice.body, titles)))
     if corrected:
         await carry_over_replies(tx, corrected.id, notice)
-        corrected.note_correction_issued(tx.now)
+        corrected.record_correction_issued(tx.now)
         await circulars.save_circular(tx, corrected)
         await notify_of_correction(tx, corrected, notice, circular.content.mistake)
 

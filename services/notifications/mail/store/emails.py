@@ -306,10 +306,10 @@ async def lock_emails_sent_to(tx: Transaction, address: str) -> list[QueuedEmail
     return from_rows(QueuedEmail, await tx.rows(_SENT_TO, address=address.lower()))
 
 
-async def delete_old_emails(tx: Transaction, kept: timedelta) -> int:
-    """Delete the e-mails whose final attempt is older than the retention period ``kept``, and return their number."""
+async def delete_old_emails(tx: Transaction, retention: timedelta) -> int:
+    """Delete the e-mails whose final attempt is older than ``retention``, and return their number."""
     deleted = await tx.rows(
-        "DELETE FROM letters WHERE settled_at < :before RETURNING id", before=tx.now - kept
+        "DELETE FROM letters WHERE settled_at < :before RETURNING id", before=tx.now - retention
     )
     return len(deleted)
 

@@ -65,7 +65,7 @@ async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: da
     rows = [
         {"id": new_id("ltr"), "address": address, "member_id": unit, "representative_id": id}
         for id, unit, subject in readers
-        if (address := issuer.address_of(subject))
+        if (address := issuer.email_of(subject))
     ]
     if rows:
         await tx.add(letters, *(about | row for row in rows))

@@ -63,7 +63,7 @@ async def watch_mailbox(database: Database, mailer: Mailer, sender: str) -> int:
     if known is None or known.refuses_content:
         return 0
     is_limited = known.fault == MailboxFault.LIMIT and known.age < LIMITS_END_WITHIN
-    if not is_limited and await mailer.lets_in(sender):
+    if not is_limited and await mailer.accepts_sender(sender):
         async with database.begin() as tx:
             await mailbox.clear_alarm(tx)
     return 0

@@ -90,7 +90,7 @@ class EmailQueue:
             queued = await emails.lease_email(tx) if await sendable_count(tx, 1) else None
             if queued is None:
                 return False
-            email = await self._email_of(tx, queued)
+            email = await self._render(tx, queued)
             if email is None:
                 await emails.delete_queued_email(tx, queued.id)
                 return True
@@ -101,10 +101,10 @@ class EmailQueue:
             await _record(tx, queued, answer)
         return answer.mailbox_fault is None
 
-    async def _email_of(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
+    async def _render(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render a queued e-mail, or return None if the recipient must not receive it any more."""
         if queued.notice_id is not None and queued.representative_id is not None:
-            return await self._notice_in(tx, queued)
+            return await self._render_notice(tx, queued)
         part_of = None
         if queued.officer is not None:
             if not await officer_emails.should_email(tx, queued.officer, queued.address):
@@ -117,9 +117,9 @@ class EmailQueue:
         texts = [(title, body) for title, body in queued.texts]
         sender = Sender(self._sender, await association_at(tx), self._url)
         email = render_email(texts, self._page(queued), sender, part_of=part_of)
-        return self._addressed(email, queued, part_of)
+        return self._add_headers(email, queued, part_of)
 
-    async def _notice_in(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
+    async def _render_notice(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
         """Render the queued e-mail that delivers a notice to a representative.
 
         Return None if the representative may not read the notice any more, or already receives it as the member's
@@ -149,12 +149,12 @@ class EmailQueue:
         email = render_notice_email(
             notice, self._page(queued), sender, tx.zone, unit, signed, part_of
         )
-        return self._addressed(email, queued, part_of)
+        return self._add_headers(email, queued, part_of)
 
     def _page(self, queued: QueuedEmail) -> str:
         return f"{self._url}/zh{queued.link.removeprefix('/v1')}"
 
-    def _addressed(self, email: bytes, queued: QueuedEmail, part_of: MailingList | None) -> bytes:
+    def _add_headers(self, email: bytes, queued: QueuedEmail, part_of: MailingList | None) -> bytes:
         return add_recipient_headers(
             email, queued.address, f"{queued.id}@{urlsplit(self._url).hostname}", part_of
         )

@@ -43,7 +43,7 @@ async def email_mandate_changes(
             await email_mandate_ended(tx, change.representative_id, issuer, sender)
     for id, new in appointed.items():
         subject = Subject(new.subject_issuer, new.subject_sub)
-        if new.kind is not MandateKind.MACHINE and issuer.address_of(subject):
+        if new.kind is not MandateKind.MACHINE and issuer.email_of(subject):
             await emails.cancel_ended_mandate_emails(tx, new.member_id, subject)
             if not await emails.is_in_legacy_queue(tx, id):
                 await _email_mandate_started(tx, id, sender)
@@ -54,7 +54,7 @@ async def email_mandate_ended(
 ) -> None:
     """Queue the e-mail that tells a representative that their mandate has ended."""
     mandate = await find_mandate(tx, representative_id)
-    if mandate and not mandate.is_machine and (address := issuer.address_of(mandate.subject)):
+    if mandate and not mandate.is_machine and (address := issuer.email_of(mandate.subject)):
         texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
         id, link = (
             emails.ENDED_MANDATE_PREFIX + representative_id,

@@ -26,7 +26,7 @@ async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> N
             arrived_at = await missing_contacts.last_accepted_at(
                 tx, endpoint_id, at - MAX_BOUNCE_DELAY
             )
-            contact = known.said_again(url, at, arrived_at)
+            contact = known.with_rejection(url, at, arrived_at)
         await missing_contacts.save_missing(tx, contact)
 
 

@@ -143,7 +143,7 @@ class AttemptResponse:
     @staticmethod
     def of(
         status: int, retry_after: str | None = None, body: bytes = b"", *, shown: bool = True
-    ) -> "Answer":
+    ) -> "AttemptResponse":
         """Build the result of a webhook delivery attempt from an HTTP response.
 
         A 2xx status means delivered, a 3xx redirect is not followed, and 410 disables the endpoint.

@@ -53,8 +53,8 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
 
     async with association(suite, 3) as scenario:
         case = await scenario.case(0)
-        await scenario.decided(case, "circular")
-        await registrar.api.agree(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
+        await scenario.decide(case, "circular")
+        await registrar.api.approve(await secretary.api.post("/v1/interpretations", HOLIDAYS, 409))
         assert not await is_locked()
         await scenario.do(scenario.officer(3), case, "publication", text={"zh": "违反第十三条。"})
         await eventually(is_locked)
@@ -63,12 +63,14 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
         today = (await secretary.api.get("/v1/days-off"))["today"]
         act = f"POST {draft[1:]}/minutes"
         minutes = {"held_on": today, "against": "1", "abstaining": "0", "minutes": "<b>大会</b>"}
-        refused = await secretary.send(draft, act, consenting="1", **minutes)
+        refused = await secretary.submit_form(draft, act, consenting="1", **minutes)
         assert "2 of all 3 members" in Markup(main_of(refused)).striptags()
-        assert (await secretary.send(draft, act, consenting="2", **minutes)).status_code == 303
+        assert (
+            await secretary.submit_form(draft, act, consenting="2", **minutes)
+        ).status_code == 303
         kept, _ = (await registrar.api.get("/v1/amendments-pending-acts"))["items"]
         assert "2 of 3 in favour" in await registrar.text(page_of(kept))
-        await registrar.api.agree(kept)
+        await registrar.api.approve(kept)
         assert "改为“会议通过的条文。”" in (await notice("entered"))["zh"]
 
         (entered,) = (await secretary.api.get("/v1/proposals"))["items"]
@@ -77,14 +79,14 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
         assert "<b>大会" not in await member.html(page)
         assert "Object, and ask for a ballot" in await member.text(page)
         assert "unless enough members object" in await member.text("/agenda")
-        await registrar.api.agree(await secretary.api.post("/v1/days-off", days, 202))
+        await registrar.api.approve(await secretary.api.post("/v1/days-off", days, 202))
         assert "object until that day" in (await notice("last_day_moved"))["en"]
-        await scenario.days(
+        await scenario.advance_days(
             (date.fromisoformat(entered["due_on"]) - date.fromisoformat(today)).days + 1
         )
         assert "objection" in (await member.api.get(f"/v1{page}"))["allowed_actions"]
 
-        await scenario.days(15)
+        await scenario.advance_days(15)
         assert "no votes to recount" in (await notice("accepted"))["en"]
         assert "adopted without one" in await PortalClient(suite).text(page)
         assert "会议通过的条文。" in await PortalClient(suite).text("/convention", "zh")

@@ -21,18 +21,18 @@ async def test_draft_url_is_hidden_from_a_former_representative_and_can_be_repla
         mandate = await chief.api.post(
             f"/v1/members/{unit}/representatives", a_mandate("agent"), 201
         )
-        await scenario.days(1)
+        await scenario.advance_days(1)
         draft = await create_draft(agent, "art_9", "新的条文。")
         await chief.api.post(f"{path_of(mandate)}/removal")
-        await scenario.days(1)
-        data = (await PortalClient(suite, "agent").file("/en/my-data.json")).decode()
+        await scenario.advance_days(1)
+        data = (await PortalClient(suite, "agent").download("/en/my-data.json")).decode()
         assert '"draft"' in data
         assert draft["id"] not in data
 
         page = page_of(draft)
         assert "Replace the address" in await chief.text(page)
-        sent = await chief.send(page, f"POST {page[1:]}/new-address")
+        sent = await chief.submit_form(page, f"POST {page[1:]}/new-address")
         await scenario.public().get(path_of(draft), expect=404)
         new = await scenario.public().get(sent.headers["location"].replace("/en/", "/v1/"))
         assert (new["changes"], new["title"]) == (draft["changes"], draft["title"])
-        assert [one["id"] for one in await chief.api.pages("/v1/proposal-drafts")] == [new["id"]]
+        assert [one["id"] for one in await chief.api.list_all("/v1/proposal-drafts")] == [new["id"]]

@@ -20,7 +20,7 @@ async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_art
         assert 'href="/en/convention?do=imports"' in page
         assert "<form" not in page
         text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title.zh": "公约"}
-        await secretary.send("/convention?do=imports", "POST convention/imports", **text)
+        await secretary.submit_form("/convention?do=imports", "POST convention/imports", **text)
         assert "Import the text first" not in await secretary.text("/rulebook")
         sent = await change_rule(secretary, "holidays.CN", days=1)
         assert sent.status_code == 303, main_of(sent)

@@ -48,7 +48,7 @@ class Form(HTMLParser):
 
     async def send(self, typed: dict[str, str]) -> httpx.Response:
         fields = {name: text.replace("\n", "\r\n") for name, text in (self.fields | typed).items()}
-        return await self.reader.send(self.path, **fields)
+        return await self.reader.submit_form(self.path, **fields)
 
     async def then(self, **typed: str) -> "Form":
         """Press a button that adds or removes a row, and return the updated form."""
@@ -171,10 +171,10 @@ async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
             assert "尚未公开" in await reader.text(page)
             assert "<form" not in await reader.html(page)
             assert page not in await reader.html("/proposals")
-        assert (await colleague.api.ask("POST", f"/v1{page}/submission")).status_code == 404
+        assert (await colleague.api.request("POST", f"/v1{page}/submission")).status_code == 404
         acts = await colleague.api.get("/operations/amendments/acts?resource=/v1/proposal-drafts")
         assert acts["items"] == []
-        gone = await writer.send(page, f"DELETE {page[1:]}")
+        gone = await writer.submit_form(page, f"DELETE {page[1:]}")
         assert page not in await writer.html(gone.headers["location"].removeprefix("/en"))
         await public.api.get(f"/v1{page}", expect=404)
 
@@ -187,12 +187,14 @@ async def test_a_draft_is_submitted_only_once_and_not_from_a_stale_form(
     await (await form_at(author, edit_path(draft))).save({"changes.0.texts.zh": "第二稿。"})
     assert (await seen.send({})).status_code == 412
     path = f"/v1{page_of(draft)}"
-    answers = await asyncio.gather(*(author.api.ask("POST", f"{path}/submission") for _ in "abc"))
+    answers = await asyncio.gather(
+        *(author.api.request("POST", f"{path}/submission") for _ in "abc")
+    )
     assert sorted(answer.status_code for answer in answers) == [201, 409, 409]
     (proposal,) = (answer.json() for answer in answers if answer.is_success)
     assert page_of(proposal) in await author.html(page_of(draft))
     assert page_of(draft) not in await author.html("/proposals")
-    await author.api.ask("DELETE", path, expect=409)
+    await author.api.request("DELETE", path, expect=409)
 
 
 async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_edit(
@@ -227,7 +229,9 @@ async def test_a_unit_can_withdraw_its_proposal_until_the_ballot_is_called(
             await scenario.unit(place).put(f"/v1{page}/supports")
         await scenario.unit(1).post(f"/v1{page}/abandonment", expect=403)
         assert ("Withdraw the proposal" in await author.text(page)) == (status == 303)
-        assert (await author.send(page, f"POST {page[1:]}/abandonment")).status_code == status
+        assert (
+            await author.submit_form(page, f"POST {page[1:]}/abandonment")
+        ).status_code == status
         found = await author.api.get(f"/v1{page}")
         assert found["status"] == ("withdrawn" if status == 303 else "notice")
 

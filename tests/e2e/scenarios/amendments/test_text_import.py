@@ -50,7 +50,7 @@ async def check_import(
     secretary: PortalClient, text: str, form: dict[str, str] | None = None
 ) -> str:
     sent = {"act": IMPORT, "title.en": "Hauliers' Code", **(form or {}), "text": text}
-    return main_of(await secretary.send(PAGE, more="check", **sent))
+    return main_of(await secretary.submit_form(PAGE, more="check", **sent))
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -62,7 +62,7 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
         term, majority = row_of(form, "dispute.answer_term"), row_of(form, "amendment.adoption")
         form |= {f"{term}value.days": "20", f"{term}article": "2", f"{majority}article": "3"}
         form |= {f"{majority}value.numerator": "3", f"{majority}value.denominator": "4"}
-        assert "Done: Import" in await secretary.done(PAGE, **form)
+        assert "Done: Import" in await secretary.submit_and_get_message(PAGE, **form)
         yield suite
 
 
@@ -101,7 +101,7 @@ async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
     assert "Import now" not in doubted
     form = fields_in(doubted)
     form = fields_in(await check_import(secretary, form["text"].replace("? ", ""), form))
-    refused = await secretary.send(PAGE, **form)
+    refused = await secretary.submit_form(PAGE, **form)
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
     assert {**fields_in(main_of(refused)), "key": ""} == {**form, "key": ""}
@@ -115,7 +115,7 @@ async def test_a_nested_item_is_numbered_and_can_be_amended(secretary: PortalCli
     page = await secretary.html(link)
     assert "Change Rule 1 (a) (ii)</legend>" in page
     words = {"changes.0.texts.en": "at the depot;", "title.en": "Depot", "reasons.en": "Scales."}
-    sent = await secretary.send("/proposals?do=new", **fields_in(page) | words)
+    sent = await secretary.submit_form("/proposals?do=new", **fields_in(page) | words)
     assert sent.status_code == 303, main_of(sent)
     assert "depot" in await secretary.text(sent.headers["location"].removeprefix("/en"))
 
@@ -126,7 +126,7 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
 ) -> None:
     second = PortalClient(suite, "r", Role.REGISTRAR)
     form = fields_in(await check_import(secretary, TEXT.replace("rest.", "sleep.")))
-    waiting = (await secretary.send(PAGE, **form)).headers["location"].removeprefix("/en")
+    waiting = (await secretary.submit_form(PAGE, **form)).headers["location"].removeprefix("/en")
     page = await second.text(waiting)
     assert "Rule 1 (b) rest. sleep." in page
     assert "(i) before the trip;" in page
@@ -145,7 +145,7 @@ async def test_no_page_cites_an_article_of_the_reference_convention(
     paths = [page.path for page in ALL_PAGES if "{" not in page.path] + [page_of(dispute)]
     for reader, language in ((officer, "zh"), (unit, "en")):
         for path in paths:
-            page = await reader.answer(path, language)
+            page = await reader.get_page(path, language)
             assert page.status_code < 500, path
             assert CITED.findall(Markup(main_of(page)).striptags()) == [], path
     assert "· Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")

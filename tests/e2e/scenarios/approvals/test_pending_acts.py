@@ -72,12 +72,12 @@ def lawyer(name: str) -> dict[str, Any]:
 
 
 async def officers_named(reader: PortalClient, name: str) -> list[Any]:
-    return [one for one in await reader.api.pages(OFFICERS) if one["name"] == name]
+    return [one for one in await reader.api.list_all(OFFICERS) if one["name"] == name]
 
 
 async def wait_for_notice(reader: Caller, stage: str, name: str) -> None:
     async def is_there() -> bool:
-        titles = [notice["title"]["en"] for notice in await reader.pages("/v1/inbox")]
+        titles = [notice["title"]["en"] for notice in await reader.list_all("/v1/inbox")]
         return any(title.startswith(stage) and name in title for title in titles)
 
     await eventually(is_there)
@@ -86,7 +86,7 @@ async def wait_for_notice(reader: Caller, stage: str, name: str) -> None:
 async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    sent = await first_officer.send("/officers", "POST officers", **lawyer("Anna"))
+    sent = await first_officer.submit_form("/officers", "POST officers", **lawyer("Anna"))
     page = sent.headers["location"].removeprefix("/en")
     assert "nothing has changed yet" in await first_officer.text(page)
     assert await officers_named(first_officer, "Anna") == []
@@ -95,11 +95,15 @@ async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     await wait_for_notice(second_officer.api, "Waits for a decision", "Anna")
     await first_officer.api.post(f"/v1{page}/agreement", expect=403)
 
-    assert "Done: Agree" in await second_officer.done(page, f"POST {page[1:]}/agreement")
+    assert "Done: Agree" in await second_officer.submit_and_get_message(
+        page, f"POST {page[1:]}/agreement"
+    )
     (made,) = await officers_named(first_officer, "Anna")
     assert f'href="/en{page}"' not in await second_officer.html("/")
     await wait_for_notice(first_officer.api, "Agreed", "Anna")
-    record = await first_officer.api.pages(f"/operations/membership/acts?resource={path_of(made)}")
+    record = await first_officer.api.list_all(
+        f"/operations/membership/acts?resource={path_of(made)}"
+    )
     assert [one["subject"]["sub"] for one in record] == ["second", "first"]
     await second_officer.api.post(f"/v1{page}/agreement", expect=409)
 
@@ -117,7 +121,7 @@ async def test_identical_requests_merge_and_one_by_another_officer_counts_as_app
 
     body = lawyer("Chen")
     both = await asyncio.gather(
-        *(one.api.ask("POST", OFFICERS, body) for one in (first_officer, second_officer))
+        *(one.api.request("POST", OFFICERS, body) for one in (first_officer, second_officer))
     )
     assert sorted(answer.status_code for answer in both) == [201, 202]
 
@@ -125,26 +129,26 @@ async def test_identical_requests_merge_and_one_by_another_officer_counts_as_app
 async def test_approval_is_rejected_if_the_resource_changed_after_the_request(
     scenario: Scenario, first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    await second_officer.api.agree(await first_officer.api.post(OFFICERS, lawyer("Dan"), 202))
+    await second_officer.api.approve(await first_officer.api.post(OFFICERS, lawyer("Dan"), 202))
     path = path_of((await officers_named(first_officer, "Dan"))[0])
 
     async def give_a_case(seen: str = "*", expect: int = 202) -> Any:
         body, headers = {"only_case": new_id("cas")}, {"If-Match": seen}
         return (
-            await first_officer.api.ask("PATCH", path, body, expect=expect, headers=headers)
+            await first_officer.api.request("PATCH", path, body, expect=expect, headers=headers)
         ).json()
 
     await give_a_case('"99-seen"', 412)
-    earlier = await give_a_case((await first_officer.api.ask("GET", path)).headers["etag"])
-    read = await second_officer.api.ask("GET", path_of(earlier))
-    await scenario.holder(Role.AUTHORITY).agree(await give_a_case())
+    earlier = await give_a_case((await first_officer.api.request("GET", path)).headers["etag"])
+    read = await second_officer.api.request("GET", path_of(earlier))
+    await scenario.with_role(Role.AUTHORITY).approve(await give_a_case())
     before = await first_officer.api.get(path)
 
-    assert (await second_officer.api.agree(earlier, 409))["code"] == "changed_since"
+    assert (await second_officer.api.approve(earlier, 409))["code"] == "changed_since"
     assert await first_officer.api.get(path) == before
     stale = {"If-Match": read.headers["etag"]}
     await second_officer.api.post(f"{path_of(earlier)}/agreement", expect=412, headers=stale)
-    await second_officer.api.agree(earlier)
+    await second_officer.api.approve(earlier)
     assert (await first_officer.api.get(path))["only_case"] == read.json()["entered"]["only_case"]
 
 
@@ -156,7 +160,7 @@ async def test_a_long_request_body_is_stored_in_full_until_approval(
     pending = await first_officer.api.post("/v1/convention/imports", body, 409)
     assert (await second_officer.api.get(path_of(pending)))["entered"] == body
     assert "What was entered" in await second_officer.text(page_of(pending))
-    assert (await second_officer.api.agree(pending))["status"] == "done"
+    assert (await second_officer.api.approve(pending))["status"] == "done"
 
 
 async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_declined(
@@ -171,11 +175,11 @@ async def test_a_request_that_became_invalid_cannot_be_approved_but_can_be_decli
     }
     pending = await first_officer.api.post("/v1/interpretations", rule, 409)
     await suite.advance(1)
-    refusal = await first_officer.api.ask("POST", "/v1/interpretations", rule)
+    refusal = await first_officer.api.request("POST", "/v1/interpretations", rule)
     assert refusal.json()["code"] != pending["code"]
-    assert (await second_officer.api.agree(pending, refusal.status_code))["code"] == refusal.json()[
+    assert (await second_officer.api.approve(pending, refusal.status_code))[
         "code"
-    ]
+    ] == refusal.json()["code"]
     await second_officer.api.post(f"{path_of(pending)}/retraction", expect=403)
     await second_officer.api.act(pending, "declining", {"reasons": "Too late."})
     await wait_for_notice(first_officer.api, "Declined", "")
@@ -192,7 +196,7 @@ async def test_notices_share_a_topic_for_identical_requests_not_for_equal_titles
         ids.append(pending["id"])
 
     async def topics() -> list[str]:
-        notices = await first_officer.api.pages("/v1/inbox")
+        notices = await first_officer.api.list_all("/v1/inbox")
         found = {notice["link"].rpartition("/")[2]: notice["topic"] for notice in notices}
         return [found[id] for id in ids] if found.keys() >= set(ids) else []
 
@@ -206,13 +210,13 @@ async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
     pending = await first_officer.api.post(OFFICERS, lawyer("Fang"), 202)
     taken_back = await first_officer.api.post(OFFICERS, lawyer("Gao"), 202)
     await first_officer.api.act(taken_back, "retraction")
-    await second_officer.api.agree(taken_back, 409)
+    await second_officer.api.approve(taken_back, 409)
     await scenario.unit(0).get(path_of(pending), 404)
     await suite.advance(11)
     assert (await first_officer.api.get(path_of(pending)))["status"] == "waiting"
     await suite.advance(4)
     await wait_for_notice(first_officer.api, "Lapsed", "Fang")
-    await second_officer.api.agree(pending, 409)
+    await second_officer.api.approve(pending, 409)
     assert (await first_officer.api.get(path_of(pending)))["entered"]["name"] == "Fang"
     await suite.advance(30)
     assert (await first_officer.api.get(path_of(pending)))["entered"] is None
@@ -224,7 +228,7 @@ async def test_a_request_can_be_approved_after_its_author_has_left(
     author = scenario.as_("leaver", Role.SECRETARY)
     pending = await author.post(OFFICERS, lawyer("Jin"), 202)
     await set_roles("leaver")
-    await second_officer.api.agree(pending)
+    await second_officer.api.approve(pending)
     assert len(await officers_named(second_officer, "Jin")) == 1
 
 
@@ -236,9 +240,9 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
     await set_roles("only", "secretary")
     pending = await only.post(OFFICERS, lawyer("Ida"), 202)
     await wait_for_notice(scenario.unit(0), "Announced", "Ida")
-    await wait_for_notice(scenario.holder(Role.MEDIATOR), "Announced", "Ida")
+    await wait_for_notice(scenario.with_role(Role.MEDIATOR), "Announced", "Ida")
     declined = await only.post(OFFICERS, lawyer("Kong"), 202)
-    await scenario.holder(Role.AUTHORITY).act(
+    await scenario.with_role(Role.AUTHORITY).act(
         declined, "declining", {"reasons": "Under suspicion."}
     )
     for reader, is_told in ((only, True), (scenario.unit(0), False)):
@@ -246,10 +250,10 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
         assert ("Under suspicion." in seen, "cas_" in seen) == (is_told, is_told)
     member = PortalClient.of_unit(suite, scenario.units[0])
     assert "its author can agree alone" in await member.text(page_of(pending))
-    await only.agree(pending, 403)
+    await only.approve(pending, 403)
     await suite.advance(15)
     await set_roles("colleague", "registrar")
-    await only.agree(pending, 403)
+    await only.approve(pending, 403)
     await set_roles("colleague")
-    await only.agree(pending)
+    await only.approve(pending)
     await wait_for_notice(scenario.unit(0), "Agreed", "Ida")

@@ -39,7 +39,7 @@ async def wait_for_notices(reader: Caller, kind: str, count: int, about: str = "
     """Wait for ``count`` notices of a kind, and return their English titles and bodies, oldest first."""
 
     async def found() -> list[Any]:
-        notices = await reader.pages("/v1/inbox")
+        notices = await reader.list_all("/v1/inbox")
         return [n for n in notices if n["kind"].startswith(kind) and about in n["title"]["en"]]
 
     async def are_there() -> bool:
@@ -54,16 +54,16 @@ async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_value
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
-        secretary, key = scenario.holder(Role.SECRETARY), "dispute.answer_term"
+        secretary, key = scenario.with_role(Role.SECRETARY), "dispute.answer_term"
         pending = await secretary.post("/v1/interpretations", rule_change(key, days=20), expect=409)
         assert pending["code"] == "awaits_second_officer"
-        await secretary.agree(pending, expect=403)
+        await secretary.approve(pending, expect=403)
         assert (await rule(scenario, key))["days"] == 30
         second = PortalClient(suite, "second", Role.REGISTRAR)
         page = await second.text(page_of(pending))
         assert all(words in page for words in ("Answer to the dispute", "30 days", "20 days"))
 
-        await second.api.agree(pending)
+        await second.api.approve(pending)
         assert (await rule(scenario, key))["days"] == 20
         (notice,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert "Answer to the dispute (Art. 21): “30 days” becomes “20 days”" in notice
@@ -73,7 +73,7 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
     suite: Suite,
 ) -> None:
     async with association(suite, 1) as scenario:
-        secretary, second = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
+        secretary, second = scenario.with_role(Role.SECRETARY), scenario.with_role(Role.REGISTRAR)
         today = date.fromisoformat((await secretary.get("/v1/register"))["as_of"])
         early = {"effective_on": f"{today + timedelta(days=9)}"}
         refused = await secretary.post("/v1/interpretations", officers_needed(1) | early, 409)
@@ -81,13 +81,13 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
         pending = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
         (entered,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert entered.startswith("Rules may change")
-        await second.agree(pending)
+        await second.approve(pending)
         _, decided = await wait_for_notices(scenario.unit(A), "amendments.rules.", 2)
         assert decided.startswith(f"Rules change on {refused['earliest_on']}")
         assert "One officer alone can then decide" in decided
 
         other = rule_change("inspection.answer_term", days=35)
-        await second.agree(await secretary.post("/v1/interpretations", other, expect=409))
+        await second.approve(await secretary.post("/v1/interpretations", other, expect=409))
         await suite.advance(9)
         assert (await rule(scenario, "organ.four_eyes"))["numerator"] == 2
         await suite.advance(1)
@@ -103,7 +103,7 @@ async def test_readmission_needs_a_second_officer_without_a_conflict_of_interest
 ) -> None:
     async with association(suite, 1) as scenario:
         first, unit = (
-            scenario.holder(Role.REGISTRAR),
+            scenario.with_role(Role.REGISTRAR),
             await scenario.public().get(f"/v1/members/{scenario.units[A]}"),
         )
         await scenario.unit(A).post(f"{path_of(unit)}/withdrawal")
@@ -118,10 +118,10 @@ async def test_readmission_needs_a_second_officer_without_a_conflict_of_interest
         second = PortalClient(suite, "second", Role.REGISTRAR)
         assert "x@free.example" in await second.text(page_of(pending))
         for concerned in ("stranger", f"dev:{unit['id']}"):
-            refused = await scenario.as_(concerned, Role.REGISTRAR).agree(pending, expect=403)
+            refused = await scenario.as_(concerned, Role.REGISTRAR).approve(pending, expect=403)
             assert refused["code"] == "officer_is_concerned"
 
-        await second.api.agree(pending)
+        await second.api.approve(pending)
         signer = {
             "name": "王强",
             "subject": {"sub": "second"},
@@ -137,16 +137,16 @@ async def test_registrars_are_notified_of_requests_but_cannot_approve_for_own_un
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
-        first, second = scenario.holder(Role.REGISTRAR), scenario.as_("second", Role.REGISTRAR)
+        first, second = scenario.with_role(Role.REGISTRAR), scenario.as_("second", Role.REGISTRAR)
         own, successor = (scenario.as_(f"dev:{id}", Role.REGISTRAR) for id in scenario.units)
         unit = await first.get(f"/v1/members/{scenario.units[A]}")
         await first.act(unit, "correction", {"member_since": "2002-03-26", **EVIDENCE})
-        (mandate,) = await first.pages(f"{path_of(unit)}/representatives")
+        (mandate,) = await first.list_all(f"{path_of(unit)}/representatives")
         await first.act(mandate, "revocation", EVIDENCE)
         code = await first.post(f"{path_of(unit)}/claim-code", {"reasons": "已离职。"}, expect=201)
         batch = await first.get(f"/v1/claim-codes/{code['batch_id']}")
         await first.act(unit, "merger", {"successor_member_id": scenario.units[B], **EVIDENCE})
-        ending, *_ = await first.pages("/v1/endings")
+        ending, *_ = await first.list_all("/v1/endings")
         waiting = (
             (unit, "correction-confirmation", None, own),
             (batch, "release", None, own),

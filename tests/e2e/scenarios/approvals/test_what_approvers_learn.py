@@ -55,7 +55,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
     paths = (path_of(circular), files, f"{files}/{file['id']}")
 
     async def answers() -> set[int]:
-        return {(await registrar.api.ask("GET", path)).status_code for path in paths}
+        return {(await registrar.api.request("GET", path)).status_code for path in paths}
 
     assert await answers() == {404}
     waits = await secretary.post(f"{paths[0]}/blocking", {"reasons": "误发。"}, 202)
@@ -76,14 +76,14 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
         "account": "zhao@association.example",
         "roles": ["secretary", "registrar"],
     }
-    await second.agree(await first.post("/v1/officers", new, 202))
+    await second.approve(await first.post("/v1/officers", new, 202))
     await office.suite.advance(1)
     author = PortalClient(office.suite, new["account"], Role.SECRETARY, Role.REGISTRAR).api
     waits = await author.post(
         "/v1/interpretations", rule_change("inspection.answer_term", days=41), 409
     )
     await author.act(await author.get(unit), "dissolution", EVIDENCE)
-    (ending,) = await first.pages("/v1/endings")
+    (ending,) = await first.list_all("/v1/endings")
     act = f"/v1{page_of(waits)}"
     assert not (await second.get(act))["author_dismissed"]
 
@@ -96,12 +96,12 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
 
 async def dismiss(office: DeletionOffice, account: str) -> None:
     (officer,) = (
-        o for o in await office.first.api.pages("/v1/officers") if o["account"] == account
+        o for o in await office.first.api.list_all("/v1/officers") if o["account"] == account
     )
     act = f"POST {page_of(officer)[1:]}/dismissal"
-    sent = await office.first.send(page_of(officer), act, reasons="离职。", etag="*")
+    sent = await office.first.submit_form(page_of(officer), act, reasons="离职。", etag="*")
     waits = sent.headers["location"].removeprefix("/en")
-    await office.second.done(waits, f"POST {waits[1:]}/agreement")
+    await office.second.submit_and_get_message(waits, f"POST {waits[1:]}/agreement")
     await office.suite.advance(1)
     await office.second.html(page_of(officer))  # this page reloads the officers immediately
 
@@ -123,7 +123,7 @@ async def test_the_authority_gets_email_about_requests_that_only_it_can_approve(
     for _ in range(2):
         await office.run("amendments", CALL)
     await office.suite.advance(3)
-    await office.has_mail(AUTHORITY, "")
+    await office.wait_for_email(AUTHORITY, "")
     (email,) = office.mails.to(AUTHORITY)[before:]
     assert page_of(waits) in email.get_body(("plain",)).get_content()
 

@@ -34,9 +34,9 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
                 for service in services:
                     await suite.kill(service)
 
-            await amid_kills(lambda: scenario.investigated(case), "cases", "notifications")
-            await scenario.days(15)
-            await amid_kills(lambda: scenario.take(2, case, "decider"), "cases")
+            await amid_kills(lambda: scenario.investigate(case), "cases", "notifications")
+            await scenario.advance_days(15)
+            await amid_kills(lambda: scenario.assign(2, case, "decider"), "cases")
             await asyncio.to_thread(breakable_rabbit.kill)
             decision = {"text": "依第二十三条。", "measure": "cancellation"}
             await amid_kills(
@@ -66,7 +66,7 @@ async def test_a_cancellation_takes_effect_once_despite_crashes(
             (circular,) = await eventually(circulars, within=90)
             own = await scenario.inbox(B)
             assert [n["issued_at"] <= circular["issued_at"] for n in own] == [True] * len(own)
-            registrar = scenario.holder(Role.REGISTRAR)
+            registrar = scenario.with_role(Role.REGISTRAR)
             periods = (await registrar.get(f"/v1/members/{unit}/history"))["periods"]
             assert [period["ending"] for period in periods] == ["cancelled"]
             assert len(await effects()) == 1

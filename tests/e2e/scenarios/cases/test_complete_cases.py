@@ -58,7 +58,7 @@ async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
         assert dispute["status"] == "consultation"
         await notices(scenario, B, 1)
         for outsider in (scenario.officer(), scenario.unit(C), first):
-            assert (await outsider.ask("GET", path)).status_code == 404
+            assert (await outsider.request("GET", path)).status_code == 404
 
         for party in (scenario.unit(A), scenario.unit(B)):
             dispute = await scenario.do(party, dispute, "mediation-consent")
@@ -69,7 +69,7 @@ async def test_a_dispute_is_settled_in_mediation(suite: Suite) -> None:
             assert (listed["id"], [e["action"] for e in docket]) == (dispute["id"], ["mediation"])
 
         await scenario.do(first, dispute, "assignment", no_conflict=True)
-        assert (await second.ask("GET", path)).status_code == 404
+        assert (await second.request("GET", path)).status_code == 404
         challenged = await scenario.do(scenario.unit(B), dispute, "challenge")
         assert "mediator" not in [
             p["capacity"] for p in challenged["participants"] if not p["until"]
@@ -143,13 +143,13 @@ async def test_a_cancellation_ends_a_membership_unless_the_unit_has_already_left
 ) -> None:
     """Art. 23, 28."""
     async with association(suite) as scenario:
-        officer, registrar = scenario.officer(3), scenario.holder(Role.REGISTRAR)
+        officer, registrar = scenario.officer(3), scenario.with_role(Role.REGISTRAR)
         for place, outcome, ending in ((C, "ended", "cancelled"), (D, "moot", "withdrawn")):
             unit = scenario.units[place]
             case = await scenario.case(place)
             if outcome == "moot":
                 await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
-            await scenario.decided(case, "cancellation")
+            await scenario.decide(case, "cancellation")
 
             async def effect(path: str = path_of(case)) -> Any:
                 docket = (await officer.get(f"{path}/docket"))["items"]

@@ -34,22 +34,22 @@ async def test_a_recused_officer_cannot_see_the_case(suite: Suite) -> None:
             scenario.officer(4), report, "opening", text="立案。", allegations=[CONDUCT]
         )
         case = await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
-        await scenario.investigated(case, officer=4)
+        await scenario.investigate(case, officer=4)
         conflict = {"unit": scenario.units[D], "reason": "配偶任职于该单位。"}
         await scenario.officer(4).post("/v1/recusals", conflict, expect=201)
         assert await seen_by(scenario, 4) == without
         for path in (path_of(case), f"{path_of(case)}/docket", path_of(report)):
-            assert (await scenario.officer(4).ask("GET", path)).status_code == 404
+            assert (await scenario.officer(4).request("GET", path)).status_code == 404
 
-        await scenario.days(15)
-        await scenario.take(2, case, "decider")
+        await scenario.advance_days(15)
+        await scenario.assign(2, case, "decider")
         decision = {"text": "依第二十三条。", "measure": "circular"}
         refused = await scenario.do(scenario.officer(2), case, "decision", expect=409, **decision)
         assert (refused["code"], len(refused["entries"])) == ("entries_unconfirmed", 2)
-        await scenario.take(3, case, "investigator")
+        await scenario.assign(3, case, "investigator")
         again = {"findings": [finding(1)], "intended": "circular", "text": "重新认定。"}
         await scenario.do(scenario.officer(3), case, "findings", **again)
-        await scenario.days(15)
+        await scenario.advance_days(15)
         refused = await scenario.do(scenario.officer(2), case, "decision", expect=409, **decision)
         assert len(refused["entries"]) == 1
         await scenario.do(scenario.officer(3), case, "confirmation", text="送达有效。")
@@ -68,11 +68,11 @@ async def test_a_challenged_officer_cannot_see_the_case_until_the_challenge_is_r
 ) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(C)
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
         challenge = {"capacity": "investigator", "text": "曾任职于竞争对手。"}
         await scenario.do(scenario.unit(C), case, "challenge", **challenge)
-        assert (await scenario.officer(1).ask("GET", path_of(case))).status_code == 404
+        assert (await scenario.officer(1).request("GET", path_of(case))).status_code == 404
         twice = await scenario.do(scenario.unit(C), case, "challenge", expect=409, **challenge)
         assert twice["code"] == "done_before"
         rejection = {"capacity": "investigator", "text": "已离职五年。"}
@@ -89,7 +89,7 @@ async def test_a_mediator_cannot_see_cases_against_the_parties(suite: Suite) -> 
         mediator = f"officer-1-{scenario.units[0]}"
         as_mediator = scenario.as_(mediator, Role.MEDIATOR)
         await scenario.do(as_mediator, dispute, "assignment", **NO_CONFLICT)
-        assert (await scenario.officer(1).ask("GET", path_of(case))).status_code == 404
+        assert (await scenario.officer(1).request("GET", path_of(case))).status_code == 404
         with_party = f"/v1/violation-cases?unit={scenario.units[A]}"
         assert (await scenario.officer(1).get(with_party))["items"] == []
         assert len((await scenario.officer(2).get(with_party))["items"]) == 1
@@ -104,7 +104,7 @@ async def test_an_officer_cannot_investigate_both_of_two_mutual_reports(suite: S
                 scenario.officer(3), report, "opening", text="立案。", allegations=[CONDUCT]
             )
             cases.append(await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}"))
-        await scenario.take(1, cases[0], "investigator")
+        await scenario.assign(1, cases[0], "investigator")
         take = {"capacity": "investigator", **NO_CONFLICT}
         refused = await scenario.do(scenario.officer(1), cases[1], "assignment", expect=403, **take)
         assert refused["code"] == "cross_report"
@@ -112,12 +112,12 @@ async def test_an_officer_cannot_investigate_both_of_two_mutual_reports(suite: S
 
 async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite: Suite) -> None:
     async with association(suite) as scenario:
-        authority = scenario.holder(Role.AUTHORITY)
+        authority = scenario.with_role(Role.AUTHORITY)
         before = {m["id"] for m in (await authority.get("/v1/reports?limit=200"))["items"]}
         report, case = await scenario.report(A, B), await scenario.case(C)
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
-        await scenario.days(17)
+        await scenario.advance_days(17)
         now = {m["id"] for m in (await authority.get("/v1/reports?limit=200"))["items"]}
         assert now - before == {report["id"]}
         (entry,) = await scenario.docket(authority, report)
@@ -125,7 +125,7 @@ async def test_the_authority_sees_only_the_deadlines_that_the_organ_missed(suite
             "missed",
             "violation.screening_term",
         )
-        assert (await authority.ask("GET", path_of(case))).status_code == 404
+        assert (await authority.request("GET", path_of(case))).status_code == 404
         respondent = await scenario.docket(scenario.unit(C), case)
         assert [entry["action"] for entry in respondent] == [
             "service",

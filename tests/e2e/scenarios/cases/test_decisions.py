@@ -26,9 +26,9 @@ async def test_a_measure_needs_all_three_conditions(suite: Suite, missing: str) 
     """Art. 23."""
     async with association(suite) as scenario:
         case = await scenario.case(C)
-        await scenario.investigated(case, finding(1, **{missing: False}))
-        await scenario.days(15)
-        await scenario.take(2, case, "decider")
+        await scenario.investigate(case, finding(1, **{missing: False}))
+        await scenario.advance_days(15)
+        await scenario.assign(2, case, "decider")
         for measure in ("circular", "cancellation"):
             refused = await scenario.do(
                 scenario.officer(2), case, "decision", expect=409, text=GROUNDS, measure=measure
@@ -48,16 +48,16 @@ async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(sui
     """A different officer decides the reconsideration, and the annulment restores the original membership (Art. 23)."""
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.units[D]
-        await scenario.investigated(case)
+        await scenario.investigate(case)
         await scenario.do(scenario.unit(D), case, "response", text="我方否认。", complete=True)
-        await scenario.take(2, case, "decider")
+        await scenario.assign(2, case, "decider")
         cancellation: dict[str, Any] = {"text": GROUNDS, "measure": "cancellation"}
-        await scenario.days(5)
+        await scenario.advance_days(5)
         early = await scenario.do(scenario.officer(2), case, "decision", expect=409, **cancellation)
         assert early["code"] == "hearing_term_runs"
-        await scenario.days(10)
+        await scenario.advance_days(10)
         await scenario.do(scenario.officer(2), case, "decision", **cancellation)
-        registrar = scenario.holder(Role.REGISTRAR)
+        registrar = scenario.with_role(Role.REGISTRAR)
 
         async def endings() -> list[Any]:
             history = await registrar.get(f"/v1/members/{unit}/history")
@@ -98,18 +98,18 @@ async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(sui
 async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: Suite) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(C)
-        await scenario.decided(case, "circular")
+        await scenario.decide(case, "circular")
         request = {"text": "请求复议。", "complete": True}
         await scenario.do(scenario.unit(C), case, "reconsideration-request", **request)
-        await scenario.take(4, case, "reviewer")
+        await scenario.assign(4, case, "reviewer")
         heavier = {"text": "加重。", "outcome": "replaced"}
         refused = await scenario.do(
             scenario.officer(4), case, "reconsideration", expect=409, **heavier
         )
         assert refused["code"] == "heavier_outcome"
         late = await scenario.case(B)
-        await scenario.decided(late, "circular")
-        await scenario.days(16)
+        await scenario.decide(late, "circular")
+        await scenario.advance_days(16)
         refused = await scenario.do(
             scenario.unit(B), late, "reconsideration-request", expect=409, text="请求复议。"
         )
@@ -140,7 +140,7 @@ async def test_a_report_joins_only_a_case_against_the_same_unit(suite: Suite) ->
 async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: Suite) -> None:
     """Only the body names the measure, because the title is also sent by e-mail and to group chats."""
     async with association(suite) as scenario:
-        await scenario.decided(await scenario.case(C), "circular")
+        await scenario.decide(await scenario.case(C), "circular")
 
         async def is_decided() -> bool:
             return any("decided" in n["title"]["en"] for n in await scenario.inbox(C))
@@ -166,10 +166,10 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
             body = {**mandate, "scopes": [scope]}
             await scenario.unit(C).post(f"/v1/members/{unit}/representatives", body, expect=201)
             people[scope] = PortalClient(suite, f"{scope}-{unit}", member=unit)
-        await scenario.investigated(await scenario.case(C), finding(1))
+        await scenario.investigate(await scenario.case(C), finding(1))
 
         async def notices() -> Any:
-            answer = await people["cases"].api.ask("GET", "/v1/inbox")
+            answer = await people["cases"].api.request("GET", "/v1/inbox")
             return answer.is_success and answer.json()["items"]
 
         notice = (await eventually(notices))[-1]
@@ -191,7 +191,7 @@ async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> N
         assert withdrawn["status"] == "withdrawn"
         case = await scenario.officer(3).get(f"/v1/violation-cases/{opened['case_id']}")
         before = len(await scenario.inbox(A))
-        await scenario.decided(case, "circular")
+        await scenario.decide(case, "circular")
         await scenario.do(scenario.officer(3), case, "publication", text={"zh": "内部通报。"})
         assert (await scenario.unit(A).get(path_of(report)))["status"] == "withdrawn"
 
@@ -212,7 +212,7 @@ async def test_the_organ_can_open_a_case_from_a_withdrawn_report(
             (await scenario.officer().get(path_of(case)))["units"]
         )
         assert scenario.units[A] in (await scenario.officer().get(path_of(case)))["units"]
-        assert (await scenario.unit(C).ask("GET", path_of(case))).status_code == 404
+        assert (await scenario.unit(C).request("GET", path_of(case))).status_code == 404
 
 
 async def test_refusal_allows_one_objection_which_another_officer_decides(suite: Suite) -> None:

@@ -37,7 +37,7 @@ async def test_a_dispute_continues_after_a_party_withdraws(suite: Suite) -> None
 async def test_unanswered_dispute_ends_after_the_deadline(suite: Suite) -> None:
     async with association(suite) as scenario:
         dispute = await scenario.dispute(A, B)
-        await scenario.days(31)
+        await scenario.advance_days(31)
         docket = (await scenario.unit(B).get(f"{path_of(dispute)}/docket"))["items"]
         assert [e["action"] for e in docket] == ["filing", "reminder", "reminder", "ending"]
         assert (await scenario.unit(A).get(path_of(dispute)))["status"] == "ended"
@@ -71,6 +71,8 @@ async def test_only_members_can_be_parties(suite: Suite) -> None:
         filed = {"parties": [scenario.units[A]], "text": TEXT}
 
         async def is_refused() -> bool:
-            return (await scenario.unit(B).ask("POST", "/v1/disputes", filed)).status_code == 409
+            return (
+                await scenario.unit(B).request("POST", "/v1/disputes", filed)
+            ).status_code == 409
 
         await eventually(is_refused)

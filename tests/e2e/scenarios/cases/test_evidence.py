@@ -77,13 +77,13 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
             scenario.officer(1), report, "opening", text="立案。", allegations=[CONDUCT]
         )
         case = await scenario.officer(1).get(f"/v1/violation-cases/{opened['case_id']}")
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         path = httpx.URL(document["url"]).path
-        assert (await scenario.unit(C).ask("GET", path)).status_code == 404
+        assert (await scenario.unit(C).request("GET", path)).status_code == 404
         await scenario.do(
             scenario.officer(1), case, "service", text="请陈述。", documents=as_exhibits(document)
         )
-        answer = await scenario.unit(C).ask("GET", path, expect=200)
+        answer = await scenario.unit(C).request("GET", path, expect=200)
         assert answer.content == content
         assert answer.headers["content-disposition"].startswith("attachment; filename*=UTF-8''")
         assert "own" not in answer.headers["content-disposition"]
@@ -96,7 +96,7 @@ async def test_evidence_does_not_reveal_the_reporter(suite: Suite) -> None:
         await scenario.unit(C).post(f"{path}/erasure", erasure, expect=403)
         for officer in (scenario.officer(1), scenario.officer(2)):
             await officer.post(f"{path}/erasure", erasure)
-        gone = (await scenario.unit(C).ask("GET", path, expect=409)).json()
+        gone = (await scenario.unit(C).request("GET", path, expect=409)).json()
         assert (gone["code"], gone["sha256"]) == ("document_erased", exhibit["sha256"])
 
 
@@ -109,8 +109,8 @@ async def test_an_unfiled_document_is_deleted_after_a_day(suite: Suite) -> None:
         await unit.post("/v1/documents", content=b"two", headers=key, expect=422)
         await unit.post("/v1/documents", content=b"", expect=422)
         await scenario.person().post("/v1/documents", content=b"1" * (20 * 1024**2 + 1), expect=413)
-        await scenario.days(2)
-        assert (await unit.ask("GET", httpx.URL(first["url"]).path)).status_code == 404
+        await scenario.advance_days(2)
+        assert (await unit.request("GET", httpx.URL(first["url"]).path)).status_code == 404
 
 
 async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
@@ -134,14 +134,14 @@ async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
         answer = {"text": "自查报告。", "documents": as_exhibits(document)}
         assessment = await scenario.unit(D).post(answers, answer, expect=201)
         assert (await scenario.unit(D).post(answers, answer, expect=409))["code"] == "done_before"
-        assert (await scenario.unit(C).ask("POST", answers, answer)).status_code == 404
-        assert (await scenario.unit(A).ask("GET", path_of(assessment))).status_code == 404
+        assert (await scenario.unit(C).request("POST", answers, answer)).status_code == 404
+        assert (await scenario.unit(A).request("GET", path_of(assessment))).status_code == 404
         conflict = {"unit": scenario.units[D], "reason": "亲属关系。"}
         await scenario.officer(4).post("/v1/recusals", conflict, expect=201)
-        assert (await scenario.officer(4).ask("GET", path_of(assessment))).status_code == 404
+        assert (await scenario.officer(4).request("GET", path_of(assessment))).status_code == 404
 
         case = await scenario.case(D, source_id=assessment["id"])
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         await scenario.do(
             officer, case, "service", text="请陈述。", documents=as_exhibits(document)
         )
@@ -163,7 +163,7 @@ async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suit
         await scenario.amend("art_13")
         versions = (await officer.get("/v1/convention/versions"))["items"]
         second, first = (version["in_force_on"] for version in versions[:2])
-        await scenario.days(10)
+        await scenario.advance_days(10)
 
         async def judged(provision: str) -> list[tuple[int, str]]:
             alleged = {**CONDUCT, "provision": provision, "from_on": "1999-01-01"}

@@ -23,7 +23,7 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
 ) -> None:
     async with association(suite) as scenario:
         other, case = await scenario.case(D), await scenario.case(C)
-        await scenario.decided(case, "circular")
+        await scenario.decide(case, "circular")
         await scenario.do(
             scenario.unit(C), case, "reconsideration-request", text="复议。", complete=True
         )
@@ -36,9 +36,9 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
         assert f"only_case={case['id']}" in await first.html(page)
 
         named = {"name": "周理事", "account": account, "only_case": case["id"]}
-        pending = await first.api.ask("POST", "/v1/officers", named)
+        pending = await first.api.request("POST", "/v1/officers", named)
         assert page not in await for_unit.html("/")
-        await scenario.holder(Role.SECRETARY).agree(pending.json())
+        await scenario.with_role(Role.SECRETARY).approve(pending.json())
 
         async def finds_it() -> bool:
             return page in await council.html("/")
@@ -52,12 +52,12 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
         await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
         assert "The case for which you were named" in await council.text("/")
         await scenario.do(scenario.officer(1), case, "publication", text={"zh": "维持。"})
-        assert (await council.api.ask("GET", path_of(case))).status_code == 404
+        assert (await council.api.request("GET", path_of(case))).status_code == 404
 
 
 async def test_calendar_without_deadlines_has_a_placeholder_event(suite: Suite) -> None:
     officer = PortalClient(suite, "idle", Role.BALLOT_OFFICER)
-    made = await officer.send("/agenda", "", calendar="new")
+    made = await officer.submit_form("/agenda", "", calendar="new")
     address = made.text.partition("<code>")[2].partition("</code>")[0]
     (entry,) = Calendar.from_ical((await suite.http.get(address)).text).walk("VEVENT")
     assert entry["summary"] == "Nothing is due"

@@ -24,14 +24,14 @@ ANNULLED: dict[str, Any] = {"outcome": "annulled", "cancellation": "never_ceased
 
 async def merge_respondent(scenario: Scenario, case: Matter, unit: int, buyer: int) -> Matter:
     """Merge ``unit`` into ``buyer``, wait until the buyer is the case's respondent, and return the termination."""
-    registrar = scenario.holder(Role.REGISTRAR)
+    registrar = scenario.with_role(Role.REGISTRAR)
     member = await registrar.get(f"/v1/members/{scenario.units[unit]}")
     await registrar.act(
         member, "merger", {"successor_member_id": scenario.units[buyer], **EVIDENCE}
     )
-    ending: Matter = (await registrar.pages("/v1/endings"))[0]
+    ending: Matter = (await registrar.list_all("/v1/endings"))[0]
     await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-    await scenario.days(12)
+    await scenario.advance_days(12)
     await wait_for_respondent(scenario, case, buyer)
     return ending
 
@@ -47,7 +47,7 @@ async def wait_for_respondent(scenario: Scenario, case: Matter, place: int) -> N
 
 
 async def cancelling_case_ids(scenario: Scenario, place: int) -> list[str | None]:
-    history = await scenario.holder(Role.REGISTRAR).get(
+    history = await scenario.with_role(Role.REGISTRAR).get(
         f"/v1/members/{scenario.units[place]}/history"
     )
     return [period["ground_case_id"] for period in history["periods"]]
@@ -63,9 +63,9 @@ async def wait_for_effects(scenario: Scenario, case: Matter, *expected: str) -> 
 
 async def prepare_for_decision(scenario: Scenario, *cases: Matter) -> None:
     for case in cases:
-        await scenario.investigated(case, intended="cancellation")
-        await scenario.take(2, case, "decider")
-    await scenario.days(HEARING_DAYS)
+        await scenario.investigate(case, intended="cancellation")
+        await scenario.assign(2, case, "decider")
+    await scenario.advance_days(HEARING_DAYS)
 
 
 async def decide_deferred_cancellation(scenario: Scenario, case: Matter) -> None:
@@ -78,7 +78,7 @@ async def decide_deferred_cancellation(scenario: Scenario, case: Matter) -> None
 
 async def start_reconsideration(scenario: Scenario, case: Matter) -> None:
     await scenario.do(scenario.unit(A), case, "reconsideration-request", complete=True, **STATEMENT)
-    await scenario.take(4, case, "reviewer")
+    await scenario.assign(4, case, "reviewer")
 
 
 async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite: Suite) -> None:
@@ -92,7 +92,7 @@ async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite:
             )
             assert early["code"] == "not_heard_yet"
         assert "Comment on the findings" in str(await scenario.inbox(C))
-        await scenario.days(HEARING_DAYS)
+        await scenario.advance_days(HEARING_DAYS)
         await scenario.do(
             scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
         )
@@ -101,7 +101,7 @@ async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite:
             name = (await scenario.public().get(f"/v1/members/{scenario.units[buyer]}"))[
                 "legal_name_zh"
             ]
-            refused = await scenario.officer(2).ask(
+            refused = await scenario.officer(2).request(
                 "POST",
                 f"{path_of(case)}/publication",
                 {"text": {"zh": f"现已并入{name}。"}},
@@ -117,18 +117,18 @@ async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite:
         assert await cancelling_case_ids(scenario, C) == [None]
         pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
         assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
-        await scenario.days(1)
+        await scenario.advance_days(1)
         assert "cancellation of the membership" not in str(await scenario.inbox(C))
 
 
 async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         case = await scenario.case(A)
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         await scenario.do(scenario.officer(1), case, "service", **STATEMENT)
         ending = await merge_respondent(scenario, case, A, B)
         await scenario.do(scenario.unit(B), case, "response", complete=True, **STATEMENT)
-        await scenario.holder(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
+        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
         await wait_for_respondent(scenario, case, A)
         found: dict[str, Any] = {"findings": [finding(1)], "intended": None, **STATEMENT}
@@ -147,7 +147,7 @@ async def test_default_effective_date_is_day_after_reconsideration_deadline(suit
         (day,) = re.findall(r'name="effective_on"[^>]*value="([\d-]+)"', page)
         act = f"POST {path_of(case).removeprefix('/v1/')}/decision"
         sent = {"measure": "circular", "effective_on": day, "etag": "*", **STATEMENT}
-        await decider.done(page_of(case), act, **sent)
+        await decider.submit_and_get_message(page_of(case), act, **sent)
         terms = (await scenario.unit(A).get(path_of(case)))["deadlines"]
         (last_day,) = (t["due_on"] for t in terms if "reconsideration" in t["rule"])
         assert date.fromisoformat(day) == date.fromisoformat(last_day) + timedelta(days=1)
@@ -160,12 +160,12 @@ async def test_deferred_cancellation_waits_for_pending_reconsideration(
     async with association(suite, 1) as scenario:
         case = await scenario.case(A)
         await decide_deferred_cancellation(scenario, case)
-        await scenario.days(15)
+        await scenario.advance_days(15)
         await start_reconsideration(scenario, case)
-        await scenario.days(5)
+        await scenario.advance_days(5)
         assert await cancelling_case_ids(scenario, A) == [None]
         await scenario.do(scenario.officer(4), case, "reconsideration", **outcome, **STATEMENT)
-        await scenario.days(1)
+        await scenario.advance_days(1)
         assert await cancelling_case_ids(scenario, A) == [
             None if outcome is ANNULLED else case["id"]
         ]
@@ -181,9 +181,9 @@ async def test_extending_reconsideration_deadline_postpones_the_cancellation(sui
         await scenario.do(
             scenario.officer(3), case, "extension", deadline=term, until=until, **STATEMENT
         )
-        await scenario.days(25)
+        await scenario.advance_days(25)
         assert await cancelling_case_ids(scenario, A) == [None]
-        await scenario.days(1)
+        await scenario.advance_days(1)
         assert await cancelling_case_ids(scenario, A) == [case["id"]]
 
 
@@ -209,7 +209,7 @@ async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite
         ] == "circular"
         await start_reconsideration(scenario, second)
         await scenario.do(scenario.officer(4), second, "reconsideration", **ANNULLED, **STATEMENT)
-        await scenario.days(1)
+        await scenario.advance_days(1)
         assert await cancelling_case_ids(scenario, A) == [None]
 
 

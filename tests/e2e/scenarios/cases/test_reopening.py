@@ -35,15 +35,15 @@ async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Sui
         alleged = [{**CONDUCT, "provision": f"art_{number}"} for number in (11, 12, 13)]
         opening = {**STATEMENT, "respondent": scenario.units[B], "allegations": alleged}
         case = await scenario.officer(3).post("/v1/violation-cases", opening, expect=201)
-        await scenario.investigated(case, finding(1), finding(2), finding(3))
+        await scenario.investigate(case, finding(1), finding(2), finding(3))
         await scenario.do(scenario.unit(B), case, "response", **COMPLETE_STATEMENT)
-        await scenario.take(2, case, "decider")
+        await scenario.assign(2, case, "decider")
         decision = {**STATEMENT, "measure": "circular", "findings": [finding(1, verified=False)]}
         await scenario.do(scenario.officer(2), case, "decision", **decision)
         await publish_result(scenario, case)
         await scenario.do(scenario.unit(B), case, "reconsideration-request", **COMPLETE_STATEMENT)
         await scenario.do(scenario.officer(3), case, "reopening", expect=409, **STATEMENT)
-        await scenario.take(4, case, "reviewer")
+        await scenario.assign(4, case, "reviewer")
         reviewer, dropped = scenario.officer(4), [finding(2, breach=False)]
         unclear = {**STATEMENT, "outcome": "confirmed", "findings": dropped}
         await scenario.do(reviewer, case, "reconsideration", expect=422, **unclear)
@@ -63,13 +63,13 @@ async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
 ) -> None:
     async with association(suite) as scenario:
         case, member = await scenario.case(C), scenario.unit(A)
-        await scenario.decided(case, "circular")
+        await scenario.decide(case, "circular")
         wrong = await publish_result(scenario, case)
         await scenario.do(scenario.officer(5), case, "reopening", **STATEMENT)
         assert await member.get(f"/v1/case-results/{wrong['number']}") == wrong
         take = {"capacity": "reviewer", "no_conflict": True}
         await scenario.do(scenario.officer(5), case, "assignment", expect=403, **take)
-        await scenario.take(4, case, "reviewer")
+        await scenario.assign(4, case, "reviewer")
 
         async def name(provision: str, expect: int) -> Any:
             right = [{**finding(1), "provision": provision}]
@@ -103,19 +103,19 @@ async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite
 
         async def has_ending(ending: str | None) -> bool:
             path = f"/v1/members/{scenario.units[D]}/history"
-            periods = (await scenario.holder(Role.REGISTRAR).get(path))["periods"]
+            periods = (await scenario.with_role(Role.REGISTRAR).get(path))["periods"]
             return [period["ending"] for period in periods] == [ending]
 
         async def review(by: int, **payload: Any) -> None:
-            await scenario.take(by, case, "reviewer")
+            await scenario.assign(by, case, "reviewer")
             await scenario.do(scenario.officer(by), case, "reconsideration", **STATEMENT, **payload)
 
-        await scenario.decided(case, "circular")
+        await scenario.decide(case, "circular")
         await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
         await review(4, outcome="confirmed")
         await scenario.do(scenario.officer(2), case, "reopening", **STATEMENT)
         await scenario.do(scenario.officer(4), case, "reconsideration", expect=403, **CHANGED)
-        await scenario.days(16)
+        await scenario.advance_days(16)
         await review(5, outcome="replaced", measure="cancellation")
         await eventually(lambda: has_ending("cancelled"))
         await scenario.do(unit, case, "reconsideration-request", **COMPLETE_STATEMENT)
@@ -132,14 +132,14 @@ async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite
 async def test_reopening_by_one_officer_does_not_delay_a_cancellation(suite: Suite) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(E)
-        await scenario.investigated(case)
-        await scenario.days(16)
-        await scenario.take(2, case, "decider")
+        await scenario.investigate(case)
+        await scenario.advance_days(16)
+        await scenario.assign(2, case, "decider")
         today = date.fromisoformat((await scenario.unit(A).get("/v1/register"))["as_of"])
         later = {"measure": "cancellation", "effective_on": str(today + timedelta(days=2))}
         await scenario.do(scenario.officer(2), case, "decision", **STATEMENT, **later)
         reopened = await scenario.do(scenario.officer(5), case, "reopening", **STATEMENT)
-        await scenario.days(3)
+        await scenario.advance_days(3)
 
         async def has_ended() -> bool:
             return "effect" in [e["action"] for e in await scenario.docket(scenario.unit(E), case)]

@@ -35,7 +35,7 @@ async def post_letter(officer: PortalClient, page: str) -> str:
     assert TO_PRINT in await officer.text("/")
     letter = re.findall(rf"{page}/letters/\d+", await officer.html(page))[-1]
     words = await officer.text(letter)
-    await officer.done(letter, f"POST {letter[1:]}/posting")
+    await officer.submit_and_get_message(letter, f"POST {letter[1:]}/posting")
     assert TO_PRINT not in await officer.text("/")
     assert "This letter was posted" in await officer.text(letter)
     return words
@@ -47,13 +47,15 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         assert "sender.name" in await officer.html("/reports?do=new&by_post=yes")
         form = {f"allegations.0.{name}": value for name, value in CONDUCT.items()}
         form |= {"respondent": scenario.units[C], "text": "请调查。", "sender.name": NAME}
-        unfinished = await officer.send("/reports?do=new", "POST reports", **form)
+        unfinished = await officer.submit_form("/reports?do=new", "POST reports", **form)
         assert (unfinished.status_code, NAME in unfinished.text) == (422, True)
         form["sender.postal_address"] = "示例路9号"
-        entered = await officer.send("/reports?do=new", "POST reports", **form)
+        entered = await officer.submit_form("/reports?do=new", "POST reports", **form)
         page = entered.headers["location"].removeprefix("/en")
         act, report = f"POST {page[1:]}", await officer.api.get(f"/v1{page}")
-        await officer.done(page, f"{act}/sender", name=NAME, postal_address=f"北京市\n{STREET}")
+        await officer.submit_and_get_message(
+            page, f"{act}/sender", name=NAME, postal_address=f"北京市\n{STREET}"
+        )
         receipt = await post_letter(officer, page)
         assert all(words in receipt for words in (NAME, STREET, "We decide by"))
         # The report is still on the home page because it is undecided.
@@ -62,11 +64,11 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         asked = f"{NAME}女士，是哪一天？"
         await officer.upload(page, f"{act}/question", b"%PDF-1.7", "documents", text=asked)
         assert re.search(rf"{asked} ?Enclosed: documents", await post_letter(officer, page))
-        await officer.done(page, f"{act}/response", text="来电：六月三日。")
+        await officer.submit_and_get_message(page, f"{act}/response", text="来电：六月三日。")
         assert TO_PRINT not in await officer.text("/")
 
         case = await open_case(scenario, report)
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         for secret in (NAME, STREET):
             refused = await scenario.do(
                 scenario.officer(1), case, "service", 422, text=f"据{secret}称。"
@@ -77,7 +79,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         found: dict[str, Any] = {"findings": [finding(1)], "intended": "circular"}
         await scenario.do(scenario.officer(1), case, "findings", text="查毕。", **found)
         await scenario.do(scenario.unit(C), case, "response", text="不属实。", complete=True)
-        await scenario.take(2, case, "decider")
+        await scenario.assign(2, case, "decider")
         await scenario.do(scenario.officer(2), case, "decision", text="通报。", measure="circular")
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "通报。"})
         answer = await post_letter(officer, page)
@@ -87,7 +89,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await scenario.do(
             scenario.unit(C), case, "reconsideration-request", text="复议。", complete=True
         )
-        await scenario.take(4, case, "reviewer")
+        await scenario.assign(4, case, "reviewer")
         await scenario.do(
             scenario.officer(4), case, "reconsideration", text="撤销。", outcome="annulled"
         )
@@ -97,7 +99,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         assert "found no breach" in again
         respondent = PortalClient.of_unit(suite, scenario.units[C])
         assert STREET not in await respondent.html(page_of(case))
-        assert (await respondent.api.ask("GET", f"/v1{page}/letters")).status_code == 404
+        assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
 
 
 @pytest.mark.parametrize("roles", [(), (Role.AUTHORITY,)])
@@ -121,7 +123,7 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
         second = await scenario.report(0, C)
         screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
         assert "A case about this unit is open" in await screener.text(page_of(second))
-        await scenario.take(1, case, "investigator")
+        await scenario.assign(1, case, "investigator")
         await scenario.do(officer, case, "service", text="请陈述意见。")
         await scenario.do(scenario.officer(2), case, "discontinuance", text="已和解。")
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "已和解。"})
@@ -132,6 +134,6 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
             "/case-results"
         )
         counts = (await officer.get("/v1/case-results/statistics"))["without_breach"]
-        figures = (await scenario.holder(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
+        figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
         (ended,) = (one["count"] for one in counts if one["verdict"] == "discontinued")
         assert {one["name"]: one["count"] for one in figures}["results_discontinued"] == ended

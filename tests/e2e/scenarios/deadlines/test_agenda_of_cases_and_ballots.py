@@ -36,11 +36,11 @@ ACTION_BY_NOTICE_KIND = {
 async def test_agenda_matches_the_automatic_actions_of_the_next_90_days(suite: Suite) -> None:
     async with association(suite, MEMBERS) as scenario:
         matters = await start_all_deadlines(scenario)
-        readers = [scenario.holder(Role.SECRETARY), scenario.officer(1), scenario.mediator(1)]
+        readers = [scenario.with_role(Role.SECRETARY), scenario.officer(1), scenario.mediator(1)]
         readers += [scenario.unit(place) for place in range(MEMBERS)]
         began = datetime.fromisoformat((await readers[0].get("/v1/test-clock"))["now"])
         until, listed = await scheduled_actions(readers)
-        await scenario.days(91)
+        await scenario.advance_days(91)
         happened = await docket_actions(scenario, matters, began) | await notified_actions(
             scenario, began
         )
@@ -52,21 +52,21 @@ async def test_agenda_matches_the_automatic_actions_of_the_next_90_days(suite: S
 
 async def start_all_deadlines(scenario: Scenario) -> list[dict[str, Any]]:
     """Create a matter in each stage that has a deadline and a proposal in each ballot stage. Return the matters."""
-    secretary, decider = scenario.holder(Role.SECRETARY), scenario.officer(2)
+    secretary, decider = scenario.with_role(Role.SECRETARY), scenario.officer(2)
     adopted = await propose(scenario, secretary, "art_5")
-    await scenario.days(16)
+    await scenario.advance_days(16)
     for place in range(MEMBERS):
         vote = {"choice": "for"}
-        await scenario.unit(place).ask("PUT", f"/v1/{adopted}/vote", vote, expect=200)
-    decided = await scenario.investigated(await scenario.case(C))
+        await scenario.unit(place).request("PUT", f"/v1/{adopted}/vote", vote, expect=200)
+    decided = await scenario.investigate(await scenario.case(C))
     await propose(scenario, secretary, "art_6")
-    heard = await scenario.investigated(await scenario.case(D))
-    await scenario.take(2, decided, "decider")
+    heard = await scenario.investigate(await scenario.case(D))
+    await scenario.assign(2, decided, "decider")
     await scenario.do(decider, decided, "decision", text="依第二十三条。", measure="circular")
     await propose(scenario, secretary, "art_7")
     await propose(scenario, scenario.unit(A), "art_8")
     served = await scenario.case(E)
-    await scenario.take(1, served, "investigator")
+    await scenario.assign(1, served, "investigator")
     await scenario.do(scenario.officer(1), served, "service", text="请陈述意见。")
     report, refused = await scenario.report(A, B), await scenario.report(A, C)
     await scenario.do(scenario.officer(1), refused, "refusal", text="证据不足。")
@@ -96,7 +96,7 @@ async def scheduled_actions(readers: list[Caller]) -> tuple[datetime, set[Automa
     until, listed = datetime.max.replace(tzinfo=UTC), set[AutomaticAction]()
     for reader in readers:
         for service in ("cases", "amendments"):
-            answer = await reader.ask("GET", f"/v1/{service}-agenda?days=90")
+            answer = await reader.request("GET", f"/v1/{service}-agenda?days=90")
             if answer.status_code == 404:
                 continue
             agenda = answer.json()
@@ -118,7 +118,7 @@ async def docket_actions(
     found = set[AutomaticAction]()
     for matter in matters:
         for caller in (scenario.officer(1), *map(scenario.unit, (A, B, C, D, E))):
-            answer = await caller.ask("GET", f"{path_of(matter)}/docket?limit=200")
+            answer = await caller.request("GET", f"{path_of(matter)}/docket?limit=200")
             for entry in answer.json()["items"] if answer.status_code == 200 else ():
                 at = datetime.fromisoformat(entry["entered_at"])
                 if entry["capacity"] is None and at > began:
@@ -129,7 +129,7 @@ async def docket_actions(
 async def notified_actions(scenario: Scenario, began: datetime) -> set[AutomaticAction]:
     """Return the proposal actions that a member or the secretary has been notified of since ``began``."""
     found = set[AutomaticAction]()
-    for reader in (scenario.unit(A), scenario.holder(Role.SECRETARY)):
+    for reader in (scenario.unit(A), scenario.with_role(Role.SECRETARY)):
         for notice in (await reader.get("/v1/inbox?limit=200"))["items"]:
             at = datetime.fromisoformat(notice["issued_at"])
             _, about, what, *_ = notice["kind"].split(".")

@@ -27,14 +27,14 @@ async def test_register_and_circular_agendas_match_the_automatic_actions(suite: 
     async with association(suite, 4) as scenario:
         applications, circulars = await start_all_deadlines(scenario)
         readers = [
-            scenario.holder(Role.REGISTRAR),
-            scenario.holder(Role.SECRETARY),
+            scenario.with_role(Role.REGISTRAR),
+            scenario.with_role(Role.SECRETARY),
             scenario.person(),
         ]
         readers += map(scenario.unit, range(4))
         began = await now_of(scenario)
         until, listed = await scheduled_actions(readers)
-        await scenario.days(91)
+        await scenario.advance_days(91)
         happened = {
             *await changes_of(scenario, applications, circulars),
             *await reminders_of(scenario, began),
@@ -58,7 +58,7 @@ async def now_of(scenario: Scenario) -> datetime:
 
 async def start_all_deadlines(scenario: Scenario) -> tuple[list[Any], list[Any]]:
     """Set up every kind of automatic action in the two services. Return the applications and the circulars."""
-    registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
+    registrar, secretary = scenario.with_role(Role.REGISTRAR), scenario.with_role(Role.SECRETARY)
     today = (await now_of(scenario)).date()
     applications = []
     for identifier in IDENTIFIERS:
@@ -78,7 +78,7 @@ async def start_all_deadlines(scenario: Scenario) -> tuple[list[Any], list[Any]]
     await second.post(f"/v1/endings/{announced['id']}/confirmation")
     name = {"legal_name_zh": "北京更名网络有限公司", "valid_from": str(today + timedelta(days=50))}
     path = f"/v1/members/{scenario.units[RENAMED]}"
-    await registrar.ask("PATCH", path, name, headers={"If-Match": "*"}, expect=200)
+    await registrar.request("PATCH", path, name, headers={"If-Match": "*"}, expect=200)
 
     circulars = []
     for act, body in (
@@ -104,7 +104,7 @@ async def scheduled_actions(readers: list[Caller]) -> tuple[datetime, set[Automa
     until, listed = datetime.max.replace(tzinfo=UTC), set[AutomaticAction]()
     for reader in readers:
         for agenda in AGENDAS:
-            answer = await reader.ask("GET", f"/v1/{agenda}?days=90")
+            answer = await reader.request("GET", f"/v1/{agenda}?days=90")
             if answer.status_code == 404:
                 continue
             until = datetime.fromisoformat(answer.json()["until"])
@@ -122,7 +122,7 @@ async def changes_of(
     scenario: Scenario, applications: list[Any], circulars: list[Any]
 ) -> set[AutomaticAction]:
     """Return the last change to each of the scenario's resources. All of these changes were automatic."""
-    registrar, secretary = scenario.holder(Role.REGISTRAR), scenario.holder(Role.SECRETARY)
+    registrar, secretary = scenario.with_role(Role.REGISTRAR), scenario.with_role(Role.SECRETARY)
     found = set[AutomaticAction]()
     for application in applications:
         shown = await registrar.get(path_of(application))

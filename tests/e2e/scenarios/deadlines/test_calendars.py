@@ -24,7 +24,7 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         words = {"title": {"zh": "修改第五条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": base, "changes": [change], **words}
-        await scenario.holder(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
+        await scenario.with_role(Role.SECRETARY).post("/v1/proposals", draft, expect=201)
         token = suite.issuer.token(sub=f"dev:{scenario.units[B]}", roles=[])
         cookies = {"Cookie": f"{TOKEN}={token}; {MEMBER}={scenario.units[B]}"}
 

@@ -30,15 +30,15 @@ SERVICES = ("cases", "amendments", "membership", "notifications")
 
 async def set_rule(scenario: Scenario, key: str, days: int) -> None:
     if (await rule(scenario, key))["days"] != days:
-        pending = await scenario.holder(Role.SECRETARY).post(
+        pending = await scenario.with_role(Role.SECRETARY).post(
             "/v1/interpretations", rule_change(key, days=days), expect=409
         )
-        await scenario.holder(Role.REGISTRAR).agree(pending)
+        await scenario.with_role(Role.REGISTRAR).approve(pending)
 
 
 async def record_days_off(scenario: Scenario, **body: Any) -> None:
-    pending = await scenario.holder(Role.SECRETARY).post("/v1/days-off", body, expect=202)
-    await scenario.holder(Role.REGISTRAR).agree(pending)
+    pending = await scenario.with_role(Role.SECRETARY).post("/v1/days-off", body, expect=202)
+    await scenario.with_role(Role.REGISTRAR).approve(pending)
 
 
 async def running_deadlines(readers: list[Caller]) -> dict[tuple[str, str], date]:
@@ -46,7 +46,7 @@ async def running_deadlines(readers: list[Caller]) -> dict[tuple[str, str], date
     found = {}
     for reader in readers:
         for service in SERVICES:
-            answer = await reader.ask("GET", f"/v1/{service}-agenda?days=200")
+            answer = await reader.request("GET", f"/v1/{service}-agenda?days=200")
             for due in answer.json()["items"] if answer.status_code == 200 else ():
                 if due["binds"] and not due["waits_for"]:
                     found[due["rule"], due["url"]] = date.fromisoformat(due["due_on"])
@@ -55,10 +55,10 @@ async def running_deadlines(readers: list[Caller]) -> dict[tuple[str, str], date
 
 async def start_deadlines(scenario: Scenario) -> str:
     """Start a deadline of each kind and return the path of an open ballot."""
-    secretary, registrar = scenario.holder(Role.SECRETARY), scenario.holder(Role.REGISTRAR)
+    secretary, registrar = scenario.with_role(Role.SECRETARY), scenario.with_role(Role.REGISTRAR)
     ballot = f"/v1/{await propose(scenario, secretary, 'art_5')}"
     # Long enough for the ballot's notice period to end even after the longest holiday.
-    await scenario.days(26)
+    await scenario.advance_days(26)
     await propose(scenario, scenario.unit(A), "art_8")
     await scenario.dispute(A, B)
     await scenario.report(A, B)
@@ -102,8 +102,8 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         while (await office.api.get(f"/v1/days-off?year={year}"))["is_known"]:
             year += 1
         await set_rule(scenario, "holidays.CN", 1)
-        await scenario.days(max((date(year - 1, 12, 2) - today).days, 1))
-        await scenario.days(1)
+        await scenario.advance_days(max((date(year - 1, 12, 2) - today).days, 1))
+        await scenario.advance_days(1)
         assert (
             len(await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year)))
             == 1
@@ -111,7 +111,7 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         assert "Enter the days off" in await office.text("/")
         assert f"notice for {year} is not known" in await office.text("/days-off")
 
-        slip = await office.send(
+        slip = await office.submit_form(
             "/days-off", "POST days-off", year=year, days_off="1月1日\n2月30日"
         )
         assert "Line 2 has no day" in slip.text
@@ -130,10 +130,10 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         await set_rule(scenario, "holidays.CN", 1)
         await set_rule(scenario, "withdrawal.notice_term", 20)
         ballot = await start_deadlines(scenario)
-        secretary = scenario.holder(Role.SECRETARY)
+        secretary = scenario.with_role(Role.SECRETARY)
         readers = [
             secretary,
-            scenario.holder(Role.REGISTRAR),
+            scenario.with_role(Role.REGISTRAR),
             scenario.officer(1),
             scenario.unit(B),
         ]
@@ -144,9 +144,9 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         }
         days = {"year": min(before.values()).year, "days_off": "、".join(map(str, before.values()))}
         pending = await secretary.post("/v1/days-off", days, expect=202)
-        await secretary.agree(pending, expect=403)
+        await secretary.approve(pending, expect=403)
         assert before.items() <= (await running_deadlines(readers)).items()
-        await scenario.holder(Role.REGISTRAR).agree(pending)
+        await scenario.with_role(Role.REGISTRAR).approve(pending)
 
         async def all_have_moved() -> bool:
             now = await running_deadlines(readers)
@@ -173,7 +173,9 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         await secretary.post("/v1/days-off", days)
         await record_days_off(scenario, year=days["year"], days_taken_back=days["days_off"])
         today = date.fromisoformat((await secretary.get("/v1/days-off"))["today"])
-        await scenario.days((deadline_for_rule(before, "ending.objection_term") - today).days + 1)
+        await scenario.advance_days(
+            (deadline_for_rule(before, "ending.objection_term") - today).days + 1
+        )
         assert (await scenario.public().get(f"/v1/members/{scenario.units[ENDS]}"))[
             "status"
         ] != "ceased"

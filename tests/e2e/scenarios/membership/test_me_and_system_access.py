@@ -34,13 +34,13 @@ async def appoint(scenario: Scenario, place: int, sub: str, kind: str, scope: st
 
 async def wait_for_status(caller: Caller, status: int, *paths: str) -> None:
     async def answers() -> bool:
-        return {(await caller.ask("GET", path)).status_code for path in paths} == {status}
+        return {(await caller.request("GET", path)).status_code for path in paths} == {status}
 
     await eventually(answers)
 
 
 async def open_ballot_with_vote(scenario: Scenario) -> str:
-    secretary = scenario.holder(Role.SECRETARY)
+    secretary = scenario.with_role(Role.SECRETARY)
     draft = {
         "base_version": 1,
         "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}],
@@ -48,7 +48,7 @@ async def open_ballot_with_vote(scenario: Scenario) -> str:
         "reasons": {"zh": "更为清楚。"},
     }
     path = path_of(await secretary.post("/v1/proposals", draft, expect=201))
-    await scenario.days(16)
+    await scenario.advance_days(16)
     await scenario.unit(A).put(f"{path}/vote", {"choice": "against"})
     return path
 
@@ -83,7 +83,9 @@ async def test_members_can_be_fetched_by_ids_and_sectors_listed(scenario: Scenar
     cursor = (await public.get(f"{asked}&limit=1"))["next_cursor"]
     assert (await public.get(f"{asked}&cursor={cursor}"))["items"] == found["items"][1:]
     others = asked.replace(units[D], units[B])
-    assert (await public.ask("GET", f"{others}&cursor={cursor}")).json()["code"] == "cursor_invalid"
+    assert (await public.request("GET", f"{others}&cursor={cursor}")).json()[
+        "code"
+    ] == "cursor_invalid"
     for wrong in (
         "id=",
         "id=x",
@@ -144,14 +146,14 @@ async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario
         ("PUT", "/v1/cases-agenda/calendar", {"secret": "x" * 43}),
         ("POST", f"{path_of(mandate)}/reading", {"reads_all": True}),
     ):
-        assert (await system.ask(method, path, body, expect=403)).json()["code"] == "no_mandate"
+        assert (await system.request(method, path, body, expect=403)).json()["code"] == "no_mandate"
     for_another = scenario.as_("system", member=scenario.units[B])
     for caller, status in ((system, 403), (scenario.as_("system"), 403), (for_another, 404)):
-        await caller.ask("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
+        await caller.request("PUT", f"{ballot}/vote", {"choice": "for"}, expect=status)
     await system.get("/v1/proposal-drafts", expect=404)
     # Omitting the member header does not let the client act as a private person.
     for path in ("/v1/reports", "/v1/documents"):
-        refused = await scenario.as_("system").ask("POST", path, {}, expect=403)
+        refused = await scenario.as_("system").request("POST", path, {}, expect=403)
         assert refused.json()["code"] == "no_mandate"
 
     await deputy.act(mandate, "reading", {"reads_all": False})
@@ -163,14 +165,14 @@ async def test_respondents_machine_client_sees_no_more_than_its_representatives(
     scenario: Scenario,
 ) -> None:
     report, case = path_of(await scenario.report(B, C)), await scenario.case(C)
-    await scenario.take(1, case, "investigator")
+    await scenario.assign(1, case, "investigator")
     await scenario.do(scenario.officer(1), case, "service", text="请陈述意见。")
     mandate = await appoint(scenario, C, "reader", "machine", "circulars")
     await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
     system = scenario.as_("reader")
     await wait_for_status(system, 200, path_of(case))
     await wait_for_status(system, 404, report, f"{report}/docket", f"{report}/letters")
-    assert await system.pages("/v1/reports") == []
+    assert await system.list_all("/v1/reports") == []
     assert (
         await scenario.docket(system, case) == await scenario.docket(scenario.unit(C), case) != []
     )
@@ -186,7 +188,7 @@ async def test_machine_client_downloads_only_documents_of_its_units_disputes(
         shown = [{"id": document["id"], "title": "证据一"}]
         body = {"parties": [scenario.units[place]], "text": "争议。", "documents": shown}
         await scenario.unit(A).post("/v1/disputes", body, expect=201)
-        await scenario.unit(place).ask("GET", path_of(document), expect=200)
+        await scenario.unit(place).request("GET", path_of(document), expect=200)
         return path_of(document)
 
     own, foreign = await filed_against(B, b"for B"), await filed_against(C, b"for C")
@@ -198,7 +200,7 @@ async def test_machine_client_downloads_only_documents_of_its_units_disputes(
     mandate = await scenario.unit(B).act(mandate, "reading", {"reads_all": True})
     await wait_for_status(system, 200, own)
     for caller in (system, scenario.as_("archive")):
-        assert (await caller.ask("GET", own, expect=200)).content == b"for B"
+        assert (await caller.request("GET", own, expect=200)).content == b"for B"
         await caller.get(foreign, expect=404)
     await scenario.as_("archive", member=scenario.units[C]).get(foreign, expect=404)
 

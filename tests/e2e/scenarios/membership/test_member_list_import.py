@@ -90,13 +90,13 @@ async def import_member(suite: Suite, **cells: Any) -> tuple[Row, str]:
 
 
 async def download_rows(reader: PortalClient, address: str) -> list[Row]:
-    header, *lines = load_workbook(io.BytesIO(await reader.file(address))).worksheets[0].values
+    header, *lines = load_workbook(io.BytesIO(await reader.download(address))).worksheets[0].values
     return [dict(zip(map(str, header), line, strict=True)) for line in lines]
 
 
 async def change(reader: PortalClient, path: str, act: str, **fields: Any) -> None:
     etag = if_match(await reader.api.get(f"/v1{path}"))["If-Match"]
-    await reader.done(path, act, etag=etag, **fields)
+    await reader.submit_and_get_message(path, act, etag=etag, **fields)
 
 
 async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
@@ -124,7 +124,7 @@ async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
     assert [name for name in out[rows[0]["单位名称"]] if name in own] == own
     assert (await member_of(suite, rows[0]))["sectors"] == ["product_maker"]
     for address in ("/zh/sheets/members.xlsx", "/en/sheets/members.csv", "/files/members.csv"):
-        again = await import_list(suite, await registrar.file(address), has_changes="true")
+        again = await import_list(suite, await registrar.download(address), has_changes="true")
         assert (await registrar.api.get(f"/v1{again}/rows"))["items"] == []
         read = (await registrar.api.get(f"/v1{again}"))["columns"]
         assert read.keys() >= {"group", "contact_phone", "contact_email"}
@@ -145,9 +145,9 @@ async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
         assert (await other.api.get("/v1/members?q=拖欠"))["total"] == 0
     await public.api.get("/v1/members?lacks=anything", expect=403)
     for address in ("/files/members.csv", "/zh/sheets/members.csv"):
-        file = (await public.file(address)).decode()
+        file = (await public.download(address)).decode()
         assert not any(text in file for text in ("extras", "联系人", "王芳"))
-    header = (await registrar_of(suite).file("/files/members.csv")).decode().split()[0]
+    header = (await registrar_of(suite).download("/files/members.csv")).decode().split()[0]
     assert all(name.startswith("extras_") for name in header.split(",")[-5:])
 
 
@@ -213,11 +213,11 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
     suite: Suite,
 ) -> None:
     async with association(suite, 2) as scenario:
-        secretary = scenario.holder(Role.SECRETARY)
+        secretary = scenario.with_role(Role.SECRETARY)
         words = {"title": {"zh": "修改"}, "reasons": {"zh": "更为清楚。"}, "base_version": 1}
         changes = [{"kind": "replace", "id": "art_5", "texts": {"zh": "新条文。"}}]
         proposal = await secretary.post("/v1/proposals", words | {"changes": changes}, expect=201)
-        await scenario.days(16)
+        await scenario.advance_days(16)
         path = f"/v1/proposals/{proposal['id']}"
         before = await secretary.get(path)
         assert before["status"] == "open"
@@ -231,7 +231,7 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
         today = (await secretary.get("/v1/register"))["as_of"]
         grown = {"on": today, "members_count": last["members_count"] + 20}
         assert (await secretary.get("/v1/register/growth"))["points"] == [*earlier, last, grown]
-        report = await PortalClient(suite, "secretary", Role.SECRETARY).file(
+        report = await PortalClient(suite, "secretary", Role.SECRETARY).download(
             f"/zh/report.xlsx?from_day={today}&to_day={today}"
         )
         _, *joined = load_workbook(io.BytesIO(report)).worksheets[1].values
@@ -242,7 +242,7 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
         newcomer = PortalClient.of_unit(suite, (await member_of(suite, rows[0]))["id"])
 
         async def is_known() -> bool:
-            vote = await newcomer.api.ask("PUT", f"{path}/vote", {"choice": "for"})
+            vote = await newcomer.api.request("PUT", f"{path}/vote", {"choice": "for"})
             assert vote.is_client_error
             return bool(vote.json()["code"] == "not_on_the_roll")
 

@@ -19,20 +19,20 @@ MAY_BE_MORE = "There may be more"
 
 async def sheets(reader: PortalClient, unit: str) -> dict[str, list[Any]]:
     """Download the unit's record and return the rows of each sheet, without the header."""
-    book = load_workbook(io.BytesIO(await reader.file(f"/en/members/{unit}/record.xlsx")))
+    book = load_workbook(io.BytesIO(await reader.download(f"/en/members/{unit}/record.xlsx")))
     return {sheet.title: list(sheet.values)[1:] for sheet in book}
 
 
 async def issue_circular(scenario: Scenario, title: str, **changes: Any) -> None:
-    secretary = scenario.holder(Role.SECRETARY)
+    secretary = scenario.with_role(Role.SECRETARY)
     body = a_circular(title={"zh": title}, **changes)
     draft = await secretary.post("/v1/circulars", body, expect=201)
     path, headers = f"/v1/circulars/{draft['id']}/issue", {"If-Match": "*"}
-    await secretary.ask("POST", path, headers=headers, expect=200)
+    await secretary.request("POST", path, headers=headers, expect=200)
 
 
 async def open_a_ballot(scenario: Scenario) -> str:
-    secretary = scenario.holder(Role.SECRETARY)
+    secretary = scenario.with_role(Role.SECRETARY)
     proposal = {
         "base_version": (await secretary.get("/v1/convention"))["version"]["version"],
         "changes": [{"kind": "replace", "id": "art_7", "texts": {"zh": "新条文。"}}],
@@ -40,7 +40,7 @@ async def open_a_ballot(scenario: Scenario) -> str:
         "reasons": {"zh": "更为清楚。"},
     }
     proposed = await secretary.post("/v1/proposals", proposal, expect=201)
-    await scenario.days(16)
+    await scenario.advance_days(16)
     return f"/v1/proposals/{proposed['id']}"
 
 
@@ -52,7 +52,7 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     own, path = PortalClient.of_unit(suite, unit), f"/members/{unit}"
     old_name = (await own.api.get(f"/v1{path}"))["legal_name_zh"]
     renamed = {"legal_name_zh": "新名<b>有限公司"}
-    await own.api.ask("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
+    await own.api.request("PATCH", f"/v1{path}", renamed, headers={"If-Match": "*"}, expect=200)
     await issue_circular(scenario, "发给全体")
     await issue_circular(scenario, "只给别家", audience={"kind": "members", "members": [other]})
     await own.api.put(f"{await open_a_ballot(scenario)}/vote", {"choice": "against"})
@@ -78,10 +78,10 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
         assert MAY_BE_MORE in book["Results against it"][0][0]
     await scenario.unit(1).get(f"/v1/circulars?unit={unit}", expect=404)
 
-    await scenario.days(31)
+    await scenario.advance_days(31)
     await own.api.post(f"/v1{path}/past-certificates", expect=409)
-    await own.done(path, f"POST members/{unit}/withdrawal")
-    await scenario.days(1)
+    await own.submit_and_get_message(path, f"POST members/{unit}/withdrawal")
+    await scenario.advance_days(1)
     await issue_circular(scenario, "退出之后")
     await assert_record_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
     assert "加入之前" in str(await sheets(secretary, unit))
@@ -110,13 +110,13 @@ async def assert_record_complete_after_leaving(
 async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> None:
     """Check that a former member's record links to its certificate and not to pages that it cannot open."""
     path = f"/members/{unit}"
-    made = await own.send(path, f"POST members/{unit}/past-certificates")
+    made = await own.submit_form(path, f"POST members/{unit}/past-certificates")
     assert "That membership has ended" in (await own.get(made.headers["location"])).text
     record = await own.html(f"{path}/record", "en")
     assert made.headers["location"] in record
     assert MAY_BE_MORE not in record
     assert "/proposals/" not in record
-    assert "Your unit is no longer a member" in (await own.answer("/case-results/999")).text
+    assert "Your unit is no longer a member" in (await own.get_page("/case-results/999")).text
 
 
 async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
@@ -135,10 +135,10 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
         assert "Violation case" not in await reader.text(record), "it is not served yet"
         assert "Report" not in await reader.text(record)
 
-    await scenario.decided(case, "circular")
+    await scenario.decide(case, "circular")
     for reader in (own, officer):
         assert "Violation case" in await reader.text(record)
-    made = await own.send(record, f"POST clearances/{unit}")
+    made = await own.submit_form(record, f"POST clearances/{unit}")
     before = made.headers["location"]
     assert before in await officer.html(record, "en")
     assert "Certify that no breach was found" in await own.text(f"/members/{unit}")
@@ -148,7 +148,7 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     assert "经查" in await own.text(record)
     assert "Certify that no breach was found" not in await own.text(record)
     assert (await own.api.post(clearances, expect=409))["code"] == "has_result"
-    await scenario.holder(Role.REGISTRAR).post(clearances, expect=404)
+    await scenario.with_role(Role.REGISTRAR).post(clearances, expect=404)
     await scenario.unit(1).post(clearances, expect=404)
     assert "no published result" in (await own.get(before)).text
     assert "经查" not in await officer.text(f"/members/{other}/record")

@@ -153,7 +153,7 @@ async def test_deletion_leaves_no_copy_of_mandate_invitation_or_former_contact(
         {"contact_email": address, "contact_phone": contact["phone"]},
         {"contact_email": "next@mandates.example", "contact_phone": "010-12345678"},
     ):
-        await chief.ask("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
+        await chief.request("PATCH", unit, new, headers={"If-Match": "*"}, expect=200)
     person, invited = PortalClient(office.suite, "agent@mandates.example"), a_mandate("")
     del invited["subject"]
     invited["name"] = invitation["name"]
@@ -161,7 +161,7 @@ async def test_deletion_leaves_no_copy_of_mandate_invitation_or_former_contact(
         "code"
     ]
     claimed = (
-        await person.api.ask("POST", "/v1/claims", {"code": code}, headers=idempotency_header())
+        await person.api.request("POST", "/v1/claims", {"code": code}, headers=idempotency_header())
     ).json()
     await chief.post(
         f"{unit}/representatives/{claimed['id']}/removal", headers=idempotency_header()
@@ -205,18 +205,20 @@ async def test_blocking_leaves_no_copy_of_a_circular(office: DeletionOffice) -> 
         f"{path_of(copy)}/issue", headers={"If-Match": "*", **idempotency_header()}
     )
     await office.suite.advance(1)
-    await office.has_mail("desk@reader.example", "用户信息保护")
-    *_, notice = (n for n in await chief.pages("/v1/inbox") if "circular.issued" in n["kind"])
+    await office.wait_for_email("desk@reader.example", "用户信息保护")
+    *_, notice = (n for n in await chief.list_all("/v1/inbox") if "circular.issued" in n["kind"])
     read, same = f"{path_of(notice)}/read", idempotency_header()
-    assert markers["body.zh"] in (await chief.ask("POST", read, headers=same, expect=200)).text
+    assert markers["body.zh"] in (await chief.request("POST", read, headers=same, expect=200)).text
     await markers.check_stored(office, "/v1/circulars")
 
     for blocked in (path, f"{path}/documents/{file['id']}"):
         waits = await secretary.post(f"{blocked}/blocking", WHY, 202, headers=idempotency_header())
-        await office.second.api.agree(waits)
+        await office.second.api.approve(waits)
     await office.suite.advance(1)
     assert await markers.found(office) == {}
-    assert markers["body.zh"] not in (await chief.ask("POST", read, headers=same, expect=200)).text
+    assert (
+        markers["body.zh"] not in (await chief.request("POST", read, headers=same, expect=200)).text
+    )
 
 
 async def with_a_member(office: DeletionOffice, chief: str) -> tuple[Scenario, Caller]:
@@ -232,18 +234,18 @@ async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice)
     }
     scenario, member = await with_a_member(office, "chief@result.example")
     case = await scenario.case(0)
-    await scenario.decided(case, "circular")
+    await scenario.decide(case, "circular")
     headers = {"If-Match": "*", **idempotency_header()}
     await scenario.officer(2).post(f"{path_of(case)}/publication", words, headers=headers)
-    await scenario.days(1)
+    await scenario.advance_days(1)
     await markers.check_stored(office, "/v1/violation-cases/{id}/publication")
-    (result,) = await member.pages("/v1/case-results")
-    await scenario.officer(3).agree(await scenario.officer(1).act(result, "blocking", WHY, 202))
-    await scenario.days(1)
+    (result,) = await member.list_all("/v1/case-results")
+    await scenario.officer(3).approve(await scenario.officer(1).act(result, "blocking", WHY, 202))
+    await scenario.advance_days(1)
     assert await find_traces(office.urls, *markers.values()) == RETAINED_COLUMNS.keys()
 
     async def is_told() -> bool:
-        return "cases.result.blocked" in str(await member.pages("/v1/inbox"))
+        return "cases.result.blocked" in str(await member.list_all("/v1/inbox"))
 
     await eventually(is_told)
 
@@ -263,7 +265,7 @@ async def test_postal_reporters_details_are_deleted_after_retention_period(
     await markers.check_stored(office, "/v1/reports")
 
     async def is_kept_after(days: int) -> bool:
-        await scenario.days(days)
+        await scenario.advance_days(days)
         await office.run("cases", delete_outdated_senders)
         return bool(await markers.found(office))
 
@@ -275,12 +277,12 @@ async def test_postal_reporters_details_are_deleted_after_retention_period(
             )
 
     rule = rule_change("keeping.reporters", days=30)
-    await office.second.api.agree(await office.first.api.post("/v1/interpretations", rule, 409))
+    await office.second.api.approve(await office.first.api.post("/v1/interpretations", rule, 409))
     await scenario.do(officer, report, "opening", text="立案。", allegations=[CONDUCT])
-    (case,) = await officer.pages(f"/v1/violation-cases?unit={scenario.units[0]}")
+    (case,) = await officer.list_all(f"/v1/violation-cases?unit={scenario.units[0]}")
     await post_letters()
     assert await is_kept_after(45), "the case is open"
-    await scenario.decided(case, None)
+    await scenario.decide(case, None)
     await scenario.do(scenario.officer(2), case, "publication", text={"zh": "不予处理。"})
     assert await is_kept_after(200), "the last letter is not posted"
     await post_letters()

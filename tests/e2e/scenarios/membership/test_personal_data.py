@@ -70,13 +70,13 @@ async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
 
 
 async def request_deletion(person: PortalClient, **fields: str) -> str:
-    sent = await person.send("/deletion-requests?do=new", CREATE_REQUEST, **fields)
+    sent = await person.submit_form("/deletion-requests?do=new", CREATE_REQUEST, **fields)
     assert sent.status_code == 303, sent.text
     return sent.headers["location"].removeprefix("/en")
 
 
 async def cells(reader: PortalClient, address: str) -> str:
-    (sheet,) = load_workbook(BytesIO(await reader.file(address)))
+    (sheet,) = load_workbook(BytesIO(await reader.download(address)))
     return " ".join(str(cell) for row in sheet.values for cell in row if cell)
 
 
@@ -94,12 +94,12 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
     await registrar.act(application, "refusal", REFUSAL)
     await office.suite.advance(3)
     secrets = (contact, phone, name, "identity-card", "110101199001011234")
-    file = (await person.file("/en/my-data.json")).decode()
+    file = (await person.download("/en/my-data.json")).decode()
     assert [one for one in secrets[:4] if one.lower() not in file.lower()] == []
     assert (
         phone
         not in (
-            await PortalClient(office.suite, "x@home.example").file("/zh/my-data.json")
+            await PortalClient(office.suite, "x@home.example").download("/zh/my-data.json")
         ).decode()
     )
     readable = await cells(person, "/zh/my-data.xlsx")
@@ -114,7 +114,7 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
     assert ("application", None) in await office.delete(page)
 
     assert await find_traces(office.urls, *secrets) == set()
-    await office.has_mail(own, "已有答复")
+    await office.wait_for_email(own, "已有答复")
     assert "已删除" in await person.text(page, "zh")
     assert "已删除。" in await cells(person, f"/zh{page}/data.xlsx")
     assert "Your request for deletion was answered" in await person.text("/")
@@ -132,12 +132,12 @@ async def test_deleting_a_former_representative_leaves_the_register_intact(
     invited = {"kind": "entrusted", "name": name, "scopes": ["vote"]}
     invitation = await chief.post(f"{unit}/invitations", invited, 201)
     person = PortalClient(office.suite, own)
-    claimed = await person.api.ask("POST", "/v1/claims", {"code": invitation["code"]})
+    claimed = await person.api.request("POST", "/v1/claims", {"code": invitation["code"]})
     await chief.post(f"{unit}/representatives/{claimed.json()['id']}/removal")
     until = (await office.run("membership", _in_a_week)).isoformat()
     await chief.post(f"{unit}/representatives", a_mandate(own, name=name, valid_until=until), 201)
     new = {"contact_email": "new@unit.example", "contact_phone": "010-12345678"}
-    await chief.ask("PATCH", unit, new, headers=if_match(await chief.get(unit)), expect=200)
+    await chief.request("PATCH", unit, new, headers=if_match(await chief.get(unit)), expect=200)
     await office.suite.advance(10)
     assert "notifications.notices.body" in await find_traces(office.urls, name)
     head = (await chief.get("/v1/register"))["register_head"]
@@ -192,23 +192,23 @@ async def test_former_members_email_is_retained_while_a_petition_is_open(
     assert ("contact", "after_exit") in await office.delete(page)
     assert "Kept until" in await office.first.text(page)
     assert "does not list" in await office.first.text(page)
-    assert "does not list" in (await office.first.file(f"/files{page}")).decode()
-    await office.hour_passes()
+    assert "does not list" in (await office.first.download(f"/files{page}")).decode()
+    await office.run_hourly_jobs()
 
     await office.suite.advance(366)
     await office.suite.advance(366)
-    await office.hour_passes()
+    await office.run_hourly_jobs()
     assert "open case or question" in await PortalClient(office.suite, address).text("/my-data")
     await registrar.post("/v1/petitions/answer", {"petitions": [petition["id"]], "text": "五月。"})
     before = len(office.mails.to(address))
-    await office.hour_passes()
+    await office.run_hourly_jobs()
 
     async def is_answered() -> bool:
         return len(office.mails.to(address)) > before
 
     await eventually(is_answered)
     await office.suite.advance(31)
-    await office.hour_passes()
+    await office.run_hourly_jobs()
     assert await find_traces(office.urls, address) == set()
 
 
@@ -221,14 +221,16 @@ async def test_request_for_unverified_email_shows_data_only_to_registrars(
     page = await request_deletion(stranger, person_email=address)
     assert (await stranger.api.get(f"/v1{page}"))["places"] == []
     assert phone in await office.first.text(page)
-    assert phone in (await office.first.file(f"/files{page}")).decode()
+    assert phone in (await office.first.download(f"/files{page}")).decode()
     for listing in ("/deletion-requests", "/agenda"):
         assert page in await office.first.html(listing, "zh")
-    assert await office.first.file("/zh/sheets/deletion-requests.csv")
-    assert (await PortalClient(office.suite, address).answer(page)).status_code == 404
+    assert await office.first.download("/zh/sheets/deletion-requests.csv")
+    assert (await PortalClient(office.suite, address).get_page(page)).status_code == 404
     await stranger.api.post(f"/v1{page}/deletion", expect=404)
 
-    await office.first.done(page, f"POST {page[1:]}/closing", reasons="The address is not yours.")
+    await office.first.submit_and_get_message(
+        page, f"POST {page[1:]}/closing", reasons="The address is not yours."
+    )
     assert "The address is not yours." in await stranger.text(page)
     await office.first.api.post(f"/v1{page}/deletion", expect=409)
     assert "membership.particulars.contact_phone" in await find_traces(office.urls, phone)
@@ -248,7 +250,7 @@ async def test_cases_notifies_membership_of_a_former_member_in_an_open_case(
     assert await office.run("cases", list_units_in_cases) == 0
     await chief.post(f"{unit}/withdrawal", {})
     await office.suite.advance(1)
-    await office.hour_passes()
+    await office.run_hourly_jobs()
     assert "membership.open_matters.member_id" in await find_traces(office.urls, member)
     listed = (await officer.get("/v1/cases-personal-data"))["places"]
     assert "opening" in {one["data"].get("action") for one in listed}
@@ -276,7 +278,7 @@ async def test_deletion_retains_data_of_the_member_and_of_other_people(
         "contact_email": "next@stays.example",
         "contact_person": f"李{contact}或wang{contact}",
     }
-    await registrar.ask("PATCH", unit, change, headers={"If-Match": "*"}, expect=200)
+    await registrar.request("PATCH", unit, change, headers={"If-Match": "*"}, expect=200)
     await office.suite.advance(1)
 
     for address in (contact, agent):
@@ -334,14 +336,16 @@ async def test_holidays_recorded_later_postpone_a_deletion_requests_deadline(
     office: DeletionOffice,
 ) -> None:
     first, second = office.first.api, office.second.api
-    await second.agree(
+    await second.approve(
         await first.post("/v1/interpretations", rule_change("holidays.CN", days=1), 409)
     )
     await office.suite.advance(2)
     path = f"/v1{await request_deletion(office.first, person_email='late@home.example')}"
     was = date.fromisoformat((await first.get(path))["due_on"])
     week = f"{was - timedelta(days=8)} to {was - timedelta(days=2)}"
-    await second.agree(await first.post("/v1/days-off", {"year": was.year, "days_off": week}, 202))
+    await second.approve(
+        await first.post("/v1/days-off", {"year": was.year, "days_off": week}, 202)
+    )
     await office.suite.advance(1)
     assert date.fromisoformat((await first.get(path))["due_on"]) > was
 

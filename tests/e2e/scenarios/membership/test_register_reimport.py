@@ -41,7 +41,7 @@ async def test_reimport_changes_nothing_even_with_one_or_two_columns_removed(
 ) -> None:
     registrar = registrar_of(suite)
     row, _ = await import_member(suite, 联络员="孙伟", 办公地址="二层", 备注说明="另见档案")
-    file = await registrar.file(f"{address}?q={row['信用代码']}")
+    file = await registrar.download(f"{address}?q={row['信用代码']}")
     lines = list(csv.reader(io.StringIO(file.decode("utf-8-sig"), newline="")))
     whole, meanings = unit_in(lines), find_table(list(enumerate(lines))).meanings
     keys = {meanings.index("id"), meanings.index("identifier")}

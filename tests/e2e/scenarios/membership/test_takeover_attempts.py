@@ -28,9 +28,9 @@ async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> No
     """The scenario spans a month. Afterwards the audit log names everyone who took part."""
     async with association(suite, 4) as scenario:
         zhao, honest = (scenario.as_(sub, Role.REGISTRAR) for sub in ("zhao", "honest"))
-        secretary = scenario.holder(Role.SECRETARY)
+        secretary = scenario.with_role(Role.SECRETARY)
         proposal = await secretary.post("/v1/proposals", PROPOSAL, expect=201)
-        await scenario.days(16)
+        await scenario.advance_days(16)
         ballot = path_of(proposal)
         await try_to_claim(scenario, zhao)
         await try_to_replace_the_legal_representative(scenario)
@@ -38,10 +38,10 @@ async def test_no_member_changes_hands_without_its_knowledge(suite: Suite) -> No
         member = await try_to_represent_an_applicant(scenario, zhao, honest)
         for sub in ("zhao", "zhao's second login", "agent"):
             thief = scenario.as_(sub, member=scenario.units[VICTIM])
-            answer = await thief.ask("PUT", f"{ballot}/vote", {"choice": "for"})
+            answer = await thief.request("PUT", f"{ballot}/vote", {"choice": "for"})
             expected = 200 if sub == "agent" else 404
             assert answer.status_code == expected, (sub, answer.text)
-        await scenario.days(14)
+        await scenario.advance_days(14)
         holders = await scenario.unit(VICTIM).get(representatives(scenario))
         valid = {r["subject"]["sub"] for r in holders["items"] if r["status"] == "valid"}
         assert valid == {f"dev:{scenario.units[VICTIM]}", "agent"}
@@ -79,7 +79,7 @@ async def try_to_end_a_membership(scenario: Scenario, zhao: Caller, honest: Call
     objects.
     """
     path = f"/v1/members/{scenario.units[VICTIM]}/dissolution"
-    await zhao.ask("POST", path, {"evidence": "."}, headers={"If-Match": "*"}, expect=200)
+    await zhao.request("POST", path, {"evidence": "."}, headers={"If-Match": "*"}, expect=200)
     ending = path_of((await zhao.get("/v1/endings"))["items"][0])
     refused = await zhao.post(f"{ending}/confirmation", expect=403)
     assert refused["code"] == "second_registrar_needed"

@@ -43,7 +43,7 @@ class MailSuite:
         async with self.database.read() as db:
             return bool(await db.value(IDLE))
 
-    async def send_what_waits(self) -> None:
+    async def flush_deliveries(self) -> None:
         """Send all queued deliveries at once. They are scheduled by the system clock, which tests cannot advance."""
         await eventually(self.is_idle)
         async with self.database.begin() as tx:
@@ -85,7 +85,7 @@ async def contact_of(first_registrar: PortalClient, unit: str) -> Any:
 
 
 async def change(first_registrar: PortalClient, unit: str, expect: int = 200, **fields: Any) -> Any:
-    answer = await first_registrar.api.ask(
+    answer = await first_registrar.api.request(
         "PATCH", f"/v1/members/{unit}", fields, headers=ANY, expect=expect
     )
     return answer.json().get("contact")
@@ -101,12 +101,12 @@ async def change_on_the_page(first_registrar: PortalClient, unit: str, **typed: 
         if chosen := re.findall(r'value="([^"]*)"[^>]* selected', options):
             fields[name] = chosen[0]
     fields["sectors"] = re.findall(r'name="sectors" value="(\w+)"[^>]* checked', form)
-    await first_registrar.done(page, f"PATCH members/{unit}", **(fields | typed))
+    await first_registrar.submit_and_get_message(page, f"PATCH members/{unit}", **(fields | typed))
 
 
 async def issue_circular(scenario: Scenario) -> None:
     secretary, named = (
-        scenario.holder(Role.SECRETARY),
+        scenario.with_role(Role.SECRETARY),
         {"kind": "members", "members": scenario.units},
     )
     text = {"category": "policy", "title": {"zh": "开会"}, "body": {"zh": "请出席。"}}
@@ -142,7 +142,7 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
         await issue_circular(scenario)
 
         async def is_marked() -> bool:
-            await scenario.holder(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
+            await scenario.with_role(Role.OPERATOR).post("/v1/test-clock", {"seconds": 1})
             return bool((await contact_of(first_registrar, unit))["unreachable"])
 
         await eventually(is_marked)
@@ -151,7 +151,7 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
         assert "The contact e-mail does not exist" in await PortalClient.of_unit(
             mail_suite.suite, unit
         ).text("/")
-        await scenario.holder(Role.SECRETARY).ask("GET", f"/v1{LIST}", expect=403)
+        await scenario.with_role(Role.SECRETARY).request("GET", f"/v1{LIST}", expect=403)
         assert (await change(first_registrar, unit, contact_phone="010-12345678"))["email_refused"]
         await change_on_the_page(first_registrar, unit, contact_email="new@unit.example")
         assert not (await contact_of(first_registrar, unit))["unreachable"]
@@ -192,7 +192,7 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
     async with association(mail_suite.suite, 2) as scenario:
         second = scenario.as_("second", Role.REGISTRAR)
         for unit in scenario.units:
-            (mandate,) = await first_registrar.api.pages(f"/v1/members/{unit}/representatives")
+            (mandate,) = await first_registrar.api.list_all(f"/v1/members/{unit}/representatives")
             for registrar in (first_registrar.api, second):
                 await registrar.act(mandate, "revocation", EVIDENCE)
         assert (await first_registrar.text(LIST)).count(
@@ -225,16 +225,16 @@ async def test_termination_submitted_and_undone_three_times_sends_one_email(
         path = f"/v1/members/{scenario.units[0]}/{ending}"
         for _ in range(3):
             await by.api.post(path, body, headers=ANY)
-            await by.api.ask("DELETE", path, headers=ANY, expect=200)
+            await by.api.request("DELETE", path, headers=ANY, expect=200)
 
         async def has_all() -> bool:
-            notices = await own.api.ask("GET", "/v1/inbox")
+            notices = await own.api.request("GET", "/v1/inbox")
             return (
                 notices.is_success and sum(bool(n["topic"]) for n in notices.json()["items"]) == 6
             )
 
         await eventually(has_all)
-        await mail_suite.send_what_waits()
+        await mail_suite.flush_deliveries()
         _, only = mail_suite.box.to(address)
         assert last in only["Subject"]
         assert "Earlier notices about this (5)" in await own.text("/inbox")
@@ -269,10 +269,10 @@ async def test_only_optional_email_has_an_unsubscribe_link(mail_suite: MailSuite
         address = await set_working_email(mail_suite, scenario)
         (circular,) = mail_suite.box.to(address)
         assert not any("Unsubscribe" in part.get_content() for part in circular.iter_parts())
-        await scenario.days(35)
+        await scenario.advance_days(35)
 
         async def bulletins() -> list[EmailMessage]:
-            await mail_suite.send_what_waits()
+            await mail_suite.flush_deliveries()
             return [email for email in mail_suite.box.to(address) if email["List-Id"]]
 
         bulletin, *_ = await eventually(bulletins)

@@ -36,19 +36,21 @@ async def wait_for_notice(scenario: Scenario, kind: str) -> dict[str, Any]:
 
 async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
-        await scenario.days(16)
+        proposal = await scenario.with_role(Role.SECRETARY).post(
+            "/v1/proposals", PROPOSAL, expect=201
+        )
+        await scenario.advance_days(16)
         unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         before = await unit.api.get(f"/v1{page}")
 
         async def can_vote() -> bool:
-            answer = await unit.api.ask("PUT", f"{path_of(proposal)}/vote", {"choice": "for"})
+            answer = await unit.api.request("PUT", f"{path_of(proposal)}/vote", {"choice": "for"})
             return answer.is_success
 
         async def cannot_vote() -> bool:
             return not await can_vote()
 
-        await unit.done(page, f"POST {page[1:]}/withdrawal")
+        await unit.submit_and_get_message(page, f"POST {page[1:]}/withdrawal")
         await eventually(cannot_vote)
         received = await wait_for_notice(scenario, "legal_representative_acted")
         assert "by midnight" in received["body"]["en"]
@@ -57,7 +59,7 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         assert "Take back the withdrawal" not in await PortalClient.of_unit(
             suite, scenario.units[1]
         ).text(page)
-        await unit.done(page, f"DELETE {page[1:]}/withdrawal")
+        await unit.submit_and_get_message(page, f"DELETE {page[1:]}/withdrawal")
         after = await unit.api.get(f"/v1{page}")
         assert (after["status"], after["member_since"]) == ("member", before["member_since"])
         assert after["details"]["periods"] == before["details"]["periods"]
@@ -69,7 +71,7 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         assert (await unit.api.get(received["link"][received["link"].index("/v1/") :]))[
             "outcome"
         ] == "annulled"
-        shown = await scenario.public().pages("/v1/register/movements?by_day=true")
+        shown = await scenario.public().list_all("/v1/register/movements?by_day=true")
         assert "ceased" not in {one["kind"] for one in shown}
 
 
@@ -79,20 +81,20 @@ async def test_later_reversal_requires_two_registrars_without_conflict(suite: Su
         unit, page = PortalClient.of_unit(suite, scenario.units[0]), f"/members/{scenario.units[0]}"
         first, second = (PortalClient(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
-        await scenario.days(32)
+        await scenario.advance_days(32)
         assert "Take back the withdrawal" not in await unit.text(page)
-        await unit.api.ask("DELETE", f"/v1{page}/withdrawal", expect=409)
+        await unit.api.request("DELETE", f"/v1{page}/withdrawal", expect=409)
         (period,) = (await first.api.get(f"/v1{page}"))["details"]["periods"]
         ending = f"/endings/{period['ending_id']}"
         assert ending in await first.html(page)
         assert "Put a wrong ending right" in await first.text(ending)
         await first.api.post(f"/v1{ending}/reversal", {"evidence": "另一单位的来函"})
         assert "Let the ending stand" in await second.text(ending)
-        await second.done(ending, f"DELETE {ending[1:]}/reversal")
+        await second.submit_and_get_message(ending, f"DELETE {ending[1:]}/reversal")
         assert ending not in await second.html("/")
         await second.api.post(f"/v1{ending}/confirmation", expect=409)
-        await second.api.ask("DELETE", f"/v1{ending}/reversal", expect=409)
-        text = await first.done(
+        await second.api.request("DELETE", f"/v1{ending}/reversal", expect=409)
+        text = await first.submit_and_get_message(
             ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
         )
         assert "Next: Confirm" in text
@@ -101,9 +103,9 @@ async def test_later_reversal_requires_two_registrars_without_conflict(suite: Su
             await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
         assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
         assert ending in await second.html("/")
-        await second.done(ending, f"POST {ending[1:]}/confirmation")
+        await second.submit_and_get_message(ending, f"POST {ending[1:]}/confirmation")
         assert "never left" in (await wait_for_notice(scenario, "ending_notified"))["body"]["en"]
-        (erratum, *_) = await scenario.public().pages("/v1/bulletins")
+        (erratum, *_) = await scenario.public().list_all("/v1/bulletins")
         wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
         assert erratum["members_count"] == wrong["members_count"] + 1
         assert "has been a member all along" in await PortalClient(suite).text(

@@ -23,22 +23,22 @@ async def sheets(
     reader: PortalClient, address: str = f"/en/report.xlsx?{EVER}"
 ) -> dict[str, list[Any]]:
     """Download the report and return the rows of each sheet, including the header."""
-    book = load_workbook(io.BytesIO(await reader.file(address)))
+    book = load_workbook(io.BytesIO(await reader.download(address)))
     return {sheet.title: list(sheet.values) for sheet in book}
 
 
 async def rename(registrar: PortalClient, unit: str, name: str, day: object) -> None:
     path = f"/v1/members/{unit}"
-    etag = (await registrar.api.ask("GET", path)).headers["etag"]
+    etag = (await registrar.api.request("GET", path)).headers["etag"]
     body = {"legal_name_zh": name, "valid_from": str(day)}
-    await registrar.api.ask("PATCH", path, body, headers={"If-Match": etag}, expect=200)
+    await registrar.api.request("PATCH", path, body, headers={"If-Match": etag}, expect=200)
 
 
 async def test_report_lists_former_members_but_only_registrars_see_reasons(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         for place, unit in enumerate(scenario.units):
             await scenario.unit(place).post(f"/v1/members/{unit}/withdrawal", {})
-        await scenario.unit(1).ask(
+        await scenario.unit(1).request(
             "DELETE", f"/v1/members/{scenario.units[1]}/withdrawal", expect=200
         )
         gone = await scenario.public().get(f"/v1/members/{scenario.units[0]}")

@@ -39,21 +39,21 @@ async def wait_for_notices(scenario: Scenario, kind: str) -> list[dict[str, Any]
 
 async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        secretary, unit = scenario.holder(Role.SECRETARY), scenario.unit(0)
+        secretary, unit = scenario.with_role(Role.SECRETARY), scenario.unit(0)
         draft, key = a_circular(body={"zh": SECRET}), {"Idempotency-Key": "draft"}
         draft["acknowledgement_required"] = True
         wrong = await secretary.post("/v1/circulars", draft, 201, headers=key)
         await secretary.act(wrong, "issue")
         copy = await secretary.act(wrong, "correction", expect=201)
         (notice,) = await wait_for_notices(scenario, "notifications.circular.issued")
-        original = await unit.ask("GET", f"{path_of(notice)}/original", expect=200)
-        seen = await unit.ask("GET", path_of(notice))
+        original = await unit.request("GET", f"{path_of(notice)}/original", expect=200)
+        seen = await unit.request("GET", path_of(notice))
         assert (await unit.get("/v1/notifications-agenda"))["items"]
 
         pending = await secretary.act(wrong, "blocking", WHY, 202)
-        await secretary.agree(pending, 403)
+        await secretary.approve(pending, 403)
         assert SECRET in (await unit.get(path_of(wrong)))["body"]["zh"], "one officer is not enough"
-        await scenario.holder(Role.REGISTRAR).agree(pending)
+        await scenario.with_role(Role.REGISTRAR).approve(pending)
 
         (block,) = (await unit.get(path_of(wrong)))["blocked"]
         assert block["sha256"] == hashlib.sha256(original.content).hexdigest()
@@ -61,13 +61,13 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
         assert (refused["code"], refused["sha256"]) == ("content_blocked", block["sha256"])
         known, csv = {"If-None-Match": seen.headers["etag"]}, {"Accept": "text/csv"}
         answers = [
-            await unit.ask("GET", path_of(notice), headers=known, expect=200),
-            await unit.ask("GET", "/v1/circulars", headers=csv, expect=200),
-            await unit.ask("GET", "/v1/events", expect=200),
-            await secretary.ask("GET", "/v1/circulars", expect=200),
-            await secretary.ask("GET", f"{path_of(copy)}/preview", expect=200),
-            await secretary.ask("GET", path_of(pending), expect=200),
-            await secretary.ask("POST", "/v1/circulars", draft, headers=key, expect=201),
+            await unit.request("GET", path_of(notice), headers=known, expect=200),
+            await unit.request("GET", "/v1/circulars", headers=csv, expect=200),
+            await unit.request("GET", "/v1/events", expect=200),
+            await secretary.request("GET", "/v1/circulars", expect=200),
+            await secretary.request("GET", f"{path_of(copy)}/preview", expect=200),
+            await secretary.request("GET", path_of(pending), expect=200),
+            await secretary.request("POST", "/v1/circulars", draft, headers=key, expect=201),
         ]
         assert [str(answer.url) for answer in answers if SECRET in answer.text] == []
         assert answers[-1].json()["id"] == wrong["id"], "a repeated request makes no second draft"
@@ -99,7 +99,7 @@ async def test_blocking_a_file_also_covers_the_correction_and_notifies_once(
         await first.act(wrong, "issue")
         right = await first.act(wrong, "correction", {"mistake": "The day was wrong."}, 201)
         await first.act(right, "issue")
-        await second.agree(await first.post(f"{files}/{file['id']}/blocking", WHY, 202))
+        await second.approve(await first.post(f"{files}/{file['id']}/blocking", WHY, 202))
 
         for circular in (wrong, right):
             left = (await unit.get(f"{path_of(circular)}/documents"))["items"]
@@ -114,7 +114,7 @@ async def test_blocking_a_file_also_covers_the_correction_and_notifies_once(
         assert page_of(right) in await PortalClient.of_unit(suite, scenario.units[0]).html(
             page_of(old)
         )
-        await unit.ask("GET", f"{path_of(old)}/original", expect=200)
+        await unit.request("GET", f"{path_of(old)}/original", expect=200)
 
 
 async def test_correcting_an_answer_needs_approval_and_retains_the_original(suite: Suite) -> None:
@@ -126,8 +126,8 @@ async def test_correcting_an_answer_needs_approval_and_retains_the_original(suit
         await first.act(petition, "correction", {"text": "五月。"}, 422)
         pending = await first.act(petition, "correction", {"text": "六月。"}, 202)
         assert len((await unit.get(path_of(petition)))["steps"]) == 1
-        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).agree(pending, 403)
-        await second.agree(pending)
+        await scenario.as_(f"dev:{scenario.units[0]}", Role.SECRETARY).approve(pending, 403)
+        await second.approve(pending)
         steps = (await unit.get(path_of(petition)))["steps"]
         assert [(s["text"], s["is_replaced"]) for s in steps] == [
             ("五月。", True),
@@ -147,11 +147,11 @@ async def test_two_registrars_correct_a_refusal_and_reopen_the_application(suite
         await first.act(made, "refusal", REFUSAL)
         await first.act(made, "correction", REFUSAL | {"ground": "too_small"}, 422)
         pending = await first.act(made, "correction", REFUSAL | {"reasons": "No licence."}, 202)
-        await scenario.as_("applicant", Role.REGISTRAR).agree(pending, 403)
-        await second.agree(pending)
+        await scenario.as_("applicant", Role.REGISTRAR).approve(pending, 403)
+        await second.approve(pending)
         assert (await applicant.api.get(path_of(made)))["reasons"] == "No licence."
 
-        await first.agree(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
+        await first.approve(await second.act(made, "reopening", {"reasons": "Wrong file."}, 202))
         again = await applicant.api.get(path_of(made))
         assert (again["status"], again["reasons"]) == ("submitted", None)
         text = await applicant.text(page_of(made))

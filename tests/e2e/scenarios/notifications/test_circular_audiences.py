@@ -44,7 +44,7 @@ async def units(suite: Suite) -> Units:
         return bool((await registrar.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
     await eventually(is_done)
-    found = {unit["identifier"]: unit for unit in await registrar.pages("/v1/members")}
+    found = {unit["identifier"]: unit for unit in await registrar.list_all("/v1/members")}
     return [found[row[2]] for row in rows]
 
 
@@ -54,7 +54,7 @@ def secretary(suite: Suite) -> PortalClient:
 
 
 async def submit_draft(secretary: PortalClient, kind: str, **fields: Any) -> httpx.Response:
-    return await secretary.send(*WRITE, **TEXT, **{"audience.kind": kind}, **fields)
+    return await secretary.submit_form(*WRITE, **TEXT, **{"audience.kind": kind}, **fields)
 
 
 async def draft_of(secretary: PortalClient, sent: httpx.Response) -> Any:
@@ -127,7 +127,7 @@ async def test_long_recipient_list_is_edited_as_a_list_of_names(
         "audience.kind": "members",
         "audience.members": f"{names_in(form)}\n{units[2]['legal_name_en']}",
     }
-    sent = await secretary.send(page, f"PUT circulars/{draft['id']}/draft", **TEXT, **typed)
+    sent = await secretary.submit_form(page, f"PUT circulars/{draft['id']}/draft", **TEXT, **typed)
     assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(
         [*council, units[2]]
     )
@@ -175,9 +175,9 @@ async def test_only_officers_can_filter_members_by_function(
     page = await secretary.html("/members?function=常务理事", "zh")
     assert [unit for unit in units if unit["legal_name_zh"] in page] == [units[2]]
     (address,) = re.findall(r'href="([^"]+members\.csv[^"]+)"', page)
-    assert len((await secretary.file(unescape(address))).splitlines()) == 2
+    assert len((await secretary.download(unescape(address))).splitlines()) == 2
     for other in (PortalClient(suite), PortalClient.of_unit(suite, units[0]["id"])):
-        await other.api.ask("GET", "/v1/members?function=理事", expect=403)
+        await other.api.request("GET", "/v1/members?function=理事", expect=403)
         assert 'name="function"' not in await other.html("/members")
 
 

@@ -47,14 +47,14 @@ async def suite(postgres: TestPostgres, mails: Mailbox) -> AsyncIterator[Suite]:
 
 
 async def address_of(scenario: Scenario, place: int) -> str:
-    unit = await scenario.holder(Role.REGISTRAR).get(f"/v1/members/{scenario.units[place]}")
+    unit = await scenario.with_role(Role.REGISTRAR).get(f"/v1/members/{scenario.units[place]}")
     return str(unit["contact"]["contact_email"])
 
 
 async def wait_until_former_member(scenario: Scenario, place: int) -> None:
     async def is_known() -> bool:
         paths = "/v1/webhook-endpoints", "/v1/case-results/statistics"
-        return {(await scenario.unit(place).ask("GET", p)).status_code for p in paths} == {404}
+        return {(await scenario.unit(place).request("GET", p)).status_code for p in paths} == {404}
 
     await eventually(is_known)
 
@@ -70,7 +70,7 @@ async def wait_for_email(scenario: Scenario, mails: Mailbox, address: str, words
         return [text for text in texts if words in text]
 
     async def has_arrived() -> bool:
-        await scenario.days(1)
+        await scenario.advance_days(1)
         return bool(await found())
 
     await eventually(has_arrived)
@@ -80,11 +80,11 @@ async def wait_for_email(scenario: Scenario, mails: Mailbox, address: str, words
 
 async def answer_petition(scenario: Scenario, petition: dict[str, Any], text: str) -> None:
     body = {"petitions": [petition["id"]], "text": text}
-    await scenario.holder(Role.SECRETARY).post("/v1/petitions/answer", body)
+    await scenario.with_role(Role.SECRETARY).post("/v1/petitions/answer", body)
 
 
 async def issue_circular(scenario: Scenario, title: str) -> dict[str, Any]:
-    secretary = scenario.holder(Role.SECRETARY)
+    secretary = scenario.with_role(Role.SECRETARY)
     draft = a_circular(title={"zh": title})
     issued: dict[str, Any] = await secretary.act(
         await secretary.post("/v1/circulars", draft, expect=201), "issue"
@@ -110,13 +110,13 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
         assert page_of(petition) in answered
         assert "If it does not open, ask office@association.example" in answered
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
-            await scenario.decided(case, "circular")
+            await scenario.decide(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
         decided = await wait_for_email(
             scenario, mails, address, "A case about your unit was decided"
         )
         assert "internal circular" not in decided, "e-mail has only the title"
-        (result,) = await unit.pages("/v1/case-results")
+        (result,) = await unit.list_all("/v1/case-results")
         assert page_of(result) in await wait_for_email(
             scenario, mails, address, "Internal circular"
         )
@@ -138,16 +138,16 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
     suite: Suite, mails: Mailbox
 ) -> None:
     async with association(suite, 3) as scenario:
-        registrar, address = scenario.holder(Role.REGISTRAR), await address_of(scenario, A)
+        registrar, address = scenario.with_role(Role.REGISTRAR), await address_of(scenario, A)
         petition = await scenario.unit(A).post("/v1/petitions", PETITION, expect=201)
         report = await scenario.report(A, B)
         merger = {"successor_member_id": scenario.units[B], "evidence": "市场监管局第7号"}
         await registrar.act(
             await registrar.get(f"/v1/members/{scenario.units[A]}"), "merger", merger
         )
-        ending = (await registrar.pages("/v1/endings"))[0]
+        ending = (await registrar.list_all("/v1/endings"))[0]
         await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
-        await scenario.days(12)
+        await scenario.advance_days(12)
         await wait_until_former_member(scenario, A)
 
         await answer_petition(scenario, petition, "已转请研究。")
@@ -159,20 +159,20 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
             page_of(petition)
         )
         correction = f"{path_of(petition)}/correction"
-        pending = await scenario.holder(Role.SECRETARY).post(
+        pending = await scenario.with_role(Role.SECRETARY).post(
             correction, {"text": "不予采纳。"}, expect=202
         )
-        await scenario.as_("second secretary", Role.SECRETARY).agree(pending)
+        await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
         await wait_for_email(scenario, mails, address, "不予采纳。")
         mails.refusals[address] = "550 5.1.1 Unknown"
-        pending = await scenario.holder(Role.SECRETARY).post(
+        pending = await scenario.with_role(Role.SECRETARY).post(
             correction, {"text": "采纳。"}, expect=202
         )
-        await scenario.as_("second secretary", Role.SECRETARY).agree(pending)
+        await scenario.as_("second secretary", Role.SECRETARY).approve(pending)
 
         async def registrars_know() -> bool:
-            await scenario.days(1)
-            return "An answer does not reach" in str(await registrar.pages("/v1/inbox"))
+            await scenario.advance_days(1)
+            return "An answer does not reach" in str(await registrar.list_all("/v1/inbox"))
 
         await eventually(registrars_know)
         await scenario.unit(C).get(path_of(petition), expect=404)

@@ -45,7 +45,7 @@ class Secretary(PortalClient):
             await self._http.get(sent.headers["location"], **options) if sent.is_redirect else sent
         )
 
-    async def names(self, zh: str, en: str, shade: int) -> None:
+    async def set_name_and_seal(self, zh: str, en: str, shade: int) -> None:
         await self.submit("PUT association", name_zh=zh, name_en=en)
         await self.submit("PUT association/seal", png_image(shade))
 
@@ -116,7 +116,7 @@ async def test_a_seal_can_be_cached_and_removed(suite: Suite) -> None:
 
 async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) -> None:
     secretary = Secretary(suite)
-    await secretary.names("云川协会", "Yunchuan", 2)
+    await secretary.set_name_and_seal("云川协会", "Yunchuan", 2)
     before = await secretary.api.get("/v1/association")
     for file, text in (
         (b"<svg/>", "no complete PNG"),
@@ -134,7 +134,7 @@ async def test_concurrent_name_and_seal_updates_are_both_saved(suite: Suite) -> 
     for number in range(5):
         named, sealed = await asyncio.gather(
             api.put("/v1/association", {"name_zh": f"第{number}协会"}),
-            api.ask("PUT", "/v1/association/seal", content=png_image(10 + number), expect=200),
+            api.request("PUT", "/v1/association/seal", content=png_image(10 + number), expect=200),
         )
         expected = {**named, "seal_url": sealed.json()["seal_url"]}
         assert await api.get("/v1/association") == expected
@@ -145,23 +145,23 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
     async with association(suite, 1) as scenario:
         (unit,) = scenario.units
         member = PortalClient.of_unit(suite, unit)
-        await secretary.names("旧协会", "Former Association", 3)
+        await secretary.set_name_and_seal("旧协会", "Former Association", 3)
         drafts = [await secretary.api.post("/v1/circulars", a_circular(), 201) for _ in range(2)]
         await secretary.api.act(drafts[0], "issue")
         (notice,) = await scenario.inbox(0, "notifications.circular")
         certificate = await member.api.post(f"/v1/members/{unit}/certificates", expect=201)
-        await secretary.names("新协会", "Present Association", 4)
+        await secretary.set_name_and_seal("新协会", "Present Association", 4)
         for path in (f"/inbox/{notice['id']}", page_of(certificate)):
             issued = await member.html(path)
             assert ("Former Association" in issued, "Present" in issued) == (True, False)
-            assert await member.file(*SEAL.findall(issued)) == png_image(3)
+            assert await member.download(*SEAL.findall(issued)) == png_image(3)
         assert "Present Association" in await secretary.html(page_of(drafts[1]))
 
 
 async def test_association_is_fetched_once_and_never_for_the_oversight_page(
     suite: Suite, network: RecordingTransport
 ) -> None:
-    await Secretary(suite).names("云川协会", "Yunchuan", 5)
+    await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 5)
     assert SEAL.search((await suite.http.get("/en/members")).text)
     complaints = (await suite.http.get("/en/oversight")).text
     assert ("Yunchuan" in complaints, "/v1/association" in complaints) == (True, False)
@@ -176,7 +176,7 @@ async def test_association_is_fetched_once_and_never_for_the_oversight_page(
 async def test_pages_use_the_cached_name_while_notifications_hangs(
     suite: Suite, network: RecordingTransport, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    await Secretary(suite).names("云川协会", "Yunchuan", 6)
+    await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 6)
     async with new_portal_client(network) as visitor:
         monkeypatch.setattr(kept, "CACHE_SECONDS", 0)
         await visitor.get("/en/members")
@@ -190,7 +190,7 @@ async def test_pages_use_the_cached_name_while_notifications_hangs(
 async def test_sign_in_page_and_email_show_the_associations_name(
     suite: Suite, network: RecordingTransport, tmp_path: Path
 ) -> None:
-    await Secretary(suite).names("云川协会", "Yunchuan", 7)
+    await Secretary(suite).set_name_and_seal("云川协会", "Yunchuan", 7)
     form = f"/issuer/authorize?redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with mailbox() as mails:
         provider = create_provider(tmp_path / "key.json", SUITE, mail(mails.url), network)

@@ -33,7 +33,7 @@ class Slip:
 
     @classmethod
     async def issued(cls, scenario: Scenario, draft: dict[str, Any] | None = None) -> "Slip":
-        secretary = scenario.holder(Role.SECRETARY)
+        secretary = scenario.with_role(Role.SECRETARY)
         named = a_circular(reply_slip=SLIP, audience={"kind": "members", "members": scenario.units})
         draft = draft or await secretary.post("/v1/circulars", named, 201)
         circular = await secretary.act(draft, "issue")
@@ -42,9 +42,9 @@ class Slip:
 
     async def reply(self, place: int, answers: Any, expect: int = 200) -> Any:
         path, unit = f"/v1/inbox/{self.id}/reply", self.scenario.unit(place)
-        return (await unit.ask("PUT", path, {"answers": answers}, expect=expect)).json()
+        return (await unit.request("PUT", path, {"answers": answers}, expect=expect)).json()
 
-    async def stamped(self, place: int) -> str:
+    async def reply_with_file(self, place: int) -> str:
         """Submit a reply with an attached file and return the file's path."""
         path = f"/v1/inbox/{self.id}/reply/files?title=a.pdf"
         file = await self.scenario.unit(place).post(path, content=PDF, expect=201)
@@ -53,7 +53,7 @@ class Slip:
 
     async def table(self) -> list[dict[str, Any]]:
         path = f"/v1/notices/{self.id}/replies"
-        found = await self.scenario.holder(Role.SECRETARY).pages(path)
+        found = await self.scenario.with_role(Role.SECRETARY).list_all(path)
         return sorted(found, key=lambda one: self.scenario.units.index(one["member_id"]))
 
 
@@ -61,7 +61,7 @@ async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(su
     async with association(suite, 2) as scenario:
         slip, system = await Slip.issued(scenario), scenario.unit(0)
         await slip.reply(1, NOT_ATTENDING)
-        assert slip.id in (await system.ask("GET", "/v1/events", expect=200)).text
+        assert slip.id in (await system.request("GET", "/v1/events", expect=200)).text
         notice = await system.post(f"/v1/inbox/{slip.id}/acknowledgement")
         assert [q["kind"] for q in notice["questions"]][:4] == ["choice", "number", "file", "text"]
         assert (notice["allowed_actions"], notice["reply"]) == (["reply"], None)
@@ -70,7 +70,7 @@ async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(su
         member = PortalClient.of_unit(suite, scenario.units[0])
         assert "Fill in the reply slip" in await member.text("/")
         assert "reply by" in await member.text("/inbox")
-        await scenario.holder(Role.SECRETARY).act(slip.circular, "reminder")
+        await scenario.with_role(Role.SECRETARY).act(slip.circular, "reminder")
 
         async def is_reminded() -> bool:
             return bool(await scenario.inbox(0, "notifications.circular.acknowledgement_due"))
@@ -87,13 +87,13 @@ async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: S
         slip = await Slip.issued(scenario)
         await slip.reply(0, NOT_ATTENDING)
         assert (await slip.reply(0, ATTENDING))["status"] == "acknowledged"
-        await scenario.days(40)
+        await scenario.advance_days(40)
         assert (await slip.reply(0, NOT_ATTENDING, 409))["code"] == "reply_fixed"
         assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
         office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
         act = f"PUT {page[1:]}/{scenario.units[0]}"
         assert "=甲" in await office.html(f"{page}?do={act}")
-        await office.done(page, act, **{"answers.0.是否参加": "不参加"})
+        await office.submit_and_get_message(page, act, **{"answers.0.是否参加": "不参加"})
         assert [one["reply"]["answers"] for one in await slip.table()] == [
             NOT_ATTENDING,
             NOT_ATTENDING,
@@ -104,11 +104,11 @@ async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: S
 
 async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
-        slip, secretary = await Slip.issued(scenario), scenario.holder(Role.SECRETARY)
-        first, file = await slip.stamped(0), await slip.stamped(0)
+        slip, secretary = await Slip.issued(scenario), scenario.with_role(Role.SECRETARY)
+        first, file = await slip.reply_with_file(0), await slip.reply_with_file(0)
         await secretary.get(first, 404)
         for reader in (secretary, scenario.unit(0)):
-            assert (await reader.ask("GET", file, expect=200)).content == PDF
+            assert (await reader.request("GET", file, expect=200)).content == PDF
         await scenario.unit(1).get(file, 404)
         refused = await slip.reply(
             1, [{**NOT_ATTENDING[0], "盖章件": file.rpartition("/")[2]}], 422
@@ -120,7 +120,7 @@ async def test_reply_totals_and_workbook_include_former_members(suite: Suite) ->
     async with association(suite, 3) as scenario:
         slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
         await slip.reply(0, ATTENDING)
-        await slip.stamped(1)
+        await slip.reply_with_file(1)
         await scenario.unit(1).post(f"/v1/members/{scenario.units[1]}/withdrawal", {})
 
         async def has_left() -> bool:
@@ -134,7 +134,7 @@ async def test_reply_totals_and_workbook_include_former_members(suite: Suite) ->
         assert all(
             part in text for part in ("参加 2 · 不参加 0", "已不是成员", "尚缺哪些单位（1）")
         )
-        sheet = load_workbook(BytesIO(await office.file(f"/zh{page}.xlsx"))).worksheets[0]
+        sheet = load_workbook(BytesIO(await office.download(f"/zh{page}.xlsx"))).worksheets[0]
         assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
             ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
             ("参加", 2, None, "=甲", "0138", None),
@@ -175,7 +175,7 @@ async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> No
             "answers.0.盖章件": document_id,
             "file:answers.0.盖章件": "",
         }
-        await member.done(page, act, **typed)
+        await member.submit_and_get_message(page, act, **typed)
         (unit,) = await slip.table()
         assert [file["title"] for file in unit["reply"]["files"]] == ["answers.0.盖章件"]
         assert 'value="0"' in await member.html(page)
@@ -185,17 +185,19 @@ async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite
     office = PortalClient(suite, "li", Role.SECRETARY)
     draft = await office.api.post("/v1/circulars", a_circular(reply_slip=SLIP), 201)
     path, star = f"{path_of(draft)}/draft", {"If-Match": "*"}
-    await office.api.ask("PUT", path, a_circular(), headers=star, expect=200)
+    await office.api.request("PUT", path, a_circular(), headers=star, expect=200)
     assert 'name="answers.0.盖章件"' in await office.html(page_of(draft))
     form = {"category": "policy", "title.zh": "题", "body.zh": "文", "audience.kind": "all"}
-    await office.done(page_of(draft), f"PUT {path[4:]}", etag="*", reply_slip="", **form)
+    await office.submit_and_get_message(
+        page_of(draft), f"PUT {path[4:]}", etag="*", reply_slip="", **form
+    )
     assert (await office.api.get(path_of(draft)))["reply_slip"] is None
 
 
 async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        old, secretary = await Slip.issued(scenario), scenario.holder(Role.SECRETARY)
-        file = await old.stamped(0)
+        old, secretary = await Slip.issued(scenario), scenario.with_role(Role.SECRETARY)
+        file = await old.reply_with_file(0)
         new = await Slip.issued(
             scenario, await secretary.act(old.circular, "correction", expect=201)
         )
@@ -207,14 +209,14 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         assert not (await new.table())[0]["is_outstanding"]
 
         pending = await secretary.act(new.circular, "blocking", {"reasons": "误发。"}, 202)
-        await scenario.holder(Role.REGISTRAR).agree(pending)
+        await scenario.with_role(Role.REGISTRAR).approve(pending)
         for slip in (old, new):
             for reader, path in (
                 (scenario.unit(0), f"/v1/inbox/{slip.id}"),
                 (secretary, path_of(slip.circular)),
                 (secretary, f"/v1/notices/{slip.id}/replies"),
             ):
-                assert "是否参加" not in (await reader.ask("GET", path, expect=200)).text
+                assert "是否参加" not in (await reader.request("GET", path, expect=200)).text
         await secretary.get(file, 404)
         assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
 
@@ -222,7 +224,7 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
 async def test_pasted_text_is_sanitized_and_every_answer_is_exported(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         secretary, audience = (
-            scenario.holder(Role.SECRETARY),
+            scenario.with_role(Role.SECRETARY),
             {"kind": "members", "members": scenario.units},
         )
         body = a_circular(reply_slip="手机\ncontact\nversion：数字", audience=audience)
@@ -232,7 +234,7 @@ async def test_pasted_text_is_sanitized_and_every_answer_is_exported(suite: Suit
         await slip.reply(
             0, [{"手机": "\u202a13800000001\u202c", "contact": "王\uffff敏", "version": 2}]
         )
-        table = await secretary.ask(
+        table = await secretary.request(
             "GET", f"/v1/notices/{slip.id}/replies", headers={"Accept": "text/csv"}
         )
         assert ",13800000001 王敏 2," in table.text

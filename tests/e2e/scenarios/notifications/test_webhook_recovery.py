@@ -36,7 +36,7 @@ PROPOSAL = {
 
 async def issue_circulars(scenario: Scenario, count: int) -> None:
     """Issue circulars to the first unit."""
-    secretary = scenario.holder(Role.SECRETARY)
+    secretary = scenario.with_role(Role.SECRETARY)
     for number in range(count):
         circular = {
             "category": "policy",
@@ -111,7 +111,7 @@ async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Pat
         ):
             await until_printed(printed, friday[-1]["id"])
         await issue_circulars(scenario, 3)
-        await scenario.days(3)
+        await scenario.advance_days(3)
         await issue_circulars(scenario, 1)
         monday = await events_of(unit, "circular.issued", 5)
         async with forwarding(command, tmp_path, WEBHOOK_SECRET=SECRET, **shell) as printed:
@@ -139,7 +139,7 @@ async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(su
             await eventually(is_so)
 
         async def is_failing() -> bool:
-            seen = await scenario.holder(Role.OPERATOR).get(
+            seen = await scenario.with_role(Role.OPERATOR).get(
                 endpoint.replace("webhook-endpoints", "receivers")
             )
             return bool(seen["failing_since"])
@@ -151,11 +151,11 @@ async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(su
         await eventually(is_failing)
         (first,) = (await unit.get(f"{endpoint}/deliveries?status=pending"))["items"]
         await until(path_of(first), tried=2)
-        await scenario.days(3)
+        await scenario.advance_days(3)
         await until(path_of(first), tried=3)
         await issue_circulars(scenario, 22)
         assert (await unit.get(endpoint))["status"] == "active"
-        await scenario.days(3)
+        await scenario.advance_days(3)
         await until(endpoint, status="disabled", disabled_reason="failing")
         await issue_circulars(scenario, 1)
         events = await events_of(unit, "circular.issued", 24)
@@ -186,8 +186,10 @@ async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(su
 async def test_ballot_opened_event_has_the_same_deadline_as_the_agenda(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         unit = scenario.unit(0)
-        proposal = await scenario.holder(Role.SECRETARY).post("/v1/proposals", PROPOSAL, expect=201)
-        await scenario.days(20)
+        proposal = await scenario.with_role(Role.SECRETARY).post(
+            "/v1/proposals", PROPOSAL, expect=201
+        )
+        await scenario.advance_days(20)
         events = await events_of(unit, "proposal.opened", 1)
         (opened,) = (e["body"] for e in events if "proposal.opened" in e["body"]["type"])
         agenda = (await unit.get("/v1/amendments-agenda"))["items"]

@@ -89,7 +89,7 @@ async def test_an_application_is_not_filed_with_an_open_question(
     suite: Suite, wrong: dict[str, str], text: str
 ) -> None:
     lawyer = PortalClient(suite, "hasty")
-    page = await lawyer.send(*APPLY, **application(1, **wrong))
+    page = await lawyer.submit_form(*APPLY, **application(1, **wrong))
     assert page.status_code == 422
     assert page.text.count(text) == 2, "above the form, and at its field"
     assert 'value="北京第1新成员有限公司"' in page.text
@@ -102,7 +102,7 @@ async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suit
         PortalClient(suite, "registrar", Role.REGISTRAR),
     )
     boss = {"is_legal_representative": "false", "legal_representative_subject.sub": "boss"}
-    page = made_by(await lawyer.send(*APPLY, **application(2, **boss)))
+    page = made_by(await lawyer.submit_form(*APPLY, **application(2, **boss)))
     filed = await lawyer.api.get(f"/v1{page}")
     assert filed["legal_representative_subject"]["sub"] == "boss"
     assert filed["particulars"]["legal_name_en"] == "北京第2新成员有限公司"
@@ -119,7 +119,7 @@ async def test_a_lawyer_applies_twice_for_a_company_without_an_english_name(suit
 
 async def test_a_wrong_chinese_name_is_no_mistake_in_the_empty_english_one(suite: Suite) -> None:
     named = application(3, **{"particulars.legal_name_zh": "=公司"})
-    page = await PortalClient(suite, "typist").send(*APPLY, **named)
+    page = await PortalClient(suite, "typist").submit_form(*APPLY, **named)
     assert re.findall(r'<a href="#(particulars[^"]*)"', page.text) == ["particulars.legal_name_zh"]
 
 
@@ -138,8 +138,10 @@ async def test_a_customer_complains_from_the_page_of_a_member(
     assert f'type="hidden" name="respondent" value="{unit}"' in await she.html(form)
     incident = {"allegations.0.facts": "多扣了费。", "allegations.0.from_on": "2026-01-05"}
     empty = {"allegations.1.facts": "", "allegations.1.provision": ""}
-    sent = await she.send(form, "POST reports", respondent=unit, text="请查。", **incident, **empty)
-    docket = await scenario.holder(Role.CASE_OFFICER).get(f"/v1{made_by(sent)}/docket")
+    sent = await she.submit_form(
+        form, "POST reports", respondent=unit, text="请查。", **incident, **empty
+    )
+    docket = await scenario.with_role(Role.CASE_OFFICER).get(f"/v1{made_by(sent)}/docket")
     (alleged,) = docket["items"][0]["details"]["allegations"]
     assert (alleged["facts"], alleged["to_on"]) == ("多扣了费。", "2026-01-05")
     assert "decides within 15 days" in await she.text(made_by(sent))
@@ -179,7 +181,9 @@ async def test_a_first_dispute_has_three_questions_that_lead_to_each_other(
     she = PortalClient.of_unit(suite, scenario.units[1])
     own = await scenario.public().get(f"/v1/members/{scenario.units[1]}")
     (mark,) = re.findall(r"S\d+", own["legal_name_zh"])  # the only part that all three names have
-    asked = main_of(await she.send("/disputes?do=new", "POST disputes", parties=mark, text="欠款"))
+    asked = main_of(
+        await she.submit_form("/disputes?do=new", "POST disputes", parties=mark, text="欠款")
+    )
     assert [f'name="unit:{mark}" value="{unit}"' in asked for unit in scenario.units] == [
         True,
         False,
@@ -193,21 +197,23 @@ async def test_a_circular_leaves_out_what_belongs_to_an_answer_that_was_changed(
     """Such fields are hidden, but the browser still sends them."""
     she = PortalClient(suite, "writer", Role.SECRETARY)
     hidden = {"audience.members": "没有", "audience.sector": "x", "acknowledge_by": "2199-01-01"}
-    draft = await she.api.get(f"/v1{made_by(await she.send(*WRITE, **A_CIRCULAR, **hidden))}")
+    draft = await she.api.get(
+        f"/v1{made_by(await she.submit_form(*WRITE, **A_CIRCULAR, **hidden))}"
+    )
     assert (draft["audience"]["kind"], draft["acknowledgement_required"]) == ("all", False)
 
 
 async def test_a_draft_that_somebody_else_has_changed_keeps_the_typed_text(suite: Suite) -> None:
     she = PortalClient(suite, "writer", Role.SECRETARY)
-    page = made_by(await she.send(*WRITE, **A_CIRCULAR))
+    page = made_by(await she.submit_form(*WRITE, **A_CIRCULAR))
     edit = (f"{page}?do=draft", f"PUT {page[1:]}/draft")
     form = await she.html(edit[0])
     assert ">请自查。</textarea>" in form
     assert re.search(r"If you leave it empty: \d+ days", form)
     assert 'name="audience.kind" value="all" required checked' in form
     etag = unescape(re.findall(r'name="etag" value="([^"]+)"', form)[0])
-    made_by(await she.send(*edit, etag=etag, **A_CIRCULAR | {"body.zh": "别人的。"}))
-    late = main_of(await she.send(*edit, etag=etag, **A_CIRCULAR | {"body.zh": "我的。"}))
+    made_by(await she.submit_form(*edit, etag=etag, **A_CIRCULAR | {"body.zh": "别人的。"}))
+    late = main_of(await she.submit_form(*edit, etag=etag, **A_CIRCULAR | {"body.zh": "我的。"}))
     assert "Somebody else changed this while you had it open" in late
     assert ">我的。</textarea>" in late
 
@@ -217,7 +223,7 @@ async def test_one_missing_field_unfolds_only_what_was_filled_in(suite: Suite) -
     form = await she.html("/founding?do=new&each=1")
     empty = dict.fromkeys(re.findall(r'name="(units\.[^"]+)" type="text"', form), "")
     assert "units.0.entrusted_subject.sub" in empty
-    page = await she.send("/founding?do=new", act, **empty | {"units.0.legal_name_zh": "甲"})
+    page = await she.submit_form("/founding?do=new", act, **empty | {"units.0.legal_name_zh": "甲"})
     assert page.status_code == 422
     assert '<details id="units.0.entrusted_subject">' in page.text
 
@@ -279,7 +285,7 @@ async def test_a_form_that_is_sent_after_a_break_is_kept(
 
 async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) -> None:
     wrong = {"identifier": "123", "particulars.sectors": "bakery", "particulars.contact_email": "x"}
-    sent = await PortalClient(suite, "hasty").send(*APPLY, **application(1, **wrong))
+    sent = await PortalClient(suite, "hasty").submit_form(*APPLY, **application(1, **wrong))
     assert sent.status_code == 422
     at_fields = " ".join(re.findall('class="mistake">([^<]+)', main_of(sent)))
     for text in ("must have 18 characters", "no such sector", "one whole e-mail address"):
@@ -289,7 +295,7 @@ async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) 
 @pytest.mark.usefixtures("scenario")
 async def test_a_day_that_a_rule_refuses_is_marked_at_its_field(suite: Suite) -> None:
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
-    draft = made_by(await secretary.send(*WRITE, **A_CIRCULAR))
+    draft = made_by(await secretary.submit_form(*WRITE, **A_CIRCULAR))
     page, act = f"{draft}?do=scheduling", f"POST {draft[1:]}/scheduling"
-    sent = await secretary.send(page, act, issue_at="2001-01-01T08:00", etag="*")
+    sent = await secretary.submit_form(page, act, issue_at="2001-01-01T08:00", etag="*")
     assert 'class="mistake">A circular can only be scheduled' in main_of(sent)

@@ -41,7 +41,7 @@ async def sheet_on(reader: PortalClient, page: str, language: str, ending: str =
     """The spreadsheet to which a page links."""
     html = await reader.html(page, language)
     (address,) = re.findall(rf'href="([^"]*/sheets/[^"]*\.{ending}[^"]*)"', html)
-    return await reader.file(unescape(address))
+    return await reader.download(unescape(address))
 
 
 async def checked(registrar: PortalClient, file: bytes, query: str = "") -> list[dict[str, Any]]:
@@ -54,7 +54,7 @@ async def checked(registrar: PortalClient, file: bytes, query: str = "") -> list
         return bool((await registrar.api.get(path_of(job)))["finished_at"])
 
     await eventually(is_over)
-    return await registrar.api.pages(f"{path_of(job)}/rows")
+    return await registrar.api.list_all(f"{path_of(job)}/rows")
 
 
 @pytest.mark.usefixtures("scenario")
@@ -103,7 +103,7 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
         "状态": "已提交",
         "提交时间": f"{datetime.fromisoformat(made['created_at']).astimezone(ZONE):%Y-%m-%d %H:%M}",
     }
-    empty = await secretary.file("/en/sheets/petitions.csv?status=answered")
+    empty = await secretary.download("/en/sheets/petitions.csv?status=answered")
     assert empty.decode() == "\ufeffUnit,Title,Text,Status,Created\r\n"
     assert (await suite.http.get("/en/sheets/petitions.csv")).status_code == 401
 
@@ -131,22 +131,24 @@ async def test_codes_are_shown_in_fours_and_typed_in_any_way(
     suite: Suite, scenario: Scenario
 ) -> None:
     anybody, unit = PortalClient(suite), scenario.units[B]
-    filed = await anybody.send("/oversight", "POST oversight-reports", text="未回避。")
+    filed = await anybody.submit_form("/oversight", "POST oversight-reports", text="未回避。")
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
     assert code.replace(" ", "") not in filed.text
     follow_up = "POST oversight-reports/follow-up"
     for typed in (code.lower().replace(" ", "-"), code.translate(FULL_WIDTH)):
-        assert "no answer yet" in (await anybody.send("/oversight", follow_up, code=typed)).text
-    assert (await anybody.send("/oversight", follow_up, code=code[:-1])).status_code == 422
+        assert (
+            "no answer yet" in (await anybody.submit_form("/oversight", follow_up, code=typed)).text
+        )
+    assert (await anybody.submit_form("/oversight", follow_up, code=code[:-1])).status_code == 422
 
     fields = {"name": "王芳", "kind": "entrusted", "scopes": "vote"}
-    invited = await PortalClient.of_unit(suite, unit).send(
+    invited = await PortalClient.of_unit(suite, unit).submit_form(
         f"/members/{unit}", f"POST members/{unit}/invitations", **fields
     )
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", main_of(invited))
     assert re.search(r"<code>http\S+/en/mandates</code>", invited.text)
     typed = code.lower().translate(FULL_WIDTH)
-    used = await PortalClient(suite, "wang").send(
+    used = await PortalClient(suite, "wang").submit_form(
         "/mandates", "POST claims", code=typed, name="王芳"
     )
     assert used.status_code == 303, main_of(used)
@@ -160,7 +162,7 @@ def circular(title: str) -> dict[str, Any]:
 async def test_a_circular_is_found_by_its_number_and_by_words_in_any_order(
     suite: Suite, scenario: Scenario
 ) -> None:
-    secretary, member = scenario.holder(Role.SECRETARY), scenario.unit(A)
+    secretary, member = scenario.with_role(Role.SECRETARY), scenario.unit(A)
     for title in ("关于年会的通知", "关于网络安全检查的通知"):
         draft = await secretary.post("/v1/circulars", circular(title), expect=201)
         number = (await secretary.act(draft, "issue"))["number"]

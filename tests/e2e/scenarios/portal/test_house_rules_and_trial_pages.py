@@ -28,7 +28,9 @@ async def change_rule(by: PortalClient, key: str, **value: Any) -> httpx.Respons
     page = f"/rulebook?rule={key}"
     held = dict(re.findall(r'name="([^"]+)"[^>]*?\svalue="([^"]*)"', await by.html(page)))
     typed = {f"{VALUE}{name}": one for name, one in value.items()}
-    return await by.send(page, held.pop("act"), **{**held, **typed, "reasons.zh": "工作需要。"})
+    return await by.submit_form(
+        page, held.pop("act"), **{**held, **typed, "reasons.zh": "工作需要。"}
+    )
 
 
 async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:
@@ -82,7 +84,7 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
         return "两人决定的事项 ·" in await second.text("/inbox", "zh")
 
     await eventually(is_told)
-    await author.done(act, f"POST {act[1:]}/retraction")
+    await author.submit_and_get_message(act, f"POST {act[1:]}/retraction")
 
 
 async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:
@@ -118,8 +120,8 @@ async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) 
         wrong = await secretary.api.post("/v1/circulars", draft, 201)
         await secretary.api.act(wrong, "issue")
         page = page_of(wrong)
-        etag = (await secretary.api.ask("GET", f"/v1{page}")).headers["etag"]
-        message = await secretary.done(
+        etag = (await secretary.api.request("GET", f"/v1{page}")).headers["etag"]
+        message = await secretary.submit_and_get_message(
             page, f"POST {page[1:]}/correction", etag=etag, mistake="日期。"
         )
         assert "You must still change and issue it" in message
@@ -136,6 +138,6 @@ async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) 
         asked = await secretary.html(page_of(waits))
         assert "erased for good" in asked
         assert f'href="/en{page}"' in asked
-        await PortalClient(suite, "r", Role.REGISTRAR).api.agree(waits)
+        await PortalClient(suite, "r", Role.REGISTRAR).api.approve(waits)
         listed = await secretary.text("/circulars")
         assert all(mark in listed for mark in ("blocked part", "was corrected", "is a correction"))

@@ -86,7 +86,7 @@ async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
         nobody = await public.text("/members?status=ceased")
         assert re.match("Former members .* Nobody has left", nobody)
         await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
-        await scenario.days(1)
+        await scenario.advance_days(1)
         page = await public.html(search)
         assert "No member matches, but a unit that has left does" in page
         assert path in page
@@ -95,7 +95,7 @@ async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
         former = await public.html("/members?status=ceased")
         assert path in former
         (sheet,) = re.findall(r'href="(\S+\.csv\S*)"', former)
-        assert unit["identifier"] in (await public.file(sheet)).decode()
+        assert unit["identifier"] in (await public.download(sheet)).decode()
         assert "former members were searched, too" in await public.text("/members?q=nobody")
 
 

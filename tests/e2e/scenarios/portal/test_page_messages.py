@@ -57,21 +57,21 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
             assert (who in await author.text(page_of(kept))) == (author is she)
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
-        await scenario.days(16)
+        await scenario.advance_days(16)
         assert "投票中" in await she.text(page, "zh")
-        for member in await she.api.pages("/v1/members"):
+        for member in await she.api.list_all("/v1/members"):
             await PortalClient.of_unit(suite, member["id"]).api.put(
                 f"{path}/vote", {"choice": "for"}
             )
         unit = PortalClient.of_unit(suite, scenario.units[A])
-        text = await unit.done(page, f"PUT {page[1:]}/vote", choice="for")
+        text = await unit.submit_and_get_message(page, f"PUT {page[1:]}/vote", choice="for")
         assert "Next: Close of the ballot" in text
         assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
         voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:
             assert withheld(await later.unit(A).get(path)) == {"vote": "not_on_the_roll"}
-        await scenario.days(31)
+        await scenario.advance_days(31)
 
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
         for place in ("/", page):
@@ -81,7 +81,7 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
         assert "then it is published by itself" in await other.text("/")
         (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
-        assert verify.run(await unit.file(f"{path}/record"), [await unit.file(link)])[0]
+        assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
         await other.api.post(f"{path}/promulgation", {})
         assert withheld(await she.api.get(path)) == {}
 
@@ -125,9 +125,9 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
             unit, "correction", {"identifier": invented_identifier(Random(2)), **evidence}
         )
         await she.api.act(unit, "dissolution", evidence)
-        (mandate,) = await she.api.pages(f"{path_of(unit)}/representatives")
+        (mandate,) = await she.api.list_all(f"{path_of(unit)}/representatives")
         await she.api.act(mandate, "revocation", evidence)
-        ending, *_ = await she.api.pages("/v1/endings")
+        ending, *_ = await she.api.list_all("/v1/endings")
         for place, acts in {
             "/": ("Release", "Confirm"),
             f"/claim-codes/{code['batch_id']}": ("Release",),
@@ -219,7 +219,7 @@ async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) 
         assert re.findall(r'value="(\d)" required( checked)?', await choices()) == [
             ("3", " checked")
         ]
-        done = await she.send(form, f"POST {page_of(dispute)[1:]}/acceptance", offer="3")
+        done = await she.submit_form(form, f"POST {page_of(dispute)[1:]}/acceptance", offer="3")
         assert done.status_code == 303
 
 
@@ -253,7 +253,7 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
         assert "另一" in await above_the_button(supporter, proposal, "support")
         unit = await registrar.api.get(f"/v1/members/{scenario.units[A]}")
         await registrar.api.act(unit, "dissolution", {"evidence": "登记机关公告"})
-        ending, *_ = await registrar.api.pages("/v1/endings")
+        ending, *_ = await registrar.api.list_all("/v1/endings")
         second = PortalClient(suite, "second", Role.REGISTRAR)
         assert "登记机关公告" in await above_the_button(second, ending, "confirmation")
 
@@ -266,7 +266,7 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     circular = await secretary.api.post("/v1/circulars", content, expect=201)
     assert "请于月底前自查。" in await above_the_button(secretary, circular, "issue")
     await secretary.api.act(circular, "issue")
-    made = await secretary.send(
+    made = await secretary.submit_form(
         page_of(circular), f"POST {page_of(circular)[1:]}/correction", etag="*"
     )
     correction = (await secretary.api.get(path_of(circular)))["correction_id"]
@@ -322,17 +322,17 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
         dispute = await scenario.dispute(A, B)
 
         async def is_known() -> bool:
-            answers = [await side.api.ask("GET", path_of(dispute)) for side in (for_a, for_b)]
+            answers = [await side.api.request("GET", path_of(dispute)) for side in (for_a, for_b)]
             return all(answer.is_success for answer in answers)
 
         await eventually(is_known)
         await scenario.do(for_a.api, dispute, "offer", text="赔偿一万元。")
         form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
-        asked = await for_b.send(form, act, offer="2")
+        asked = await for_b.submit_form(form, act, offer="2")
         assert asked.status_code == 422
         assert "You have also acted for another side" in asked.text
         assert len(await scenario.docket(scenario.unit(B), dispute)) == 2
-        await for_b.send(form, act, offer="2", text="王总已同意。")
+        await for_b.submit_form(form, act, offer="2", text="王总已同意。")
         *_, accepted, settled = await scenario.docket(scenario.unit(B), dispute)
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
 
@@ -356,7 +356,7 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
         before = await seller.api.get(path)
         assert "still has all powers" not in await seller.text(page)
         change = {"legal_representative": "买方王总"}
-        await seller.api.ask("PATCH", path, change, headers=if_match(before), expect=200)
+        await seller.api.request("PATCH", path, change, headers=if_match(before), expect=200)
 
         old = before["contact"]["legal_representative"]
         warning = f"names 买方王总 as the legal representative, but {old} still has all powers"
@@ -374,7 +374,7 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
         await buyer.api.post("/v1/claims", {"code": invitation["code"]}, 201)
 
         async def is_known() -> bool:
-            return (await buyer.api.ask("GET", "/v1/webhook-endpoints")).is_success
+            return (await buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
 
         await eventually(is_known)
         assert "still has all powers" not in await buyer.text(page)
@@ -384,9 +384,9 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
         left = await buyer.text(f"{page}?do=takeover")
         for one in ("卖方律师", "律师助理", hook["target_url"], before["contact"]["contact_email"]):
             assert one in left
-        await buyer.send(page, f"POST {page_of(lawyer)[1:]}/removal")
+        await buyer.submit_form(page, f"POST {page_of(lawyer)[1:]}/removal")
         assert "卖方律师" not in await buyer.text(f"{page}?do=takeover")
-        await buyer.send(page, f"POST members/{unit}/takeover")
+        await buyer.submit_form(page, f"POST members/{unit}/takeover")
         assert "You have taken over this unit" not in await buyer.text("/")
         again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
         await buyer.api.post(f"{path}/representatives", again, 201)

@@ -48,7 +48,7 @@ async def about(reader: PortalClient, matter: dict[str, Any]) -> list[str]:
 
 
 async def issue_circular(scenario: Scenario, **audience: Any) -> None:
-    secretary, words = scenario.holder(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
+    secretary, words = scenario.with_role(Role.SECRETARY), {"zh": "请执行。", "en": "Read me"}
     draft = {"category": "regulation", "title": words, "body": words, "audience": audience}
     made = await secretary.post(
         "/v1/circulars", {**draft, "acknowledgement_required": True}, expect=201
@@ -60,9 +60,13 @@ async def check_a_text(secretary: PortalClient) -> None:
     """The check brings the filled form back, which imports."""
     text = '第一章 总则\n第一条 "甲" & <乙>。\n又一款。\n第二条 丙。'
     page, fields = "/convention?do=imports", {"text": text, "title.zh": "公约"}
-    form = main_of(await secretary.send(page, "POST convention/imports", more="check", **fields))
+    form = main_of(
+        await secretary.submit_form(page, "POST convention/imports", more="check", **fields)
+    )
     assert '第一条 "甲" & <乙>。' in unescape(form.partition("<textarea")[2])
-    assert "Done: Import" in await secretary.done(page, "POST convention/imports", **fields)
+    assert "Done: Import" in await secretary.submit_and_get_message(
+        page, "POST convention/imports", **fields
+    )
     await secretary.api.post(
         "/v1/convention/imports", convention_import_body(), expect=201
     )  # for other tests
@@ -114,14 +118,14 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         authority = PortalClient(suite, "authority", Role.AUTHORITY)
         change = {"kind": "replace", "id": "art_5", "texts": {"zh": "新的条文。"}}
         draft = {"base_version": 1, "changes": [change], "title": {"zh": "修改"}}
-        proposal = await scenario.holder(Role.SECRETARY).post(
+        proposal = await scenario.with_role(Role.SECRETARY).post(
             "/v1/proposals", {**draft, "reasons": {"zh": TEXT}}, expect=201
         )
         assert await lines(unit) == []  # the ballot is not open yet
 
         decided, unanswered = await scenario.case(A), await scenario.case(B)
         for case in (decided, unanswered):
-            await scenario.take(1, case, "investigator")
+            await scenario.assign(1, case, "investigator")
             await scenario.do(scenario.officer(1), case, "service", text=TEXT)
         await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
         assert await about(officer, decided) == []
@@ -129,14 +133,14 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await scenario.do(scenario.officer(1), decided, "findings", **found)
         assert await about(officer, decided) != []  # the investigator cannot decide
         await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
-        await scenario.take(2, decided, "decider")
+        await scenario.assign(2, decided, "decider")
         await scenario.do(scenario.officer(2), decided, "decision", text=TEXT, measure=None)
         await issue_circular(scenario, kind="all")
-        await scenario.days(16)
-        for member in await scenario.public().pages("/v1/members"):
+        await scenario.advance_days(16)
+        for member in await scenario.public().list_all("/v1/members"):
             voter = PortalClient.of_unit(suite, member["id"]).api
             await voter.put(f"{path_of(proposal)}/vote", {"choice": "for"})
-        await scenario.days(65)
+        await scenario.advance_days(65)
         await scenario.dispute(A, B)
 
         *late, running = await lines(unit)
@@ -156,7 +160,7 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         assert (await secretary.api.get("/v1/amendments-agenda"))["items"] == []
 
         await scenario.do(scenario.unit(B), unanswered, "response", text=TEXT)
-        (notice,) = await unit.api.pages("/v1/inbox?unacknowledged=true")
+        (notice,) = await unit.api.list_all("/v1/inbox?unacknowledged=true")
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
         await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
         assert await lines(unit) == [running]
@@ -169,7 +173,7 @@ async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -
     async with association(suite, 1) as scenario:
         for _ in range(MOST_DUTIES):
             await issue_circular(scenario, kind="members", members=[scenario.units[A]])
-        await scenario.days(16)
+        await scenario.advance_days(16)
         await issue_circular(scenario, kind="members", members=[scenario.units[A]])
         found = await lines(PortalClient.of_unit(suite, scenario.units[A]))
         late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
@@ -184,28 +188,30 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
         page = page_of(dispute)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
 
-        text = await second.done(page, f"POST {page[1:]}/response", text=TEXT)
+        text = await second.submit_and_get_message(page, f"POST {page[1:]}/response", text=TEXT)
         assert text.count("Answer to the dispute") == 1  # and not that of the other dispute
         assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", text)
         assert "You can do so several times" not in text
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
 
         await scenario.do(scenario.unit(A), dispute, "mediation-consent")
-        text = await second.done(page, f"POST {page[1:]}/mediation-consent")
+        text = await second.submit_and_get_message(page, f"POST {page[1:]}/mediation-consent")
         assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in text
         assert await about(first, dispute) == await about(second, dispute) == []
         await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
 
         await scenario.do(scenario.mediator(), dispute, "offer", text=TEXT)
-        offer = (await first.api.pages(f"{path_of(dispute)}/docket"))[-1]["number"]
-        text = await first.done(page, f"POST {page[1:]}/acceptance", offer=offer)
+        offer = (await first.api.list_all(f"{path_of(dispute)}/docket"))[-1]["number"]
+        text = await first.submit_and_get_message(page, f"POST {page[1:]}/acceptance", offer=offer)
         assert "Next: Mediation · Who: the other side" in text
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
         await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
         assert await about(first, dispute) == []
 
-        text = await first.done("/petitions", "POST petitions", title="建议", text=TEXT)
+        text = await first.submit_and_get_message(
+            "/petitions", "POST petitions", title="建议", text=TEXT
+        )
         assert "Status now: submitted. Next: Answer a member · Who: a secretary" in text
 
 
@@ -229,7 +235,7 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         assert line.endswith(f"for {unit['legal_name_en']}")
         button = r'<form method="post" action="([^"]+)"><button name="act_for" value="(\w+)"'
         ((action, member),) = re.findall(button, await counsel.html("/"))
-        switched = await counsel.send(f"/{action}", "", act_for=member)
+        switched = await counsel.submit_form(f"/{action}", "", act_for=member)
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
         assert switched.cookies[MEMBER] == scenario.units[B]
 
@@ -240,10 +246,12 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         as_other = PortalClient(suite, "counsel", member=scenario.units[B])
         assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
         petition = {"acting_for": scenario.units[A], "title": "建议", "text": TEXT}
-        kept = await as_other.send("/petitions", "POST petitions", **petition)
-        assert (kept.status_code, await as_other.api.pages("/v1/petitions")) == (409, [])
+        kept = await as_other.submit_form("/petitions", "POST petitions", **petition)
+        assert (kept.status_code, await as_other.api.list_all("/v1/petitions")) == (409, [])
         assert all(text in kept.text for text in (*petition.values(), "changed for whom you act"))
-        assert (await counsel.send("/petitions", "POST petitions", **petition)).status_code == 303
+        assert (
+            await counsel.submit_form("/petitions", "POST petitions", **petition)
+        ).status_code == 303
 
         assert "leaves out" not in await counsel.text("/")
         for place in range(C, MOST_UNITS + 1):
@@ -295,5 +303,7 @@ async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadlin
         }
         circular = page_of(await secretary.api.post("/v1/circulars", draft, expect=201))
         for action in ("issue", "reminder"):
-            text = await secretary.done(circular, f"POST {circular[1:]}/{action}", etag="*")
+            text = await secretary.submit_and_get_message(
+                circular, f"POST {circular[1:]}/{action}", etag="*"
+            )
             assert f"1 January {year + 1}" in text

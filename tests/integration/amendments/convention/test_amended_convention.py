@@ -84,14 +84,14 @@ async def amend(world: World, *changes: Json, days: int = 1, **draft: Any) -> tu
     day = await today(world) + days * DAY
     path = f"{path_of(adopted)}/promulgation"
     done = await world.as_(Who.SECRETARY).post(path, {"in_force_on": str(day)})
-    await world.pass_time(timedelta(seconds=1))
+    await world.advance_clock(timedelta(seconds=1))
     return done["convention_version"], day
 
 
 async def accuse(world: World, provision: str, first: date, last: date) -> httpx.Response:
     alleged = {"provision": provision, "facts": "事实。", "from_on": str(first), "to_on": str(last)}
     body = {**STATEMENT, "respondent": world.other, "allegations": [alleged]}
-    return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/violation-cases", body)
+    return await world.as_(Who.CASE_OFFICER).request("POST", "/v1/violation-cases", body)
 
 
 async def allegation_periods(
@@ -105,7 +105,7 @@ async def allegation_periods(
 
 async def inspect(world: World, provision: str) -> httpx.Response:
     body = {**STATEMENT, "provisions": [provision], "audience": {"kind": "all"}}
-    return await world.as_(Who.CASE_OFFICER).ask("POST", "/v1/inspections", body)
+    return await world.as_(Who.CASE_OFFICER).request("POST", "/v1/inspections", body)
 
 
 async def notices(world: World, kind: str, sub: str = Who.FULL, unit: str = "") -> list[Json]:
@@ -137,7 +137,7 @@ async def test_chinese_only_amendment_marks_english_text_as_outdated(
     assert await article() == (english, True)
     assert f"{english} ({OLDER}" in await read_page(f"/convention?version={version}")
     for kind in ("text/markdown", "application/akn+xml"):
-        file = await secretary.ask("GET", "/v1/convention?lang=en", headers={"Accept": kind})
+        file = await secretary.request("GET", "/v1/convention?lang=en", headers={"Accept": kind})
         assert f"(translation of an earlier wording) {english}" in file.text
     confirmed = {"provision_id": "art_8", "text": english, "reasons": "仍然适用。"}
     await secretary.post("/v1/convention/translations", confirmed, expect=201)
@@ -156,7 +156,7 @@ async def test_result_correction_form_is_prefilled_in_both_languages(
 
 async def test_an_article_that_a_vote_inserted_can_be_enforced(world: World) -> None:
     _, day = await amend(world, change("insert", "art_4-1", zh="新的义务。"))
-    await world.pass_time(DAY)
+    await world.advance_clock(DAY)
     assert await allegation_periods(world, "art_4-1", day - DAY, day) == [(str(day), str(day))]
     assert (await inspect(world, "art_4-1")).status_code == 201
     reported = [{**REPORTED["allegations"][0], "provision": "art_4-1"}]
@@ -169,7 +169,7 @@ async def test_an_article_that_a_vote_inserted_can_be_enforced(world: World) -> 
 async def test_a_repealed_article_binds_only_until_its_repeal(world: World) -> None:
     _, day = await amend(world, change("repeal", "art_12"))
     assert (await inspect(world, "art_12")).status_code == 201
-    await world.pass_time(DAY)
+    await world.advance_clock(DAY)
     before = day - DAY
     assert await allegation_periods(world, "art_12", before, day) == [(str(before), str(before))]
     for refused in (await accuse(world, "art_12", day, day), await inspect(world, "art_12")):
@@ -179,7 +179,7 @@ async def test_a_repealed_article_binds_only_until_its_repeal(world: World) -> N
 
 async def test_inserting_an_item_counts_as_a_change_of_its_article(world: World) -> None:
     _, day = await amend(world, change("insert", "art_9_5", zh="新的一项。"))
-    await world.pass_time(DAY)
+    await world.advance_clock(DAY)
     before, first = str(day - DAY), str(day)
     assert await allegation_periods(world, "art_9", day - DAY, day) == [
         (before, before),
@@ -200,8 +200,8 @@ async def test_versions_published_by_early_releases_are_backfilled(world: World)
         forget = text("UPDATE outgoing_events SET type = 'x' WHERE type = :type")
         await tx.run(forget, type=ConventionDescribed.type)
     begun = await notices(world, "convention.came_into_force")
-    await world.pass_time(timedelta(seconds=1))
-    await world.pass_time(3 * DAY)
+    await world.advance_clock(timedelta(seconds=1))
+    await world.advance_clock(3 * DAY)
     assert status_and_code(await accuse(world, "art_14", day, day)) == (422, "provision_repealed")
     assert await notices(world, "convention.promulgated") == published
     latest, *earlier = await notices(world, "convention.came_into_force")
@@ -213,7 +213,7 @@ async def test_ballot_page_and_notice_explain_the_effect_of_a_vote(
     world: World, read_page: Read
 ) -> None:
     ballot = await ballots.proposal_with_open_ballot(world)
-    await world.pass_time(timedelta(seconds=1))
+    await world.advance_clock(timedelta(seconds=1))
     notice, *_ = await notices(world, "proposal.opened")
     for words in (await read_page(path_of(ballot)), notice["body"]["en"]):
         assert "bstaining or not voting has the effect of a “no”" in words
@@ -253,8 +253,8 @@ async def test_unit_that_joins_before_a_version_takes_effect_is_notified(
     assert f"Version {version} is published, and binds all members" in await read_page(
         "/convention"
     )
-    unit = await world.member("newcomer")
-    await world.pass_time(4 * DAY)
+    unit = await world.create_member("newcomer")
+    await world.advance_clock(4 * DAY)
     notice, *_ = await notices(world, "convention.came_into_force", "newcomer", unit)
     assert notice["title"]["en"] == f"Version {version} of the convention is in force"
     assert "以后的条文。" in notice["body"]["zh"]
@@ -267,8 +267,8 @@ async def test_application_and_certificate_name_the_wording_that_was_signed(
     registrar = world.as_(Who.REGISTRAR)
     signed, _ = await amend(world, change("replace", "art_6", zh="签署的条文。"), days=0)
     await amend(world, change("replace", "art_6", zh="以后的条文。"), days=2)
-    unit = await world.member(Who.FULL)
-    await world.pass_time(3 * DAY)
+    unit = await world.create_member(Who.FULL)
+    await world.advance_clock(3 * DAY)
 
     async def wording(version: int) -> Json:
         digest = (await registrar.get(f"/v1/convention?version={version}"))["digest"]
@@ -284,7 +284,7 @@ async def test_application_and_certificate_name_the_wording_that_was_signed(
     assert (await certificate(unit))["signed_text"] == await wording(signed)
     (founder,) = (await registrar.get("/v1/members?q=Founder"))["items"]
     assert (await certificate(founder["id"]))["signed_text"] == await wording(1)
-    assert (await certificate(await world.imported()))["signed_text"] is None
+    assert (await certificate(await world.imported_member()))["signed_text"] is None
     own = await certificate(world.own)
     shown = await read_page(f"/members/{world.own}/certificates/{own['id']}")
     assert "It signed version 1 of the convention." in shown
@@ -299,7 +299,7 @@ async def test_records_link_to_the_convention_version_that_applied(
     (applied,) = result["applied"]
     old, new = applied["convention_version"], "A new duty."
     version, _ = await amend(world, change("replace", "art_13", zh="新的义务。", en=new))
-    await world.pass_time(DAY)
+    await world.advance_clock(DAY)
     assert new in await read_page("/convention")
 
     for path, query in (
@@ -322,7 +322,7 @@ async def test_proposal_form_is_prefilled_from_the_latest_version(
     """The API accepts only the latest version as the base, even before it is in force."""
     version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
     form = await read_page("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
-    await world.pass_time(DAY)
+    await world.advance_clock(DAY)
     assert f'name="base_version" value="{version}"' in form
     assert f"Version {version} is published" in form
     assert ">以后施行。</textarea>" in form

@@ -69,7 +69,7 @@ async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
     }
     for unit in units[1:5]:
         path = f"/v1/proposals/{proposal['id']}/supports"
-        await empty.as_member(unit).ask("PUT", path, expect=200)
+        await empty.as_member(unit).request("PUT", path, expect=200)
     called = await empty.read(proposal)
     notice = datetime.fromisoformat(called["due_at"]) - datetime.fromisoformat(called["created_at"])
     assert timedelta(days=90) < notice <= timedelta(days=91)
@@ -79,7 +79,7 @@ async def test_a_convention_with_other_headings_rules_and_sectors_can_be_used(
     assert (await empty.count(ballot))["status"] == "rejected"
 
     wrong = a_draft("art_3")
-    refused = await empty.secretary.ask("POST", "/v1/proposals", wrong)
+    refused = await empty.secretary.request("POST", "/v1/proposals", wrong)
     assert (status_and_code(refused)[0], refused.json()["keys"]) == (422, ["amendment.adoption"])
 
 
@@ -100,7 +100,7 @@ async def test_an_english_convention_is_binding_in_english_and_can_be_amended(
 
     text = await empty.public.get(CONVENTION)
     assert (text["binding"], text["titles"]) == ("en", {"zh": None, "en": "Code of Conduct"})
-    markdown = await empty.public.ask("GET", CONVENTION, headers={"Accept": "text/markdown"})
+    markdown = await empty.public.request("GET", CONVENTION, headers={"Accept": "text/markdown"})
     assert markdown.headers["content-language"] == "en"
     assert "**Section 4** Force" in markdown.text
     assert "translation" not in markdown.text
@@ -126,5 +126,7 @@ async def test_an_article_can_be_inserted_into_a_section(empty: Office) -> None:
     await empty.secretary.post("/v1/proposals", {**draft, "changes": [new]}, expect=201)
     wrong = {**new, "parent": "ch_1_1"}
     await empty.secretary.post("/v1/proposals", {**draft, "changes": [wrong]}, expect=422)
-    exported = await empty.public.ask("GET", CONVENTION, headers={"Accept": "application/akn+xml"})
+    exported = await empty.public.request(
+        "GET", CONVENTION, headers={"Accept": "application/akn+xml"}
+    )
     assert '<section eId="chp_1__sec_2">' in exported.text

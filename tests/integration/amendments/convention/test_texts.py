@@ -28,13 +28,13 @@ INTERPRETATION = {
 async def post_with_approval(office: Office, path: str, body: object) -> None:
     """Submit a request as the secretary and approve it as a registrar."""
     kept = await office.secretary.post(path, body, expect=409)
-    await office.app.as_("registrar", Role.REGISTRAR).agree(kept)
+    await office.app.as_("registrar", Role.REGISTRAR).approve(kept)
 
 
 async def test_a_summary_is_shown_until_a_text_is_imported(empty: Office) -> None:
     shown = await empty.public.get(CONVENTION)
     assert (shown["is_summary"], shown["version"]["version"]) == (True, 0)
-    assert status_and_code(await empty.secretary.ask("POST", "/v1/proposals", a_draft())) == (
+    assert status_and_code(await empty.secretary.request("POST", "/v1/proposals", a_draft())) == (
         409,
         "convention_not_imported",
     )
@@ -43,7 +43,7 @@ async def test_a_summary_is_shown_until_a_text_is_imported(empty: Office) -> Non
 async def test_dry_run_reports_all_errors_and_imports_nothing(empty: Office) -> None:
     page = published_page()
     broken = page.replace("第三条 ", "第四十条 ").replace("（三）", "(x)")
-    refused = await empty.secretary.ask(
+    refused = await empty.secretary.request(
         "POST", f"{IMPORTS}?dry_run=true", convention_import_body(text=broken)
     )
     assert status_and_code(refused) == (422, "published_text_unreadable")
@@ -65,7 +65,7 @@ async def test_rejected_import_returns_marked_text_and_nested_items_can_be_cited
     assert "? # 前言" in refused["marked"].split("\n")[refused["errors"][0]["line"] - 1]
     decided = {**body, "text": refused["marked"].replace("? ", "")}
     assert (await empty.secretary.post(IMPORTS, decided, expect=201))["marked"] == decided["text"]
-    export = await empty.public.ask("GET", CONVENTION, headers={"Accept": "text/plain"})
+    export = await empty.public.request("GET", CONVENTION, headers={"Accept": "text/plain"})
     assert "\n#### （2） 季节。 {art_1_1_2_2}\n" in export.text
     meaning = {**INTERPRETATION, "provision_id": "art_1_1_2_2"}
     await empty.secretary.post("/v1/interpretations", meaning, expect=201)
@@ -77,7 +77,7 @@ async def test_reimport_needs_approval_once_there_are_members(office: Office) ->
     await office.members(1)
     wrong = convention_import_body(text=published_page().replace("示例文字", "错误文字"))
     await office.secretary.post(f"{IMPORTS}?dry_run=true", wrong, expect=201)
-    assert status_and_code(await office.secretary.ask("POST", IMPORTS, wrong)) == (
+    assert status_and_code(await office.secretary.request("POST", IMPORTS, wrong)) == (
         409,
         "awaits_second_officer",
     )
@@ -123,7 +123,7 @@ async def test_imported_rule_is_locked_to_its_article_only_with_states_rules(
     await empty.secretary.post(IMPORTS, {**text, "states_rules": True}, expect=201)
     rules = {e["key"]: e["value"] for e in (await empty.public.get("/v1/rulebook"))["entries"]}
     assert rules["annex.adoption"]["denominator"] == 3
-    refused = await empty.secretary.ask("POST", "/v1/interpretations", meaning)
+    refused = await empty.secretary.request("POST", "/v1/interpretations", meaning)
     assert status_and_code(refused) == (422, "changes_not_applicable")
     await empty.secretary.post(IMPORTS, text, expect=201)
     await post_with_approval(empty, "/v1/interpretations", meaning)
@@ -137,7 +137,7 @@ async def test_a_sector_needs_no_key(empty: Office) -> None:
 
 
 async def test_a_founding_without_units_names_the_missing_field(empty: Office) -> None:
-    refused = await empty.secretary.ask("POST", "/v1/founding", {})
+    refused = await empty.secretary.request("POST", "/v1/founding", {})
     assert status_and_code(refused) == (422, "invalid_request")
     assert [(e["pointer"], e["code"]) for e in refused.json()["errors"]] == [("/units", "missing")]
 
@@ -179,7 +179,7 @@ async def test_a_text_can_be_imported_again_until_it_is_in_use(empty: Office) ->
     texts = [p["texts"]["zh"] for p in (await empty.public.get(CONVENTION))["provisions"]]
     assert not [text for text in texts if "错误" in text]
     await empty.propose()
-    again = await empty.secretary.ask("POST", IMPORTS, convention_import_body())
+    again = await empty.secretary.request("POST", IMPORTS, convention_import_body())
     assert status_and_code(again) == (409, "convention_in_use")
 
 
@@ -192,9 +192,9 @@ async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(offic
     for query, number in ((f"?on={later}", 2), ("", 1), ("?version=2", 2)):
         shown = await office.public.get(f"{CONVENTION}{query}")
         assert shown["version"]["version"] == number
-    missing = await office.public.ask("GET", f"{CONVENTION}?on=2001-12-31")
+    missing = await office.public.request("GET", f"{CONVENTION}?on=2001-12-31")
     assert status_and_code(missing) == (404, "not_yet_in_force")
-    both = await office.public.ask("GET", f"{CONVENTION}?on={later}&version=1")
+    both = await office.public.request("GET", f"{CONVENTION}?on={later}&version=1")
     assert status_and_code(both) == (422, "day_or_version")
     history = await office.public.get(f"{CONVENTION}/articles/5/history")
     assert [entry["version"]["version"] for entry in history["entries"]] == [1, 2]
@@ -206,7 +206,7 @@ async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(offic
     ("accept", "start"), [("text/markdown", "# 示例公约"), (AKOMA_NTOSO, "<?xml")]
 )
 async def test_the_text_can_be_exported(office: Office, accept: str, start: str) -> None:
-    answer = await office.public.ask("GET", CONVENTION, headers={"Accept": accept}, expect=200)
+    answer = await office.public.request("GET", CONVENTION, headers={"Accept": accept}, expect=200)
     assert answer.headers["content-type"].startswith(accept)
     assert answer.text.startswith(start)
 
@@ -223,7 +223,7 @@ async def test_the_translation_can_be_changed_without_a_ballot(office: Office) -
     assert after["digest"] == before["digest"]
     (item,) = (p for p in after["provisions"] if p["id"] == "art_9_2")
     assert item["texts"]["en"] == "the second item;"
-    again = await office.secretary.ask("POST", path, body)
+    again = await office.secretary.request("POST", path, body)
     assert status_and_code(again) == (422, "translation_not_possible")
 
 
@@ -238,7 +238,7 @@ async def test_dry_run_reports_how_each_line_is_parsed(empty: Office) -> None:
         {"first_line": 6, "last_line": 6, "place": "after_the_text", "text": "打印本页"},
     ]
     doubtful = {**body, "text": page.replace("打印本页", "本公约由协会解释。")}
-    refused = await empty.secretary.ask("POST", path, doubtful)
+    refused = await empty.secretary.request("POST", path, doubtful)
     assert status_and_code(refused) == (422, "published_text_unreadable")
     (error,) = refused.json()["errors"]
     assert (error["line"], error["code"]) == (6, "perhaps_the_last_paragraph")
@@ -256,7 +256,7 @@ async def test_a_provision_is_shown_with_its_valid_interpretations(office: Offic
     assert (beside["number"], made["in_own_case"]) == (2, True)
     earlier = await office.public.get(f"/v1/interpretations/{first['id']}")
     assert earlier["superseded_by"] == made["id"]
-    again = await office.secretary.ask("POST", "/v1/interpretations", second)
+    again = await office.secretary.request("POST", "/v1/interpretations", second)
     assert status_and_code(again) == (409, "interpretation_superseded")
     rules = [
         {"key": f"amendment.{key}", "value": {"numerator": 1, "denominator": of}}
@@ -307,7 +307,7 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
     (shown,) = (e for e in rulebook["entries"] if e["key"] == short["key"])
     assert shown["shortest_days"] == 7
     rule["key"] = "ballot.voting_term"
-    refused = await office.secretary.ask("POST", "/v1/interpretations", text)
+    refused = await office.secretary.request("POST", "/v1/interpretations", text)
     assert (status_and_code(refused), refused.json()["reason"]) == (
         (422, "changes_not_applicable"),
         "given by members",

@@ -31,15 +31,15 @@ async def test_the_last_signature_makes_the_convention_valid(empty: Office) -> N
     named = await name_units(empty, 12)
     assert (named["status"], len(named["units"])) == ("named", 12)
     signatories = [empty.app.as_(f"legal {n}") for n in range(12)]
-    early = await empty.secretary.ask("POST", f"{FOUNDING}/publication")
+    early = await empty.secretary.request("POST", f"{FOUNDING}/publication")
     assert status_and_code(early) == (409, "not_allowed_now")
     signed = await asyncio.gather(*(s.post(f"{FOUNDING}/signatures") for s in signatories))
     assert sorted(answer["status"] for answer in signed) == ["named"] * 11 + ["valid"]
     (founded,) = await empty.announced("amendments.convention.founded.v1")
     assert len(founded["initiating_units"]) == 12
-    again = await signatories[0].ask("POST", f"{FOUNDING}/signatures")
+    again = await signatories[0].request("POST", f"{FOUNDING}/signatures")
     assert status_and_code(again) == (409, "signed_already")
-    stranger = await empty.app.as_("stranger").ask("POST", f"{FOUNDING}/signatures")
+    stranger = await empty.app.as_("stranger").request("POST", f"{FOUNDING}/signatures")
     assert status_and_code(stranger) == (404, "not_found")
 
 
@@ -68,16 +68,16 @@ async def test_units_and_text_can_be_changed_until_all_have_signed(empty: Office
     await empty.secretary.post(IMPORTS, other, expect=201)
     first, _ = (await empty.public.get(FOUNDING))["units"]
     assert (first["signed_at"], first["emails"]) == (None, [])
-    stale = await empty.app.as_("legal 0").ask("POST", f"{FOUNDING}/signatures", read)
+    stale = await empty.app.as_("legal 0").request("POST", f"{FOUNDING}/signatures", read)
     assert status_and_code(stale) == (409, "text_changed")
     for n in range(2):
         await empty.app.as_(f"legal {n}").post(f"{FOUNDING}/signatures")
     units = {"units": [an_initiating_unit(invented_identifier(Random(9)), "legal 9")]}
-    assert status_and_code(await empty.secretary.ask("POST", FOUNDING, units)) == (
+    assert status_and_code(await empty.secretary.request("POST", FOUNDING, units)) == (
         409,
         "founding_begun",
     )
-    assert status_and_code(await empty.secretary.ask("POST", IMPORTS, other)) == (
+    assert status_and_code(await empty.secretary.request("POST", IMPORTS, other)) == (
         409,
         "convention_in_use",
     )
@@ -97,7 +97,7 @@ async def test_signed_convention_is_published_automatically_after_the_deadline(
 
 async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
     units = {"units": [an_initiating_unit(invented_identifier(Random(1)), "legal 0")]}
-    assert status_and_code(await office.secretary.ask("POST", FOUNDING, units)) == (
+    assert status_and_code(await office.secretary.request("POST", FOUNDING, units)) == (
         409,
         "already_valid",
     )

@@ -43,7 +43,7 @@ class Scenario:
         self.votes: list[bool] = []
         self.extensions: list[bool] = []
 
-    async def live(self) -> None:
+    async def play(self) -> None:
         """Play three proposals by the organ, and one by a member that gets its last supporter after 40 days."""
         units, start = await self.office.members(MEMBERS), self.office.register.now
         member = self.office.as_member(units[0])
@@ -61,7 +61,9 @@ class Scenario:
             for unit in units[number - 2 : number]:
                 await self._vote(article, unit)
         for unit in units[1:3]:
-            await self.office.as_member(unit).ask("PUT", f"{path_of(self.made['art_4'])}/supports")
+            await self.office.as_member(unit).request(
+                "PUT", f"{path_of(self.made['art_4'])}/supports"
+            )
         await self._extend("art_2", start + timedelta(days=55))
         await self._go_to(start + timedelta(days=52))
         await self._vote("art_2", units[20])
@@ -86,7 +88,7 @@ class Scenario:
         ballot = await self.office.read(self.made[article])
         body = {"last_day": until.date().isoformat(), "reason": "停电"}
         path, headers = f"{path_of(ballot)}/extension", if_match(ballot)
-        answer = await self.office.ballot_officer.ask("POST", path, body, headers=headers)
+        answer = await self.office.ballot_officer.request("POST", path, body, headers=headers)
         self.extensions.append(answer.is_success)
 
     def outcomes(self, of: str) -> list[Any]:
@@ -113,7 +115,7 @@ async def run_scenario(
             "/v1/convention/imports", convention_import_body(rule_changes=rules), expect=201
         )
         scenario = Scenario(office)
-        await scenario.live()
+        await scenario.play()
         effect = None
         if question:
             latest = (await office.secretary.get("/v1/convention"))["version"]["version"]

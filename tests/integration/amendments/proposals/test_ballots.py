@@ -27,7 +27,7 @@ async def test_cancelling_the_membership_of_an_opponent_does_not_change_the_resu
     ballot = await office.open()
     await office.votes(ballot, units[:2])
     await office.vote(ballot, units[2], "against")
-    await office.end(units[2], Ending.CANCELLED)
+    await office.end_membership(units[2], Ending.CANCELLED)
     decided = await office.count(ballot)
     assert decided["status"] == "rejected"
     assert decided["tally"] == {
@@ -46,7 +46,7 @@ async def test_the_vote_of_a_unit_that_left_still_counts(office: Office) -> None
     units = await office.members(15)
     ballot = await office.open()
     await office.votes(ballot, units[:10])
-    await office.end(units[0])
+    await office.end_membership(units[0])
     decided = await office.count(ballot)
     assert (decided["status"], decided["tally"]["consenting"]) == ("adopted", 10)
 
@@ -75,10 +75,10 @@ async def test_only_units_that_have_been_members_since_the_opening_can_vote(offi
     (late,) = await office.members(1)
     assert (ballot["needed"]["needed"], ballot["needed"]["of"]) == (2, 2)
     assert status_and_code(await office.vote(ballot, late)) == (403, "not_on_the_roll")
-    await office.end(early[0])
+    await office.end_membership(early[0])
     office.register.accede(early[0])
     office.register.appoint(early[0], Subject(ISSUER, f"rep of {early[0]}"), Scope.VOTE)
-    await office.tell()
+    await office.sync_roster()
     assert status_and_code(await office.vote(ballot, early[0])) == (403, "not_on_the_roll")
 
 
@@ -92,7 +92,7 @@ async def test_ballot_opens_only_when_the_roster_matches_the_certified_roll(offi
     office.register.accede()
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
-    await office.tell()
+    await office.sync_roster()
     await office.run_timer("proposals")
     opened = await office.read(proposal)
     assert (opened["status"], opened["needed"]["of"]) == ("open", 3)
@@ -117,7 +117,7 @@ async def test_an_incomplete_roster_is_rebuilt_before_a_ballot_opens(office: Off
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "notice"
     assert await office.scalar("SELECT is_rebuilt FROM roster_state")
-    await office.tell(again=True)
+    await office.sync_roster(again=True)
     await office.certify(proposal)
     assert (await office.read(proposal))["status"] == "open"
 
@@ -135,10 +135,10 @@ async def test_supporters_and_votes_are_not_counted_while_the_roster_is_rebuilt(
     async with office.database.begin() as tx:
         for handle in office.service.handlers[type(partial[0])]:
             await handle.handle(tx, partial)
-    await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports", expect=200)
     assert (await office.read(proposal))["status"] == "gathering"
     assert status_and_code(await office.vote(ballot, units[0])) == (409, "roster_not_ready")
-    await office.tell(again=True)
+    await office.sync_roster(again=True)
     assert (await office.vote(ballot, units[0])).status_code == 200
 
 
@@ -148,7 +148,7 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
     """This also applies if the officer did so with a token as a member's representative."""
     units = await office.members(11)
     proposal = await office.propose(office.as_member(units[0]))
-    await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports", expect=200)
     ballot = await office.open(proposal)
     await office.vote(ballot, units[2])
     headers = if_match(ballot)
@@ -156,23 +156,23 @@ async def test_an_officer_who_proposed_supported_or_voted_cannot_extend_the_ball
     body = {"last_day": "2127-01-01", "reason": "停电"}
     for unit, code in ((0, "proposer_extends"), (1, "proposer_extends"), (2, "voter_extends")):
         officer = office.app.as_(f"rep of {units[unit]}", Role.BALLOT_OFFICER)
-        assert status_and_code(await officer.ask("POST", path, body, headers=headers)) == (
+        assert status_and_code(await officer.request("POST", path, body, headers=headers)) == (
             403,
             code,
         )
-    too_long = await office.ballot_officer.ask("POST", path, body, headers=headers)
+    too_long = await office.ballot_officer.request("POST", path, body, headers=headers)
     assert status_and_code(too_long) == (422, "extension_too_long")
     body["last_day"] = too_long.json()["latest_on"]
     assert "extension" in (await office.ballot_officer.get(path_of(ballot)))["allowed_actions"]
     extended = await office.ballot_officer.post(path, body, headers=headers)
-    (listed,) = await office.ballot_officer.pages("/v1/proposals")
+    (listed,) = await office.ballot_officer.list_all("/v1/proposals")
     assert "extension" not in extended["allowed_actions"] + listed["allowed_actions"]
     assert extended["closes_at"] > ballot["closes_at"]
     assert [extension["reason"] for extension in extended["extensions"]] == ["停电"]
     office.register.appoint(units[5], Subject(ISSUER, "ballot officer"), Scope.VOTE)
-    await office.tell()
+    await office.sync_roster()
     same = office.app.as_("ballot officer", member=units[5])
-    vote = await same.ask("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
+    vote = await same.request("PUT", f"{path_of(ballot)}/vote", {"choice": "for"})
     assert status_and_code(vote) == (403, "officer_votes")
 
 
@@ -188,7 +188,7 @@ async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
     (cast,) = await office.announced("amendments.proposal.votes_cast.v1")
     assert cast["voters"] == [{"member_id": receipt["unit"]}]
     await office.at(await office.scalar("SELECT remind_at FROM proposals"))
-    await office.end(units[2])
+    await office.end_membership(units[2])
     assert await office.run_timer("reminders") == 1
     assert await office.run_timer("reminders") == 0
     (reminder,) = await office.announced("amendments.proposal.reminder_due.v1")

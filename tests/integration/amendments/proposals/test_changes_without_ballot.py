@@ -35,27 +35,27 @@ async def submit_change(office: Office, draft: Json, **count: Any) -> httpx.Resp
     """
     path = path_of(await office.secretary.post("/v1/proposal-drafts", draft, expect=201))
     if not count:
-        return await office.secretary.ask("POST", f"{path}/correction")
+        return await office.secretary.request("POST", f"{path}/correction")
     minutes = {
         "held_on": str(await today(office)),
         "against": 0,
         "abstaining": 0,
         "minutes": "大会",
     }
-    return await office.secretary.ask("POST", f"{path}/minutes", minutes | count)
+    return await office.secretary.request("POST", f"{path}/minutes", minutes | count)
 
 
 async def submit_and_approve(office: Office, draft: Json, **count: Any) -> Json:
     """Submit a draft like ``submit_change``, approve it as a second secretary, and return the resulting proposal."""
     asked = await submit_change(office, draft, **count)
     assert asked.status_code == 202, asked.text
-    agreed = await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
+    agreed = await office.second_secretary.request("POST", f"{path_of(asked.json())}/agreement")
     assert agreed.is_success, agreed.text
     return dict((await office.secretary.get("/v1/proposals"))["items"][0])
 
 
 async def send_objection(office: Office, unit: str, proposal: Json, method: str = "PUT") -> Json:
-    answer = await office.as_member(unit).ask(method, f"{path_of(proposal)}/objection")
+    answer = await office.as_member(unit).request(method, f"{path_of(proposal)}/objection")
     return dict(answer.json())
 
 
@@ -86,7 +86,7 @@ async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
     assert (await send_objection(office, unit, entered))["code"] == "objection_not_possible"
     done = await pass_deadline(office, entered)
     assert (done["status"], await provision_text(office)) == ("promulgated", "新的条文。")
-    record = (await office.public.ask("GET", f"{path_of(done)}/record")).content
+    record = (await office.public.request("GET", f"{path_of(done)}/record")).content
     assert verify_entry.is_entry(record)
     assert EntryRecordOut.model_validate_json(record).entry.meeting is None
     holds, lines = verify_entry.run(record, done["seal"])
@@ -99,7 +99,7 @@ async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
     assert ballot["without_ballot"]["is_contested"]
     assert (await office.count(ballot))["status"] == "rejected"
     assert not verify_entry.is_entry(
-        (await office.public.ask("GET", f"{path_of(ballot)}/record")).content
+        (await office.public.request("GET", f"{path_of(ballot)}/record")).content
     )
 
 
@@ -122,7 +122,7 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
         assert (await send_objection(office, unit, proposal))["without_ballot"][
             "objections_needed"
         ] == 2
-    await office.end(second)
+    await office.end_membership(second)
     done = await pass_deadline(office, kept)
     assert (done["status"], done["tally"]["consenting"]) == ("promulgated", 8)
     assert done["without_ballot"]["objections"] == 1
@@ -182,28 +182,30 @@ async def test_approval_is_rejected_if_the_draft_changed_after_submission(office
     asked = (await submit_change(office, a_draft(zh=f"{before}甲"))).json()
     assert (asked["changes"][0]["old"], asked["changes"][0]["new"]) == (before, f"{before}甲")
     agreement = f"{path_of(asked)}/agreement"
-    assert (await office.secretary.ask("POST", agreement)).json()["code"] == "entered_by_you"
-    changed = await office.secretary.ask(
+    assert (await office.secretary.request("POST", agreement)).json()["code"] == "entered_by_you"
+    changed = await office.secretary.request(
         "PUT", f"/v1/{asked['about'][1]}", a_draft(zh=f"{before}乙")
     )
     assert changed.is_success
-    assert (await office.second_secretary.ask("POST", agreement)).json()["code"] == "changed_since"
+    assert (await office.second_secretary.request("POST", agreement)).json()[
+        "code"
+    ] == "changed_since"
     assert not (await office.secretary.get("/v1/proposals"))["items"]
 
 
 async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(office: Office) -> None:
     text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}
-    asked = await office.secretary.ask(
+    asked = await office.secretary.request(
         "POST", "/v1/interpretations", {**text, "rule_changes": [rule]}
     )
-    await office.second_secretary.ask("POST", f"{path_of(asked.json())}/agreement")
+    await office.second_secretary.request("POST", f"{path_of(asked.json())}/agreement")
     await office.secretary.post(f"{CONVENTION}/imports", convention_import_body(), expect=201)
     entries = (await office.public.get("/v1/rulebook"))["entries"]
     assert next(one["value"]["days"] for one in entries if one["key"] == rule["key"]) == 35
     await office.secretary.post("/v1/interpretations", text, expect=201)
     refused = (
-        await office.secretary.ask("POST", f"{CONVENTION}/imports", convention_import_body())
+        await office.secretary.request("POST", f"{CONVENTION}/imports", convention_import_body())
     ).json()
     assert refused["code"] == "convention_in_use"
     assert "misprint" in refused["detail"]

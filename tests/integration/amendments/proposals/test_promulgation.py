@@ -127,7 +127,7 @@ async def test_urgent_amendment_takes_effect_before_a_scheduled_one_and_both_app
     old, day = await provision_text(office, "art_27"), in_days(office, 300)
     far = a_draft(in_force_on=in_days(office, 400))
     assert (
-        status_and_code(await office.secretary.ask("POST", "/v1/proposals", far))[1]
+        status_and_code(await office.secretary.request("POST", "/v1/proposals", far))[1]
         == "in_force_too_late"
     )
     rules = [ADOPTION, INITIATIVE]

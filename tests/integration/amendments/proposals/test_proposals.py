@@ -22,7 +22,9 @@ INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denomina
 
 async def support(office: Office, unit: str, proposal: Json) -> Json:
     """Support a proposal as ``unit`` and return the updated proposal."""
-    answer = await office.as_member(unit).ask("PUT", f"{path_of(proposal)}/supports", expect=200)
+    answer = await office.as_member(unit).request(
+        "PUT", f"{path_of(proposal)}/supports", expect=200
+    )
     shown: Json = answer.json()
     return shown
 
@@ -46,13 +48,13 @@ async def test_the_support_of_a_member_that_leaves_no_longer_counts(office: Offi
     units = await office.members(21)
     proposal = await office.propose(office.as_member(units[0]))
     await support(office, units[1], proposal)
-    await office.end(units[1])
+    await office.end_membership(units[1])
     assert (await office.read(proposal))["supporters"] == 1
     called = await support(office, units[2], proposal)
     assert (called["status"], called["needed"]["of"]) == ("notice", 20)
     other = await office.propose(office.as_member(units[0]), a_draft("art_6"))
     for unit in units[3:13]:
-        await office.end(unit)
+        await office.end_membership(unit)
     assert (await office.read(other))["status"] == "notice"
 
 
@@ -62,11 +64,11 @@ async def test_support_can_be_taken_back_until_the_ballot_is_called(office: Offi
     await support(office, units[1], proposal)
     path = f"{path_of(proposal)}/supports"
     for status in (200, 409):
-        await office.as_member(units[1]).ask("DELETE", path, expect=status)
+        await office.as_member(units[1]).request("DELETE", path, expect=status)
     supporters = (await office.secretary.get(path))["items"]
     assert [supporter["member_id"] for supporter in supporters] == [units[0]]
     await asyncio.gather(*(support(office, unit, proposal) for unit in units[1:3]))
-    refused = await office.as_member(units[1]).ask("DELETE", path)
+    refused = await office.as_member(units[1]).request("DELETE", path)
     assert status_and_code(refused) == (409, "not_allowed_now")
 
 
@@ -76,9 +78,9 @@ async def test_proposal_is_withdrawn_when_its_last_supporter_withdraws(office: O
     await support(office, other, proposal)
     path = f"{path_of(proposal)}/supports"
     for unit, status in ((author, "gathering"), (other, "withdrawn")):
-        answer = await office.as_member(unit).ask("DELETE", path, expect=200)
+        answer = await office.as_member(unit).request("DELETE", path, expect=200)
         assert answer.json()["status"] == status
-    assert status_and_code(await office.as_member(third).ask("PUT", path)) == (
+    assert status_and_code(await office.as_member(third).request("PUT", path)) == (
         409,
         "not_allowed_now",
     )
@@ -93,7 +95,7 @@ async def test_a_proposal_without_enough_supporters_lapses(office: Office) -> No
     proposal = await office.propose(office.as_member(units[0]))
     await office.at(proposal["due_at"])
     assert (await office.read(proposal))["status"] == "lapsed"
-    late = await office.as_member(units[1]).ask("PUT", f"{path_of(proposal)}/supports")
+    late = await office.as_member(units[1]).request("PUT", f"{path_of(proposal)}/supports")
     assert status_and_code(late) == (409, "not_allowed_now")
     assert await office.run_timer("proposals") == 1
     (ended,) = await office.announced("amendments.proposal.ended.v1")
@@ -104,7 +106,7 @@ async def test_the_organ_can_withdraw_only_its_own_proposals(office: Office) -> 
     units = await office.members(1)
     own, members = await office.propose(), await office.propose(office.as_member(units[0]))
     path = f"{path_of(members)}/withdrawal"
-    assert status_and_code(await office.secretary.ask("POST", path)) == (
+    assert status_and_code(await office.secretary.request("POST", path)) == (
         403,
         "not_the_organs_proposal",
     )
@@ -143,7 +145,7 @@ async def test_a_promulgated_amendment_ends_other_proposals_for_the_same_article
     assert (await office.promulgate(first)).status_code == 200
     assert (await office.read(second))["status"] == "overtaken"
     assert status_and_code(await office.promulgate(second)) == (409, "not_allowed_now")
-    old = await office.secretary.ask("POST", "/v1/proposals", a_draft())
+    old = await office.secretary.request("POST", "/v1/proposals", a_draft())
     assert status_and_code(old) == (409, "base_outdated")
 
 
@@ -174,7 +176,7 @@ async def test_proposing_secretary_cannot_promulgate(office: Office) -> None:
     await office.members(1)
     adopted = await office.adopt()
     path = f"{path_of(adopted)}/promulgation"
-    assert status_and_code(await office.secretary.ask("POST", path, {})) == (
+    assert status_and_code(await office.secretary.request("POST", path, {})) == (
         403,
         "proposer_promulgates",
     )
@@ -239,7 +241,7 @@ async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
     late = await office.adopt(draft)
     collisions = await office.secretary.get(f"{path_of(await office.propose())}/collisions")
     assert [item["id"] for item in collisions["items"]] == [late["id"]]
-    again = await office.secretary.ask("POST", "/v1/proposals", an_annex())
+    again = await office.secretary.request("POST", "/v1/proposals", an_annex())
     assert status_and_code(again) == (409, "annex_number_taken")
     async with office.database.begin() as tx:
         assert await proposed_annexes(tx) == ["anx_1"]
@@ -248,7 +250,7 @@ async def test_adopted_proposal_still_collides_and_reserves_its_annex_number(
 async def test_a_proposal_that_changes_an_article_must_list_its_rules(office: Office) -> None:
     """After the promulgation, the next ballot needs the new majority (Art. 27)."""
     units = await office.members(10)
-    alone = await office.secretary.ask("POST", "/v1/proposals", a_draft("art_27"))
+    alone = await office.secretary.request("POST", "/v1/proposals", a_draft("art_27"))
     assert (status_and_code(alone), alone.json()["reason"]) == (
         (422, "changes_not_applicable"),
         "rule not stated",
@@ -266,7 +268,7 @@ async def test_one_member_is_enough_to_propose_an_annex(office: Office) -> None:
     units = await office.members(30)
     proposal = await office.propose(office.as_member(units[0]), an_annex())
     assert proposal["status"] == "notice"
-    taken = await office.as_member(units[1]).ask("POST", "/v1/proposals", an_annex())
+    taken = await office.as_member(units[1]).request("POST", "/v1/proposals", an_annex())
     assert status_and_code(taken) == (409, "annex_number_taken")
     second = await office.propose(office.as_member(units[1]), an_annex(2))
     ballot = await office.open(second)
@@ -291,11 +293,11 @@ async def test_a_proposal_becomes_public_when_its_ballot_is_counted(office: Offi
     assert listed["due_on"] < listed["due_at"]
     for unit in units[:2]:
         office.register.appoint(unit, Subject(ISSUER, "of two members"), Scope.VOTE)
-    await office.tell()
+    await office.sync_roster()
     of_two = office.app.as_("of two members")
     assert [p["id"] for p in (await of_two.get("/v1/proposals"))["items"]] == [ballot["id"]]
     assert (await of_two.get(path_of(ballot)))["allowed_actions"] == []
-    assert status_and_code(await of_two.ask("GET", "/v1/proposals?open_to_me=true")) == (
+    assert status_and_code(await of_two.request("GET", "/v1/proposals?open_to_me=true")) == (
         422,
         "member_not_named",
     )

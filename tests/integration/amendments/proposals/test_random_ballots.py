@@ -37,12 +37,12 @@ async def test_each_unit_on_the_roll_counts_once_with_its_last_vote(
                 last[unit] = choice
                 receipts.append(answer.json())
         elif action == "leave" and states[unit] != "left":
-            await office.end(unit)
+            await office.end_membership(unit)
             states[unit] = "left"
         elif action == "return" and states[unit] == "left":
             office.register.accede(unit)
             office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.VOTE)
-            await office.tell()
+            await office.sync_roster()
             states[unit] = "back"
     decided = await office.count(ballot)
     votes, tally = Counter(last.values()), decided["tally"]

@@ -144,11 +144,11 @@ async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> 
     await office.votes(ballot, units[:1])
     office.register.remove(units[0], office.mandates[units[0]])
     office.register.appoint(units[0], Subject(ISSUER, "successor"), Scope.VOTE)
-    await office.tell()
+    await office.sync_roster()
     assert status_and_code(await office.vote(ballot, units[0], "against")) == (404, "not_found")
     assert status_and_code(await office.vote(ballot, clerk)) == (404, "not_found")
     successor = office.app.as_("successor", member=units[0])
-    await successor.ask("PUT", f"{path_of(ballot)}/vote", {"choice": "against"}, expect=200)
+    await successor.request("PUT", f"{path_of(ballot)}/vote", {"choice": "against"}, expect=200)
     decided = await office.count(ballot)
     assert (decided["tally"]["consenting"], decided["tally"]["against"]) == (0, 1)
 
@@ -162,16 +162,20 @@ async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
     async def everything() -> list[Any]:
         seen: list[Any] = []
         for caller in callers:
-            one = await caller.ask("GET", path_of(ballot), expect=200)
-            seen += [one.text, one.headers["etag"], (await caller.ask("GET", "/v1/proposals")).text]
-            seen.append((await caller.ask("GET", f"{path_of(ballot)}/record")).status_code)
+            one = await caller.request("GET", path_of(ballot), expect=200)
+            seen += [
+                one.text,
+                one.headers["etag"],
+                (await caller.request("GET", "/v1/proposals")).text,
+            ]
+            seen.append((await caller.request("GET", f"{path_of(ballot)}/record")).status_code)
         return [*seen, await office.scalar("SELECT count(*) FROM outgoing_events")]
 
     before = await everything()
     await office.votes(ballot, units[:2])
     await office.vote(ballot, units[0], "against")
     assert await everything() == before
-    metrics = (await office.public.ask("GET", "/metrics")).text
+    metrics = (await office.public.request("GET", "/metrics")).text
     assert "cast_vote" not in metrics
 
 

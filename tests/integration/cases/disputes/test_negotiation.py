@@ -63,7 +63,9 @@ async def test_party_can_respond_with_a_document_and_refuse_offer_and_mediation(
     await dispute.do(b, "response", {"text": "已有合同。", "documents": shown})
     entry = (await a.get(f"{dispute.path}/docket"))["items"][-1]
     assert (entry["text"], entry["documents"][0]["title"]) == ("已有合同。", "合同")
-    assert (await a.ask("GET", f"/v1/documents/{document['id']}")).content == b"%PDF-1.7 contract"
+    assert (
+        await a.request("GET", f"/v1/documents/{document['id']}")
+    ).content == b"%PDF-1.7 contract"
 
     offer = {"offer": (await dispute.do(a, "offer", STATEMENT))["version"]}
     await dispute.do(b, "offer-refusal", {**offer, "text": "金额过高。"})
@@ -82,7 +84,7 @@ async def test_one_party_alone_cannot_extend_the_deadline(dispute: Dispute) -> N
     """An extension needs the consent of all parties, and the deadline restarts only when another party acts."""
     first = await dispute.due_on()
     await dispute.do(dispute.a, "extension", await dispute.extension(40))
-    await dispute.office.days(3)
+    await dispute.office.advance_days(3)
     await dispute.do(dispute.a, "offer", STATEMENT)
     assert await dispute.due_on() == first
     await dispute.do(dispute.b, "response", STATEMENT)

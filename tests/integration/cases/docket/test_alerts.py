@@ -38,7 +38,7 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
     office: CaseOffice,
 ) -> None:
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
-    case, rule = await Case.opened(office), "violation.new_submission"
+    case, rule = await Case.open(office), "violation.new_submission"
     await case.serve()
     await suspend(case, 200)
     assert await tasks(office.officer(1), rule) == []
@@ -56,7 +56,7 @@ async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
     office: CaseOffice, pages: CasePages
 ) -> None:
     await set_officer(office, "officer 1", Role.CASE_OFFICER, account=ADDRESS)
-    case, rule = await Case.opened(office), "conflict_of_interest"
+    case, rule = await Case.open(office), "conflict_of_interest"
     await case.serve()
     await appoint(office, 0, "officer 1")
     await appoint(office, C, "officer 2")
@@ -107,5 +107,5 @@ async def test_termination_rejected_by_a_matter_is_published_as_a_retryable_even
     ending = office.register.changes[-1]
     async with office.database.begin() as tx:
         await when_register_changed(tx, [ending])
-    (refused,) = await office.announced("cases.register_change.refused.v1")
+    (refused,) = await office.published_events("cases.register_change.refused.v1")
     assert refused["ground_case_id"] == ending.ground_case_id

@@ -30,14 +30,14 @@ async def next_and_allowed_actions(caller: Caller, path: str) -> tuple[str | Non
 
 
 async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
 
     async def of_officer(number: int) -> tuple[str | None, set[str]]:
         next_action, allowed = await next_and_allowed_actions(office.officer(number), case.path)
         return next_action, allowed - ALWAYS
 
     assert await of_officer(1) == ("assignment", {"assignment"})
-    await case.take(1, "investigator")
+    await case.assign(1, "investigator")
     assert await of_officer(1) == ("service", set())
     assert await of_officer(2) == (None, {"assignment"})
     await case.as_officer(1, "service")
@@ -45,7 +45,7 @@ async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice)
     asks = ("response", {"response", "challenge", "extension-request"})
     assert await next_and_allowed_actions(case.unit, case.path) == asks
 
-    until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
+    until = date.fromisoformat((await case.deadline("response"))[0]) + timedelta(days=5)
     term = {**STATEMENT, "deadline": "violation.response_term"}
     await case.do(case.unit, "extension-request", {**term, "until": str(until)})
     assert await of_officer(1) == (None, {"extension-refusal"})
@@ -55,7 +55,7 @@ async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice)
     about = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", about)
     assert await of_officer(3) == ("assignment", {"assignment", "rejection"})
-    await case.take(3, "investigator")
+    await case.assign(3, "investigator")
     assert await of_officer(3) == ("confirmation", {"confirmation", "rejection"})
     await case.as_officer(3, "confirmation")
     await case.as_officer(3, "rejection", about)
@@ -66,7 +66,7 @@ async def test_case_offers_each_action_only_while_it_applies(office: CaseOffice)
     await case.as_officer(3, "findings", FINDINGS)
     assert (await of_officer(5))[0] is None  # The officer who opened the case cannot decide it.
     assert (await of_officer(2))[0] == "assignment"
-    await case.take(2, "decider")
+    await case.assign(2, "decider")
     assert await of_officer(2) == (None, {"returning"})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await of_officer(2) == ("decision", {"returning", "decision"})
@@ -139,10 +139,10 @@ async def test_party_keeps_its_next_action_until_it_has_performed_it(
 
 
 async def test_investigator_of_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:
-    joined, case = await Case.opened(office), await Case.opened(office)
-    await joined.take(3, "investigator")
+    joined, case = await Case.open(office), await Case.open(office)
+    await joined.assign(3, "investigator")
     await joined.as_officer(3, "service")
-    await case.take(1, "investigator")
+    await case.assign(1, "investigator")
     await case.as_officer(1, "service")
     await joined.as_officer(3, "joining", {**STATEMENT, "case_id": case.id})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
@@ -173,8 +173,8 @@ async def test_report_refused_twice_allows_no_objection_and_has_no_deadline(
 async def test_case_page_has_one_primary_button_and_collapses_rare_actions(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
-    await case.take(1, "investigator")
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
 
     async def buttons(who: Any) -> tuple[list[str], ...]:
         shown, _, folded = (await pages.open(who, case.path)).partition('<details class="more">')
@@ -184,10 +184,10 @@ async def test_case_page_has_one_primary_button_and_collapses_rare_actions(
     investigator = ("officer 1", Role.CASE_OFFICER)
     rare = ["discontinuance", "extension"]
     assert await buttons(investigator) == (["service"], ["session", "note"], rare)
-    await Case.opened(office)
+    await Case.open(office)
     assert "joining" in (await buttons(investigator))[2]
     await case.as_officer(1, "service", {"text": "请说明数据来源。"})
     assert await buttons(C) == (["response"], ["extension-request"], ["challenge"])
-    page, (last_day, _) = await pages.open(C, case.path), await case.term("response")
+    page, (last_day, _) = await pages.open(C, case.path), await case.deadline("response")
     asked = ("请说明数据来源。", last_day, "button main", "Participants")
     assert sorted(asked, key=page.index) == list(asked)

@@ -26,7 +26,7 @@ async def without_two_person_rule(office: CaseOffice) -> None:
 
 async def with_evidence(office: CaseOffice) -> tuple[Case, str]:
     """Create a case in which the respondent has filed a document. Return the case and the document's path."""
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     documents = [{"id": evidence["id"], "title": "证据"}]
@@ -40,11 +40,11 @@ async def tasks(office: CaseOffice, officer: int) -> list[Any]:
 
 
 async def notices(office: CaseOffice) -> list[str]:
-    return [event["stage"] for event in await office.announced(OfficersAlerted.type)]
+    return [event["stage"] for event in await office.published_events(OfficersAlerted.type)]
 
 
 async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:
-    events = await office.announced(OfficerAddressed.type)
+    events = await office.published_events(OfficerAddressed.type)
     return [(e["email"], e["stage"], f"/v1/{e['kind']}/{e['matter_id']}") for e in events]
 
 
@@ -55,7 +55,7 @@ async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     case, path = await with_evidence(office)
     assert (await office.officer(4).post(f"{path}/erasure", REASON))["erased_at"]
     await case.unit.get(path, expect=409)
-    assert len(await office.announced("cases.matter.exhibit_erased.v1")) == 1
+    assert len(await office.published_events("cases.matter.exhibit_erased.v1")) == 1
     assert await notices(office) == []
 
 
@@ -63,7 +63,7 @@ async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
     office: CaseOffice,
 ) -> None:
     await without_two_person_rule(office)
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide(None)
     assert not (await case.as_officer(1, "publication", HARSH))["words_wait"]
     assert await published_text_and_edition(office) == (HARSH["text"]["zh"], 1)
@@ -82,13 +82,13 @@ async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pa
     (task,) = await tasks(office, 3)
     assert task.endswith(case.path)
     assert await tasks(office, 4) == []
-    assert REASON["reason"] not in str(await case.unit.pages(f"{case.path}/docket"))
+    assert REASON["reason"] not in str(await case.unit.list_all(f"{case.path}/docket"))
 
     colleague, act = ("officer 3", Role.CASE_OFFICER), f"POST {path.removeprefix('/v1/')}/erasure"
     assert "Erase the document: 证据" in await pages.open(colleague, case.path)
     assert "Erase the document" not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
     assert f'value="{REASON["reason"]}"' in await pages.open(colleague, f"{case.path}?do={act}")
-    sent = await pages.ask(colleague, "POST", case.path, data={"act": act, **REASON})
+    sent = await pages.request(colleague, "POST", case.path, data={"act": act, **REASON})
     assert sent.status_code == 303
     await case.unit.get(path, expect=409)
     assert await tasks(office, 5) == []
@@ -100,7 +100,7 @@ async def test_author_is_notified_once_when_an_erasure_request_expires(office: C
     await office.officer(4).post(f"{path}/erasure", REASON)
     await office.run_timer("lapse_erasures")
     assert await emails(office) == []
-    await office.days(7)
+    await office.advance_days(7)
     for _ in range(2):
         await office.run_timer("lapse_erasures")
     assert await emails(office) == [("li@association.example", "erasure_lapsed", case.path)]
@@ -119,7 +119,7 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
 
 async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: CaseOffice) -> None:
     await set_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide(None)
     request = ("wu@association.example", "result_text_waits", case.path)
     await case.as_officer(1, "publication", HARSH)

@@ -20,7 +20,7 @@ LEFT_OUT = [{"what": "更多劣迹", "why": "另案处理"}]
 
 
 async def result_of(office: CaseOffice) -> Any:
-    (result,) = await office.officer(6).pages("/v1/case-results")
+    (result,) = await office.officer(6).list_all("/v1/case-results")
     return result
 
 
@@ -32,7 +32,7 @@ async def published_text_and_edition(office: CaseOffice) -> tuple[str, int]:
 async def test_result_text_is_published_only_from_the_decider_or_two_officers(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide(None)
     published = await case.as_officer(1, "publication", {**HARSH, "redactions": LEFT_OUT})
     assert (published["status"], published["words_wait"]) == ("published", True)
@@ -55,11 +55,11 @@ async def test_result_text_is_published_only_from_the_decider_or_two_officers(
 
 
 async def test_text_approved_for_an_earlier_ruling_needs_approval_again(office: CaseOffice) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await case.as_officer(2, "publication", HARSH)
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     await case.as_officer(1, "publication", HARSH)
     assert await published_text_and_edition(office) == (AWAITING_APPROVAL_TEXT.text.zh, 2)
@@ -68,7 +68,7 @@ async def test_text_approved_for_an_earlier_ruling_needs_approval_again(office: 
 async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case, officer = await Case.opened(office), ("officer 4", Role.CASE_OFFICER)
+    case, officer = await Case.open(office), ("officer 4", Role.CASE_OFFICER)
     await case.decide("circular")
     assert f">{STATEMENT['text']}</textarea>" in await pages.open(
         officer, f"{case.path}?do=publication"
@@ -83,7 +83,7 @@ async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
 async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     evidence = await case.unit.post("/v1/documents", content=b"%PDF-1.7 proof", expect=201)
     await case.do(
@@ -99,22 +99,22 @@ async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
     for _ in range(2):
         asked = await erase(4)
         assert (asked["erased_at"], bool(asked["erasure_waits_until"])) == (None, True)
-    await office.days(7)
+    await office.advance_days(7)
     assert (await erase(3))["erased_at"] is None  # The first request has expired.
-    assert (await case.unit.ask("GET", path)).content == b"%PDF-1.7 proof"
-    assert await office.announced("cases.matter.exhibit_erased.v1") == []
+    assert (await case.unit.request("GET", path)).content == b"%PDF-1.7 proof"
+    assert await office.published_events("cases.matter.exhibit_erased.v1") == []
 
     erased = await erase(4)
     assert erased["erased_at"]
     assert await erase(5, "另一理由。") == erased
     await case.unit.get(path, expect=409)
-    (told,) = await office.announced("cases.matter.exhibit_erased.v1")
+    (told,) = await office.published_events("cases.matter.exhibit_erased.v1")
     assert (told["matter_id"], told["recipients"]) == (case.id, [{"member_id": office.units[C]}])
     assert ": 含第三人信息。)" in await pages.open(C, case.path)
 
 
 async def test_erasure_does_not_reveal_a_hidden_docket_entry(office: CaseOffice) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     own = await office.officer(1).post("/v1/documents", content=b"1", expect=201)
     await case.as_officer(
@@ -125,4 +125,4 @@ async def test_erasure_does_not_reveal_a_hidden_docket_entry(office: CaseOffice)
             f"/v1/documents/{own['id']}/erasure", {"reason": "误传。"}
         )
     assert found["erased_at"]
-    assert await office.announced("cases.matter.exhibit_erased.v1") == []
+    assert await office.published_events("cases.matter.exhibit_erased.v1") == []

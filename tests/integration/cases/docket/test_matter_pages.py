@@ -37,7 +37,7 @@ async def test_authority_can_file_a_report_and_read_the_answer(
     assert "已另行处理。" in page
     assert '"/en/inbox"' not in page  # The authority has no inbox.
     assert '"/en/inbox"' in await pages.open(OFFICER, path)
-    assert [report["id"] for report in await authority.pages("/v1/reports")] == [filed["id"]]
+    assert [report["id"] for report in await authority.list_all("/v1/reports")] == [filed["id"]]
     assert (await authority.post(f"{path}/objection", STATEMENT))["status"] == "contested"
     await office.app.as_("a colleague", Role.AUTHORITY).get(path, expect=404)
 
@@ -45,7 +45,7 @@ async def test_authority_can_file_a_report_and_read_the_answer(
 async def test_a_report_shows_the_cases_that_it_can_join(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    heard, ended, foreign = [await Case.opened(office, unit) for unit in (C, C, B)]
+    heard, ended, foreign = [await Case.open(office, unit) for unit in (C, C, B)]
     await heard.serve()
     await heard.do(heard.unit, "response", COMPLETE_RESPONSE)
     await heard.as_officer(1, "findings", FINDINGS)
@@ -60,7 +60,7 @@ async def test_a_report_shows_the_cases_that_it_can_join(
     assert await shown(OFFICER, path) == [True, True, False]
     assert await shown(OFFICER, f"{path}?do=joining") == [True, False, False]
     assert await shown(A, path) == [False, False, False]
-    second = await Case.opened(office)
+    second = await Case.open(office)
     assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
     dead_end = {**STATEMENT, "case_id": ended.id}
     await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=ANY_VERSION)
@@ -69,7 +69,7 @@ async def test_a_report_shows_the_cases_that_it_can_join(
 async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     path = f"{case.path}?do=response"
     assert f"At most {MAX_DOCUMENT_BYTES // 2**20} MB for each file" in await pages.open(C, path)
@@ -78,7 +78,7 @@ async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
         ("documents", ("scan.pdf", bytes(MAX_DOCUMENT_BYTES + 1))),
         ("documents", ("log.txt", b"1")),
     ]
-    page = (await pages.ask(C, "POST", path, data=form, files=files)).text
+    page = (await pages.request(C, "POST", path, data=form, files=files)).text
     assert "scan.pdf is too large" in page
     assert "checked> log.txt" in page
     assert ">我方否认。</textarea>" in page
@@ -87,14 +87,14 @@ async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
 async def test_extension_request_is_offered_once_per_deadline(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
 
     async def is_offered() -> bool:
         return "do=extension-request" in await pages.open(C, case.path)
 
     await case.serve()
     assert await is_offered()
-    until = date.fromisoformat((await case.term("response"))[0]) + timedelta(days=5)
+    until = date.fromisoformat((await case.deadline("response"))[0]) + timedelta(days=5)
     asked = {**STATEMENT, "deadline": "violation.response_term", "until": str(until)}
     await case.do(case.unit, "extension-request", asked)
     assert not await is_offered()
@@ -128,11 +128,11 @@ async def test_mediator_sees_dispute_ids_and_the_claims_of_assigned_disputes(
 async def test_an_empty_form_marks_the_field_that_is_missing(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
-    await case.take(1, "investigator")
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
     investigator = ("officer 1", Role.CASE_OFFICER)
     form = {"act": f"POST violation-cases/{case.id}/service", "text": " "}
-    page = await pages.ask(investigator, "POST", f"{case.path}?do=service", data=form)
+    page = await pages.request(investigator, "POST", f"{case.path}?do=service", data=form)
     assert page.status_code == 422
     assert '<a href="#text">Text: This is required</a>' in page.text
     assert page.text.count('class="mistake"') == 1
@@ -142,7 +142,7 @@ async def test_reconsideration_and_objection_are_offered_until_their_deadline(
     office: CaseOffice, pages: CasePages
 ) -> None:
     """The offer ends even if the timer has not run since the deadline."""
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await case.publish()
     filed = await office.unit(A).post("/v1/reports", a_report(office), expect=201)
@@ -169,7 +169,7 @@ async def test_reconsideration_and_objection_are_offered_until_their_deadline(
 async def test_reconsideration_is_not_offered_without_a_decision(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     await case.as_officer(2, "discontinuance")
     assert "?do=reconsideration-request" not in await pages.open(C, case.path)

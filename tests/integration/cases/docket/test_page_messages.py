@@ -33,32 +33,32 @@ async def test_dispute_summary_shows_an_unfulfilled_settlement_term(
     path = await settled(office)
     assert "It is not done" in await pages.open(A, f"{path}?do=review")
     form = {**payload("4.1"), "is_done": "false", "act": f"POST {path[4:]}/review"}
-    sent = await pages.ask(A, "POST", path, data=form)
+    sent = await pages.request(A, "POST", path, data=form)
     assert sent.status_code == 303
     assert "Said to be not done" in (await pages.open(A, path)).partition("</dl>")[0]
-    assert "Entered: “Said to be not done”" in await pages.after(A, path, sent)
+    assert "Entered: “Said to be not done”" in await pages.open_after_submit(A, path, sent)
 
 
 async def test_case_page_shows_when_the_next_action_becomes_possible(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     assert "“Make the findings” is possible from" in await pages.open(officer(1), case.path)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert "is possible from" not in await pages.open(officer(1), case.path)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.take(2, "decider")
+    await case.assign(2, "decider")
     assert "only after the end of" in await pages.open(officer(2), f"{case.path}?do=decision")
     early = await case.as_officer(
         2, "decision", {**STATEMENT, "measure": "cancellation"}, expect=409
     )
-    assert (await case.term("hearing"))[0] in early["detail"]
+    assert (await case.deadline("hearing"))[0] in early["detail"]
 
     await case.as_officer(2, "decision", {"text": "决定。", "measure": "circular"})
     await case.do(case.unit, "reconsideration-request")
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     page = await pages.open(officer(3), case.path)
     assert "“Decide the reconsideration” is possible from" in page
     assert "Investigation" not in page
@@ -71,7 +71,7 @@ async def test_case_page_shows_when_the_next_action_becomes_possible(
 async def test_only_a_second_officer_sees_the_approval_button(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case, button = await Case.opened(office), "Agree to the words of the result"
+    case, button = await Case.open(office), "Agree to the words of the result"
     await case.decide("circular")
     await case.publish(by=1)
     assert button not in await pages.open(officer(1), case.path)
@@ -84,14 +84,14 @@ async def test_only_a_second_officer_sees_the_approval_button(
 async def test_suspension_and_resumption_have_their_own_confirmation_messages(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     form = await pages.open(officer(1), f"{case.path}?do=extension")
     assert "violation.investigation_term" in form
     assert "dispute.mediation_term" not in form
     for days, name in ((30, "The case waits"), (0, "The case goes on")):
         wait = {**STATEMENT, "deadline": "violation.waiting", "until": await day_in(office, days)}
-        sent = await pages.ask(
+        sent = await pages.request(
             officer(1), "POST", case.path, data={**wait, "act": f"POST {case.path[4:]}/extension"}
         )
-        assert f"Entered: “{name}”" in await pages.after(officer(1), case.path, sent)
+        assert f"Entered: “{name}”" in await pages.open_after_submit(officer(1), case.path, sent)
     assert (await office.app.as_("authority", Role.AUTHORITY).get(case.path))["title"] is None

@@ -74,7 +74,7 @@ async def claim(caller: Caller, path: str) -> Any:
 
 
 async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
-    events = await office.announced("cases.matter.updated.v1")
+    events = await office.published_events("cases.matter.updated.v1")
     of_day = (event for event in events if event["due_on"] == str(due_on))
     return [{one["member_id"] for one in event["recipients"]} for event in of_day]
 
@@ -90,7 +90,7 @@ async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins
     assert await lines(a) == ["stops"]
     await a.post(f"{path}/review", payload("4.1", is_done=False))
     await a.post(f"{path}/review", payload("4.2", text=f"{await day_in(office, 30)} later"))
-    await office.days(11)
+    await office.advance_days(11)
     assert await lines(b) == ["pays", "later"]
     assert await lines(b, "") == ["later"]
     assert [d["status"] for d in (await b.get(path))["watched_days"]] == ["overdue", "done", "open"]
@@ -131,7 +131,7 @@ async def test_units_are_reminded_of_open_watched_days_even_if_the_date_moves(
 async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
     office: CaseOffice,
 ) -> None:
-    case, soon = await Case.opened(office), await day_in(office, 40)
+    case, soon = await Case.open(office), await day_in(office, 40)
     await case.serve()
     shown = await case.as_officer(1, "session", {"text": f"{await day_in(office, 0)} 谈话"})
     assert "review" not in shown["allowed_actions"]
@@ -140,7 +140,7 @@ async def test_respondent_reports_completion_but_only_an_officer_closes_a_watche
     assert await lines(case.unit) == await lines(office.officer(1)) == ["mends"]
     assert (await lines(office.officer(2)), await lines(office.officer(2), "")) == ([], ["mends"])
     assert {33, 37, 40} <= set(await advance_and_list_reminders(office, 40))
-    await office.days(1)
+    await office.advance_days(1)
     assert await lines(office.officer(2)) == ["mends"]
     await case.as_officer(2, "review", payload("5.1"))
     assert await lines(case.unit) == []
@@ -149,7 +149,7 @@ async def test_respondent_reports_completion_but_only_an_officer_closes_a_watche
 async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
     office: CaseOffice,
 ) -> None:
-    case, soon = await Case.opened(office), await day_in(office, 2)
+    case, soon = await Case.open(office), await day_in(office, 2)
     await case.serve()
     await case.as_officer(1, "note", {"text": f"{soon} police"})
     await case.as_officer(1, "review", payload("4.1", is_done=False, text=f"{soon} police"))
@@ -163,7 +163,7 @@ async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
     conflict = {"unit": office.units[C], "reason": "亲属"}
     await office.officer(2).post("/v1/recusals", conflict, expect=201)
     lawyer = office.app.as_("a lawyer")
-    await set_officer(office, "a lawyer", case=(await Case.opened(office)).id)
+    await set_officer(office, "a lawyer", case=(await Case.open(office)).id)
     for caller in (
         case.unit,
         lawyer,
@@ -177,7 +177,7 @@ async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseO
     old = await settled(office)
     own = f"{await day_in(office, 5)} pays double"
     await office.unit(A).post(f"{old}/review", payload("4.1", is_done=False, text=own))
-    await office.days(11)
+    await office.advance_days(11)
     follows = old.rpartition("/")[2]
     new = await dispute(office, B, follows=follows)
     quoted = await claim(await mediator_of(office, new, A, B), new)
@@ -189,7 +189,7 @@ async def test_a_new_mediator_reads_the_settlement_that_was_broken(office: CaseO
 
 async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOffice) -> None:
     naming = {**a_report(office), "text": f"见https://gongyue.example{await settled(office)}。"}
-    await office.days(11)
+    await office.advance_days(11)
     broken = [f"{await day_in(office, -1)} pays"]
     for by, about, expected in ((A, B, broken), (C, B, None), (A, C, None)):
         body = {**naming, "respondent": office.units[about]}
@@ -201,7 +201,7 @@ async def test_report_discloses_only_the_broken_settlement_terms(office: CaseOff
 async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: CaseOffice) -> None:
     path, due_on = await settled(office), await day_in(office, 10)
     office.register.end(office.units[B])
-    await office.tell()
+    await office.sync_roster()
     async with office.database.begin() as tx:
         await replace_by_successor(tx, office.units[B], office.units[D])
     await advance_and_list_reminders(office, 4)
@@ -233,7 +233,7 @@ async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages:
 
 
 async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:
-    case, off = await Case.opened(office), date(2026, 10, 1)
+    case, off = await Case.open(office), date(2026, 10, 1)
     observed = Entry("holidays.CN", Term(days=1), "22", "house")
     rulebook = Rulebook(2, (*REFERENCE_RULEBOOK.entries.values(), observed))
     async with office.database.begin() as tx:

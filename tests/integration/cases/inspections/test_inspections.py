@@ -21,7 +21,7 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     """
     audience: dict[str, Any] = {"kind": "members", "members": [office.units[A], office.units[B]]}
     if kind == "sector":
-        asked = [await office.member("venue_operator", scope=Scope.CASES) for _ in range(2)]
+        asked = [await office.add_member("venue_operator", scope=Scope.CASES) for _ in range(2)]
         office.units[A], office.units[B] = asked
         audience = {"kind": "sector", "sector": "venue_operator"}
     officer = office.officer()
@@ -41,7 +41,7 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     await office.unit(A).post(f"{path}/assessments", {"text": "已自查。"}, expect=201)
     assert [await waits_for(place) for place in (A, B)] == [False, True]
 
-    await office.days(31)
+    await office.advance_days(31)
     actions = [entry["action"] for entry in (await officer.get(f"{path}/docket"))["items"]]
     assert actions == ["opening", "reminder", "reminder", "missed"]
     (late,) = (await officer.get("/v1/inspections?overdue=true"))["items"]
@@ -58,7 +58,7 @@ async def test_inspection_tracks_which_units_still_have_to_answer(
     (own,) = (await office.unit(B).get(f"{path}/assessments"))["items"]
     assert own["title"] == "迟交。"
     status = 404 if kind == "members" else 200
-    answer = await office.unit(D).ask("GET", f"{path}/assessments")
+    answer = await office.unit(D).request("GET", f"{path}/assessments")
     assert (answer.status_code, answer.json().get("items", [])) == (status, [])
 
 
@@ -70,10 +70,10 @@ async def test_inspected_units_cannot_see_which_other_units_were_asked(office: C
     path, unit = f"/v1/inspections/{opened['id']}", office.unit(A)
     for read in (path, f"{path}/docket", f"{path}/assessments", "/v1/cases-agenda"):
         assert other not in str(await unit.get(read))
-    (entry,) = await unit.pages(f"{path}/docket")
+    (entry,) = await unit.list_all(f"{path}/docket")
     assert (entry["details"]["audience"]["members"], entry["salt"]) == ([own], "")
-    assert [len(await unit.pages(f"/v1/inspections?unit={one}")) for one in named] == [1, 0]
+    assert [len(await unit.list_all(f"/v1/inspections?unit={one}")) for one in named] == [1, 0]
 
-    (entry,) = await office.officer().pages(f"{path}/docket")
+    (entry,) = await office.officer().list_all(f"{path}/docket")
     assert (entry["details"]["audience"]["members"], len(entry["salt"])) == (named, 32)
-    assert len(await office.officer().pages(f"/v1/inspections?unit={other}")) == 1
+    assert len(await office.officer().list_all(f"/v1/inspections?unit={other}")) == 1

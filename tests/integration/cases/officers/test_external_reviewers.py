@@ -21,13 +21,13 @@ def assignment_as(capacity: str) -> dict[str, Any]:
 
 
 async def can_read(caller: Caller, path: str) -> bool:
-    return {200: True, 404: False}[(await caller.ask("GET", path)).status_code]
+    return {200: True, 404: False}[(await caller.request("GET", path)).status_code]
 
 
 async def notified_addresses(office: CaseOffice) -> list[str]:
     """Run the timer and return the addresses of the external decision-makers notified so far."""
     await office.run_timer("call_outsiders")
-    return [one["email"] for one in await office.announced("cases.work.outsider_awaited.v1")]
+    return [one["email"] for one in await office.published_events("cases.work.outsider_awaited.v1")]
 
 
 async def with_officers(office: CaseOffice, *numbers: int) -> None:
@@ -39,7 +39,7 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     office: CaseOffice, pages: CasePages
 ) -> None:
     await with_officers(office, 1, 5)
-    case, other = await Case.opened(office), await Case.opened(office)
+    case, other = await Case.open(office), await Case.open(office)
     lawyer, files = office.app.as_(LAWYER), []
     for one in (case, other):
         file = await office.officer(5).post("/v1/documents", content=one.id.encode(), expect=201)
@@ -56,10 +56,10 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
 
     await set_officer(office, LAWYER, case=case.id)
     assert (await office.officer(1).get(case.path))["lacks_officer"] is None
-    (shown,) = await lawyer.pages(CASES)
+    (shown,) = await lawyer.list_all(CASES)
     assert (shown["allowed_actions"], shown["next_action"]) == (["assignment"], "assignment")
     docket = f"{case.path}/docket"
-    assert await lawyer.pages(docket) == await office.officer(1).pages(docket)
+    assert await lawyer.list_all(docket) == await office.officer(1).list_all(docket)
     assert [await can_read(lawyer, file) for file in files] == [True, False]
     for path in (other.path, f"{other.path}/docket", "/v1/case-results", "/v1/inspections"):
         assert not await can_read(lawyer, path), path
@@ -84,8 +84,8 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
 async def decide_after_notification(office: CaseOffice, case: Case, calendar: str) -> None:
     lawyer, docket = office.app.as_(LAWYER), f"{case.path}/docket"
     await case.do(lawyer, "assignment", assignment_as("decider"))
-    assert (await lawyer.pages(docket))[-1]["capacity"] == "organ"
-    await office.days(1)
+    assert (await lawyer.list_all(docket))[-1]["capacity"] == "organ"
+    await office.advance_days(1)
     assert await notified_addresses(office) == [LAWYER], "the respondent still has time"
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     assert await notified_addresses(office) == [LAWYER] * 2
@@ -96,14 +96,14 @@ async def decide_after_notification(office: CaseOffice, case: Case, calendar: st
 async def test_external_decider_who_represented_the_respondent_cannot_see_the_case(
     office: CaseOffice,
 ) -> None:
-    case, unit = await Case.opened(office), office.units[C]
+    case, unit = await Case.open(office), office.units[C]
     async with office.database.begin() as tx:
         office.register.now = tx.now
     office.register.appoint(unit, Subject(ISSUER, "voter"), Scope.VOTE)
     office.register.appoint(unit, Subject(ISSUER, "new address"), Scope.VOTE)
     office.register.remove(unit, office.register.appoint(unit, Subject(ISSUER, "until today")))
     office.register.appoint(office.units[0], Subject(ISSUER, "of another unit"))
-    await office.tell()
+    await office.sync_roster()
     seen = {}
     for sub in ("voter", "moved", "until today", "of another unit"):
         await set_officer(office, sub, case=case.id, account="new address" * (sub == "moved"))
@@ -115,7 +115,7 @@ async def test_external_decider_who_represented_the_respondent_cannot_see_the_ca
 async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_represent(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     dispute = await office.unit(0).post(
         "/v1/disputes", {**STATEMENT, "parties": [office.units[1]]}, 201
     )
@@ -124,7 +124,7 @@ async def test_no_officer_or_mediator_takes_on_a_matter_of_a_unit_that_they_repr
         await office.unit(place).post(f"{path}/mediation-consent")
     for unit, sub in ((C, "officer 7"), (1, "voter")):
         office.register.appoint(office.units[unit], Subject(ISSUER, sub), Scope.VOTE)
-    await office.tell()
+    await office.sync_roster()
     refusals = (
         await case.do(office.officer(7), "assignment", assignment_as("investigator"), 403),
         await office.app.as_("voter", Role.MEDIATOR).post(f"{path}/assignment", NO_CONFLICT, 403),
@@ -137,7 +137,7 @@ async def test_case_is_unassigned_and_keeps_its_deadline_when_its_officer_leaves
     office: CaseOffice,
 ) -> None:
     await with_officers(office, 1, 2, 3)
-    case = await Case.opened(office)
+    case = await Case.open(office)
     own, colleague, recused = [await calendar_of(office.officer(n)) for n in (1, 2, 3)]
     conflict = {"unit": office.units[C], "reason": "亲属关系。"}
     await office.officer(3).post("/v1/recusals", conflict, expect=201)
@@ -146,16 +146,18 @@ async def test_case_is_unassigned_and_keeps_its_deadline_when_its_officer_leaves
         return [await due(office.public, path) for path in (own, colleague, recused)]
 
     await case.serve()
-    before = await case.term("investigation")
+    before = await case.deadline("investigation")
     assert await calendars() == [INVESTIGATION, [], []]
     await set_officer(office, "officer 1", Role.CASE_OFFICER, Role.REGISTRAR)
-    assert await office.announced("cases.work.returned.v1") == []
+    assert await office.published_events("cases.work.returned.v1") == []
     await set_officer(office, "officer 1", Role.REGISTRAR)
     assert await calendars() == [[], INVESTIGATION, []]
-    assert await case.term("investigation") == before
-    assert [n["role"] for n in await office.announced("cases.work.returned.v1")] == ["case_officer"]
+    assert await case.deadline("investigation") == before
+    assert [n["role"] for n in await office.published_events("cases.work.returned.v1")] == [
+        "case_officer"
+    ]
 
-    await case.take(2, "investigator")
+    await case.assign(2, "investigator")
     challenge = {**STATEMENT, "capacity": "investigator"}
     await case.do(case.unit, "challenge", challenge)
     await set_officer(office, "officer 2")

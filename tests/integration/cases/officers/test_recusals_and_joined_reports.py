@@ -36,7 +36,7 @@ async def test_report_can_join_another_case_after_an_objection(office: CaseOffic
 
     conflict = {"unit": office.units[A], "reason": "亲属关系。"}
     await office.officer(4).post("/v1/recusals", conflict, expect=201)
-    answer = await office.officer(4).ask("GET", f"/v1/violation-cases/{cases[1]['id']}")
+    answer = await office.officer(4).request("GET", f"/v1/violation-cases/{cases[1]['id']}")
     assert answer.status_code == 404
 
 
@@ -57,7 +57,7 @@ async def test_officer_sees_the_case_again_after_a_rejected_challenge_but_stays_
     await assign(2)
     await assign(4)
     await act(office.officer(3), path, "rejection", **take)
-    assert (await office.officer(1).ask("GET", path)).status_code == 200
+    assert (await office.officer(1).request("GET", path)).status_code == 200
     present = [
         participant["subject"]["sub"]
         for participant in (await office.officer(3).get(path))["participants"]

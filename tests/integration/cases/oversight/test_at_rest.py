@@ -87,7 +87,7 @@ async def answer_reports(app: RunningApp, key: X25519PrivateKey) -> set[str]:
     for report in first["items"] + second["items"]:
         content, _ = decrypt_report(report, key)
         answer = {"sealed": encrypt_answer(content, report, key)}
-        await inspector.ask("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
+        await inspector.request("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
         opened.add(content)
     return opened
 
@@ -106,7 +106,7 @@ async def test_stored_files_reveal_neither_content_nor_authors_of_reports(
         async with running(service, MemoryBus(), parts={Part.API}) as app:
             codes = await file_reports(app)
             opened = await answer_reports(app, authority_key)
-            await app.as_("person").ask("POST", "/v1/documents", content=CONTROL, expect=201)
+            await app.as_("person").request("POST", "/v1/documents", content=CONTROL, expect=201)
         stored = await stored_files(server)
     planted = (f"{PLANTED}-{number}" for number in range(REPORTS))
     assert opened == {f"{word}: {word} 未回避" for word in planted}

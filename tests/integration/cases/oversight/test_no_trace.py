@@ -30,7 +30,7 @@ async def all_responses(world: World) -> Mapping[tuple[str, Who], Any]:
     for path in listing:
         for who in Who:
             if (path, who) != (PATH, Who.AUTHORITY):
-                answer = await world.as_(who).ask("GET", path)
+                answer = await world.as_(who).request("GET", path)
                 body = {k: v for k, v in answer.json().items() if k != "request_id"}
                 answers[path, who] = answer.status_code, body
     return answers
@@ -61,7 +61,7 @@ async def use_every_route(world: World) -> None:
         assert answer.is_success, answer.text
         assert "x-request-id" not in answer.headers
         refused = f"{request.path}?unknown=parameter"
-        await world.as_(Who.OPERATOR).ask(request.method, refused, expect=422)
+        await world.as_(Who.OPERATOR).request(request.method, refused, expect=422)
 
 
 async def test_reports_change_no_response_row_log_or_metric(

@@ -40,7 +40,7 @@ async def test_a_reporter_reads_the_answers_of_the_authority(
             authority = app.as_("authority", Role.AUTHORITY)
             (report,) = (await authority.get(PATH))["items"]
             sealed = {"sealed": encrypt_answer("已受理<b>。", report, authority_key)}
-            await authority.ask("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
+            await authority.request("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
             page = await browser.post("/zh/oversight", data=form)
     assert "已受理&lt;b&gt;。" in page.text
     assert page.headers["cache-control"] == "no-store"

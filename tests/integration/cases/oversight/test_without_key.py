@@ -105,7 +105,7 @@ async def test_single_process_mode_also_shows_a_hint_instead_of_the_form() -> No
     signer = Signer(None, issuer=SUITE.issuer, audience=SUITE.audience)
     service = in_production("", "postgresql+asyncpg://127.0.0.1/never_opened")
     async with aclosing(SingleProcessSuite([service], signer)) as whole:
-        whole.assembled()
+        whole.build_app()
         page = main_of(await whole.api.get("/en/oversight"))
     assert ("authority directly" in page, "<form" in page) == (True, False)
 
@@ -119,7 +119,7 @@ async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
         (report,) = (await authority.get(PATH))["items"]
         for text, key in (("已受理。", authority_key), ("伪造。", X25519PrivateKey.generate())):
             answer = {"sealed": encrypt_answer(text, report, key)}
-            await authority.ask("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
+            await authority.request("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
         page = await without.pages.post("/en/oversight", data={"act": FOLLOW_UP, "code": code})
     assert "已受理。" in page.text
     assert ("伪造。" in page.text, "cannot be opened here" in page.text) == (False, True)

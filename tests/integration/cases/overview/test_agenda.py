@@ -57,13 +57,13 @@ async def due(caller: Caller, path: str = AGENDA) -> list[tuple[str, str, bool]]
 async def calendar_of(caller: Caller) -> str:
     """Create a calendar feed for the caller and return its path."""
     secret = secrets.token_urlsafe(32)
-    await caller.ask("PUT", f"{AGENDA}/calendar", {"secret": secret}, expect=204)
+    await caller.request("PUT", f"{AGENDA}/calendar", {"secret": secret}, expect=204)
     return f"{AGENDA}/calendar/{secret}"
 
 
 async def test_officer_can_filter_and_sort_cases(office: CaseOffice) -> None:
     first = await a_case(office, A, "一")
-    await office.days(10)
+    await office.advance_days(10)
     second, third = await a_case(office, B, "二"), await a_case(office, C, "三")
     before = (await office.officer(1).get(third))["updated_at"]
     await take(office, 1, third)
@@ -126,8 +126,8 @@ async def deadline_snapshot(
     queries = ("", "?sort=last_day", "?mine=true", "?unassigned=true", "?overdue=true")
     lists = [f"/v1/{kind}{query}" for kind in KINDS for query in queries]
     agendas = [AGENDA, f"{AGENDA}?mine=true", f"{AGENDA}?limit=1"]
-    answers = [await caller.ask("GET", path) for path in (*lists, *agendas)]
-    answers.append(await office.app.public.ask("GET", calendar))
+    answers = [await caller.request("GET", path) for path in (*lists, *agendas)]
+    answers.append(await office.app.public.request("GET", calendar))
     async with office.database.begin() as tx:
         tx.now = morning_of(tx.today + timedelta(days=1), tx.zone) + HALF_AN_HOUR
         await tell_officers(tx)
@@ -151,7 +151,7 @@ async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
         conflict = {"unit": office.units[B], "reason": "亲属关系。"}
         await caller.post("/v1/recusals", conflict, expect=201)
     calendar = await calendar_of(caller)
-    await office.days(1)
+    await office.advance_days(1)
     before, told = await deadline_snapshot(office, caller, calendar)
     report = {
         "respondent": office.units[B],
@@ -185,7 +185,7 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     assert [await due(office.unit(place)) for place in (A, B, C)] == [[owed[0]], [owed[1]], []]
     assert await due(office.unit(B), f"{AGENDA}?mine=true") == [owed[1]]
     assert await due(office.unit(A), f"{AGENDA}?mine=true") == []
-    await office.days(31)
+    await office.advance_days(31)
     async with office.database.begin() as tx:
         found = await tx.rows(_INSPECTION_REMINDERS)
     assert [data["members"] for (data,) in found] == [[{"member_id": office.units[B]}]] * 3
@@ -200,7 +200,7 @@ async def test_agenda_is_paginated(office: CaseOffice) -> None:
     for day, place in enumerate((A, B, C, D)):
         await a_case(office, place, "一")
         if day != 1:  # The second and third case have the same deadline.
-            await office.days(1)
+            await office.advance_days(1)
     found, after = [], ""
     for _ in range(4):
         page = await office.officer(1).get(f"{AGENDA}?limit=2{after}")
@@ -220,8 +220,8 @@ async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -
     assert (await office.unit(D).get(AGENDA))["items"][0]["title_zh"] == TEXT
     newer = await calendar_of(office.unit(D))
     for path, status in ((own, 404), (newer, 200), (f"{AGENDA}/calendar/{'a' * 43}", 404)):
-        assert (await office.app.public.ask("GET", path)).status_code == status
-    await office.unit(D).ask("DELETE", f"{AGENDA}/calendar", expect=204)
+        assert (await office.app.public.request("GET", path)).status_code == status
+    await office.unit(D).request("DELETE", f"{AGENDA}/calendar", expect=204)
     await office.app.public.get(newer, expect=404)
     await office.app.as_("a stranger").get(AGENDA, expect=404)
     await office.app.as_("a registrar", Role.REGISTRAR).get(AGENDA, expect=404)

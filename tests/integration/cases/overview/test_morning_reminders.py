@@ -32,7 +32,9 @@ async def advance_and_list_reminders(
     async with office.database.begin() as tx:
         now, today = tx.now, tx.today
     await clock.advance_to(now + timedelta(days=days))
-    events = await office.announced(MISSING if role == "secretary" else "cases.work.waits.v1")
+    events = await office.published_events(
+        MISSING if role == "secretary" else "cases.work.waits.v1"
+    )
     mornings = (event["morning"].removeprefix(f"{role}_") for event in events)
     after = ((date.fromisoformat(day) - today).days for day in mornings if len(day) == 10)
     return sorted(day for day in after if day > 0)
@@ -59,7 +61,7 @@ async def a_mediation(office: CaseOffice) -> str:
 
 async def test_morning_reminder_includes_assigned_matters(office: CaseOffice) -> None:
     """The clock stops on each of these mornings."""
-    await (await Case.opened(office)).serve()
+    await (await Case.open(office)).serve()
     mediator = office.app.as_("a mediator", Role.MEDIATOR)
     await mediator.post(f"{await a_mediation(office)}/assignment", NO_CONFLICT)
     assert await advance_and_list_reminders(office, 14) == [
@@ -69,12 +71,12 @@ async def test_morning_reminder_includes_assigned_matters(office: CaseOffice) ->
         12,
     ]  # Day 9 follows the reminder to the respondent.
     assert {39, 43, 46} <= set(await advance_and_list_reminders(office, 47, "mediator"))
-    assert await office.announced(MISSING) == []
+    assert await office.published_events(MISSING) == []
 
 
 async def test_timer_sleeps_until_the_next_morning(office: CaseOffice) -> None:
     """Otherwise the timer would poll every minute, and ``gongyue check`` would report it as late."""
-    await Case.opened(office)
+    await Case.open(office)
     assert await advance_and_list_reminders(office, 2) == [1]
     assert await seconds_until_due(next_morning_at, office.app.database) > 0
 
@@ -104,17 +106,17 @@ async def test_catch_up_timer_repairs_matters_left_by_an_earlier_release(
     await office.execute("UPDATE matters SET status = 'ended' WHERE status = 'mediation'")
     assert await office.run_timer("catch_up") == 1
     assert await pending_tasks(office, 2) == [("screening_term", "missed")]
-    assert await office.app.as_("a mediator", Role.MEDIATOR).pages("/v1/disputes") == []
+    assert await office.app.as_("a mediator", Role.MEDIATOR).list_all("/v1/disputes") == []
 
 
 async def test_work_that_needs_a_second_officer_is_on_the_agenda_of_colleagues(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide(None)
     words = {"text": {"zh": "情节严重。"}}
     await case.as_officer(1, "publication", words)
-    await office.days(30)
+    await office.advance_days(30)
     assert await pending_tasks(office, 4) == [("publication_term", "second_officer")]
     assert len(await advance_and_list_reminders(office, 7)) == 1
     await case.as_officer(4, "addendum", words)
@@ -134,7 +136,7 @@ async def test_secretary_is_reminded_while_a_dispute_has_no_mediator(office: Cas
     ended = await office.unit(A).get(path)
     (term,) = (d for d in ended["deadlines"] if d["rule"] == "dispute.mediation_term")
     assert (ended["status"], term["status"]) == ("ended", "missed")
-    events = await office.announced(MISSING)
+    events = await office.published_events(MISSING)
     assert {event["due_on"] for event in events} == {term["due_on"]}
     assert sum(event["has_ended"] for event in events) == 1
     await mediator.get(path, expect=404)

@@ -36,8 +36,8 @@ async def test_the_organ_asks_the_reporter_who_adds_evidence_and_reads_the_resul
     await officer.post(f"{path}/question", {"text": "还有其他记录吗？"})
 
     for other in (office.unit(B), office.unit(C), office.app.as_("authority", Role.AUTHORITY)):
-        assert (await other.ask("GET", path)).status_code == 404
-        assert (await other.ask("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
+        assert (await other.request("GET", path)).status_code == 404
+        assert (await other.request("GET", f"/v1/documents/{evidence['id']}")).status_code == 404
     read = (await officer.get(f"{path}/docket"))["items"]
     assert [e["action"] for e in read] == ["filing", "question", "response", "opening", "question"]
 
@@ -77,7 +77,7 @@ async def test_result_about_an_abusive_report_cannot_name_the_reported_unit(
     office: CaseOffice,
 ) -> None:
     report = await a_report(office, office.unit(A))
-    case = await Case.opened(office, respondent=A, source_id=report.rpartition("/")[2])
+    case = await Case.open(office, respondent=A, source_id=report.rpartition("/")[2])
     case.unit = office.unit(A)
     await case.decide("circular")
     named = {"text": {"zh": f"滥用举报，举报{office.units[C]}。"}}

@@ -37,7 +37,7 @@ async def test_the_only_member_that_the_caller_represents_is_the_reporter(
     for caller in (office.app.as_(sub), office.unit(A), office.app.as_("colleague")):
         assert await caller.get(f"/v1/reports/{filed['id']}") == filed
         assert [r["id"] for r in (await caller.get("/v1/reports"))["items"]] == [filed["id"]]
-        await caller.ask("GET", evidence, expect=200)
+        await caller.request("GET", evidence, expect=200)
 
 
 async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: CaseOffice) -> None:
@@ -51,9 +51,9 @@ async def test_a_report_about_the_own_unit_stays_hidden_from_the_unit(office: Ca
         assert filed["deadlines"] == []
         for own in (private, office.app.as_(person), office.unit(A)):
             assert (await own.get(f"/v1/reports/{filed['id']}"))["status"] == "open"
-            await own.ask("GET", evidence, expect=200)
+            await own.request("GET", evidence, expect=200)
         for path in (evidence, f"/v1/reports/{filed['id']}"):
-            await office.app.as_("colleague").ask("GET", path, expect=404)
+            await office.app.as_("colleague").request("GET", path, expect=404)
 
 
 async def test_representative_of_several_members_must_name_the_member(office: CaseOffice) -> None:
@@ -65,10 +65,10 @@ async def test_representative_of_several_members_must_name_the_member(office: Ca
     await office.appoint(B, "person")
     body = {"respondent": office.units[C], "text": TEXT, "allegations": ALLEGATIONS}
     refused = [
-        await person.ask("POST", "/v1/reports", body),
-        await person.ask("POST", "/v1/documents", content=b"1"),
-        await person.ask("GET", "/v1/reports"),
-        await person.ask("GET", f"/v1/reports/{tip['id']}"),
+        await person.request("POST", "/v1/reports", body),
+        await person.request("POST", "/v1/documents", content=b"1"),
+        await person.request("GET", "/v1/reports"),
+        await person.request("GET", f"/v1/reports/{tip['id']}"),
     ]
     assert {(answer.status_code, answer.json()["code"]) for answer in refused} == {
         (422, "member_not_named")

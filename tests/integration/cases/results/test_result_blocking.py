@@ -20,8 +20,8 @@ WHY = {"reasons": "含个人信息。"}
 async def published(office: CaseOffice) -> tuple[Case, Any]:
     for unit in (office.units[0], office.units[C]):
         office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
-    await office.tell()
-    case = await Case.opened(office)
+    await office.sync_roster()
+    case = await Case.open(office)
     await case.decide("circular")
     return case, await case.publish(TEXT)
 
@@ -30,11 +30,11 @@ async def test_two_officers_block_a_text_and_an_addendum_replaces_it(office: Cas
     case, result = await published(office)
     path, member = path_of(result), office.unit(0)
     waits = await office.officer(1).act(result, "blocking", WHY, 202)
-    await office.officer(1).agree(waits, 403)
+    await office.officer(1).approve(waits, 403)
     assert (await member.get(path))["text_zh"] == TEXT
     tasks = (await office.officer(3).get("/v1/cases-agenda?mine=true"))["items"]
     assert waits["url"] in [task["url"] for task in tasks]
-    await office.officer(3).agree(waits)
+    await office.officer(3).approve(waits)
 
     blocked = await member.get(path)
     assert (blocked["member_id"], blocked["measure"]) == (office.units[C], "circular")
@@ -61,7 +61,7 @@ async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_b
     await office.officer(4).act(result, "blocking", WHY, 404)
     waits = await office.officer(1).act(result, "blocking", WHY, 202)
     for number in (4, 6):
-        await office.officer(number).agree(waits, 403)
+        await office.officer(number).approve(waits, 403)
 
 
 async def test_block_can_be_requested_and_decided_on_the_pages(
@@ -74,7 +74,7 @@ async def test_block_can_be_requested_and_decided_on_the_pages(
     async def send(who: Any, at: str, action: str, **fields: str) -> str:
         act = f"POST {at.removeprefix('/v1/')}/{action}"
         assert f"{action}" in await pages.open(who, at)
-        sent = await pages.ask(who, "POST", at, data={"act": act, **fields})
+        sent = await pages.request(who, "POST", at, data={"act": act, **fields})
         assert sent.status_code == 303, sent.text
         return sent.headers["location"].replace("/en/", "/v1/")
 
@@ -96,13 +96,13 @@ async def test_unit_of_an_annulled_result_is_hidden_from_other_members(
     editions = f"{path_of(result)}/editions"
     assert office.units[C] in str(await office.unit(0).get(editions))
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {"outcome": "annulled", **STATEMENT})
     await case.publish("不予处理。", by=3)
 
-    latest, first = await office.unit(0).pages(editions)
+    latest, first = await office.unit(0).list_all(editions)
     assert (latest["member_id"], first["member_id"]) == (None, None)
     assert "13900001111" not in str([latest, first])
     for reader in (case.unit, office.officer(5)):
-        first = (await reader.pages(editions))[-1]
+        first = (await reader.list_all(editions))[-1]
         assert (first["member_id"], first["text_zh"]) == (office.units[C], TEXT)

@@ -14,7 +14,7 @@ LONG = "经查，该单位未经许可使用其他单位的数据，违反第十
 @pytest.fixture
 async def office_with_results(office: CaseOffice) -> CaseOffice:
     """An office with two published results: 1 (a circular, with a summary) and 2 (no breach)."""
-    circular, clear = await Case.opened(office), await Case.opened(office)
+    circular, clear = await Case.open(office), await Case.open(office)
     await circular.decide("circular")
     short = {"zh": "抓取数据须经许可。", "en": "Scraping needs a permission."}
     await circular.publish(LONG, summary=short)

@@ -17,14 +17,14 @@ async def advance_to_decision(office: CaseOffice, *cases: Case) -> None:
         await case.serve()
         await case.do(case.unit, "response", COMPLETE_RESPONSE)
         await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
-        await case.take(2, "decider")
+        await case.assign(2, "decider")
     await advance_days(office, 16)
 
 
 async def test_annulment_of_a_moot_cancellation_is_published_again(
     office: CaseOffice,
 ) -> None:
-    first, annulled, standing = cases = [await Case.opened(office) for _ in range(3)]
+    first, annulled, standing = cases = [await Case.open(office) for _ in range(3)]
     await advance_to_decision(office, *cases)
     for case in cases:
         await case.as_officer(2, "decision", {**STATEMENT, "measure": "cancellation"})
@@ -33,11 +33,11 @@ async def test_annulment_of_a_moot_cancellation_is_published_again(
                 tx, case.id, Effect("ended" if case is first else "moot")
             )
         await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-        await case.take(3, "reviewer")
+        await case.assign(3, "reviewer")
     await standing.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
     for case in (annulled, first):
         await case.as_officer(3, "reconsideration", ANNULLED)
-    told = await office.announced("cases.measure.annulled.v1")
+    told = await office.published_events("cases.measure.annulled.v1")
     assert [event["case_id"] for event in told] == [annulled.id, annulled.id, first.id]
     assert told[0] == told[1]
 
@@ -45,7 +45,7 @@ async def test_annulment_of_a_moot_cancellation_is_published_again(
 async def test_suspension_postpones_a_cancellation_due_after_the_appeal_deadline(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await advance_to_decision(office, case)
     day = (await office.officer(2).get(case.path))["proposed_effective_on"]
     await case.as_officer(
@@ -53,7 +53,7 @@ async def test_suspension_postpones_a_cancellation_due_after_the_appeal_deadline
     )
     for days in (60, 0):
         await suspend(case, days)
-    told = await office.announced("cases.measure.cancellation_decided.v1")
+    told = await office.published_events("cases.measure.cancellation_decided.v1")
     first, *moved = (date.fromisoformat(event["effective_at"][:10]) for event in told)
     assert [(one - first).days for one in moved] == [60, 0]
 
@@ -61,11 +61,11 @@ async def test_suspension_postpones_a_cancellation_due_after_the_appeal_deadline
 async def test_publication_delayed_by_a_reopening_is_visible_to_officers_and_authority(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await case.as_officer(4, "reopening")
     assert (await office.officer(3).get(case.path))["next_action"] == "assignment"
     assert case.id in str(await office.officer(3).get("/v1/cases-agenda?days=366"))
     await advance_days(office, 40)
-    docket = await office.app.as_("authority", Role.AUTHORITY).pages(f"{case.path}/docket")
+    docket = await office.app.as_("authority", Role.AUTHORITY).list_all(f"{case.path}/docket")
     assert "violation.publication_term" in [entry["details"]["deadline"] for entry in docket]

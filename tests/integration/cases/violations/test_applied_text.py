@@ -8,7 +8,7 @@ async def test_a_result_that_an_earlier_release_published_is_announced_once(
     office: CaseOffice,
 ) -> None:
     assert await office.run_timer("tell_of_results") == 0
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await case.publish()
     assert await office.run_timer("tell_of_results") == 0

@@ -36,12 +36,12 @@ async def current_holders(case: Case, capacity: str) -> list[str]:
 
 
 async def test_an_investigator_who_was_ill_takes_the_case_back(office: CaseOffice) -> None:
-    case = await Case.opened(office)
-    await case.take(1, "investigator")
-    await case.take(4, "investigator")
-    await case.take(1, "investigator")
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
+    await case.assign(4, "investigator")
+    await case.assign(1, "investigator")
     assert await current_holders(case, "investigator") == ["officer 1"]
-    assert (await case.take(4, "decider", expect=409))["code"] == "capacity_not_needed"
+    assert (await case.assign(4, "decider", expect=409))["code"] == "capacity_not_needed"
 
 
 async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened_again(
@@ -58,7 +58,7 @@ async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened
     assert alone["code"] == "took_part"
     ended = await case.as_officer(1, "discontinuance", {"text": "选错了单位。"})
     assert (ended["status"], ended["allowed_actions"]) == ("discontinued", [])
-    assert (await case.unit.ask("GET", case.path)).status_code == 404
+    assert (await case.unit.request("GET", case.path)).status_code == 404
     await case.as_officer(1, "publication", {"text": {"zh": "结果。"}}, expect=409)
 
     back = await office.officer(5).get(report)
@@ -70,7 +70,7 @@ async def test_unserved_case_is_discontinued_silently_and_its_report_is_screened
 async def test_discontinuance_of_a_served_case_is_published_anonymously(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.serve()
     ended = await case.as_officer(2, "discontinuance", {"text": "重复立案。"})
     assert ended["status"] == "decided"
@@ -91,11 +91,11 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     opening = {**STATEMENT, "allegations": [CONDUCT]}
     opened = await office.officer(6).post(f"{report}/opening", opening, headers=ANY_VERSION)
     first, second = (
-        await Case.opened(office),
+        await Case.open(office),
         Case(office, f"/v1/violation-cases/{opened['case_id']}"),
     )
-    other = await Case.opened(office, respondent=D)
-    await second.take(4, "investigator")
+    other = await Case.open(office, respondent=D)
+    await second.assign(4, "investigator")
     await second.as_officer(4, "service")
     await second.do(second.unit, "challenge", {**STATEMENT, "capacity": "investigator"})
 
@@ -110,14 +110,14 @@ async def test_two_cases_about_the_same_facts_are_joined(office: CaseOffice) -> 
     assert (joined["status"], joined["case_id"]) == ("joined", first.id)
     shown = await office.officer(5).get(first.path)
     assert set(shown["reports"]) == {report.rpartition("/")[2], second.id}
-    assert (await office.officer(4).ask("GET", first.path)).status_code == 404
+    assert (await office.officer(4).request("GET", first.path)).status_code == 404
     assert (await second.unit.get(second.path))["status"] == "joined"
 
     await first.do(first.unit, "response", COMPLETE_RESPONSE)
     await first.as_officer(1, "findings", FINDINGS)
-    await office.days(15)
-    assert (await first.take(6, "decider", expect=403))["code"] == "took_part"
-    await first.take(2, "decider")
+    await office.advance_days(15)
+    assert (await first.assign(6, "decider", expect=403))["code"] == "took_part"
+    await first.assign(2, "decider")
     await first.as_officer(2, "decision", DECISION)
     await first.publish()
     assert (await office.unit(A).get(report))["status"] == "answered"
@@ -127,24 +127,24 @@ async def test_mistaken_recusal_can_be_withdrawn_and_the_reason_is_recorded(
     office: CaseOffice,
 ) -> None:
     """The officer stays on the case, and colleagues see the reason in the next case that the officer takes on."""
-    case = await Case.opened(office)
-    await case.take(1, "investigator")
+    case = await Case.open(office)
+    await case.assign(1, "investigator")
     officer = office.officer(1)
     conflict = {"unit": office.units[C], "reason": "亲属关系。"}
     declared = await officer.post("/v1/recusals", conflict, expect=201)
     assert declared["allowed_actions"] == ["withdrawal"]
-    assert (await officer.ask("GET", case.path)).status_code == 404
+    assert (await officer.request("GET", case.path)).status_code == 404
     path, why = f"/v1/recusals/{declared['id']}/withdrawal", {"reason": "选错了单位。"}
-    await office.officer(2).ask("POST", path, why, expect=404)
-    await officer.ask("POST", path, why, expect=204)
-    await officer.ask("POST", path, why, expect=404)
+    await office.officer(2).request("POST", path, why, expect=404)
+    await officer.request("POST", path, why, expect=204)
+    await officer.request("POST", path, why, expect=404)
     assert await current_holders(case, "investigator") == ["officer 1"]
     by_reason = {one["reason"]: one for one in (await officer.get("/v1/recusals"))["items"]}
     assert by_reason["亲属关系。"]["lifted_because"] == "选错了单位。"
     assert by_reason["assigned to a violation_case"]["allowed_actions"] == []
 
-    again = await Case.opened(office)
-    await again.take(1, "investigator")
+    again = await Case.open(office)
+    await again.assign(1, "investigator")
     taken = (await office.officer(5).get(f"{again.path}/docket"))["items"][-1]["details"]
     assert taken["conflict_taken_back"] == "选错了单位。"
 
@@ -162,38 +162,38 @@ async def test_another_mediator_can_replace_a_recused_mediator(office: CaseOffic
     declared = await first.post("/v1/recusals", conflict, expect=201)
     await second.post(f"{path}/assignment", NO_CONFLICT)
     back = f"/v1/recusals/{declared['id']}/withdrawal"
-    await first.ask("POST", back, {"reason": "误选。"}, expect=204)
+    await first.request("POST", back, {"reason": "误选。"}, expect=204)
     await first.post(f"{path}/session", STATEMENT, expect=403)
     await second.post(f"{path}/session", STATEMENT)
 
 
 async def test_officer_involved_in_a_case_cannot_decide_or_review_it(office: CaseOffice) -> None:
     """Officer 5 opened it, officer 4 wrote its allegations and left, and officer 6 published the result."""
-    case = await Case.opened(office)
-    await case.take(4, "investigator")
+    case = await Case.open(office)
+    await case.assign(4, "investigator")
     await case.as_officer(4, "service")
-    await case.take(1, "investigator")
+    await case.assign(1, "investigator")
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
-    await office.days(15)
-    assert (await case.take(5, "decider", expect=403))["code"] == "took_part"
-    assert (await case.take(4, "decider", expect=403))["code"] == "has_another_capacity"
-    await case.take(2, "decider")
+    await office.advance_days(15)
+    assert (await case.assign(5, "decider", expect=403))["code"] == "took_part"
+    assert (await case.assign(4, "decider", expect=403))["code"] == "has_another_capacity"
+    await case.assign(2, "decider")
     await case.as_officer(2, "decision", DECISION)
     await case.as_officer(6, "publication", {"text": {"zh": "结果。"}})
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    assert (await case.take(6, "reviewer", expect=403))["code"] == "took_part"
-    await case.take(3, "reviewer")
+    assert (await case.assign(6, "reviewer", expect=403))["code"] == "took_part"
+    await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
 
 
 async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice) -> None:
     """Earlier editions of the result can still be read."""
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide(None, finding(1, adverse=False))
     assert (await case.publish("违反第十三条。"))["member_id"] == office.units[C]
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     await case.as_officer(3, "reconsideration", {**STATEMENT, "outcome": "annulled"})
     result = await case.publish("经复议，未违反公约。", by=3)
     assert (result["member_id"], result["edition"]) == (None, 2)
@@ -209,7 +209,7 @@ async def test_a_wrong_finding_without_a_measure_is_annulled(office: CaseOffice)
 async def test_a_unit_that_left_before_its_cancellation_is_not_shown_as_cancelled(
     office: CaseOffice, *, is_published_first: bool
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("cancellation")
     if is_published_first:
         assert (await case.publish())["measure"] == "cancellation"
@@ -238,7 +238,7 @@ async def leave_before_the_cancellation(office: CaseOffice, case_id: str) -> Non
 async def test_extensions_of_the_organ_are_limited_and_visible_to_the_authority(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     (term,) = (await office.officer(5).get(case.path))["deadlines"]
     latest = date.fromisoformat(term["due_on"]) + timedelta(days=90)
 
@@ -249,7 +249,7 @@ async def test_extensions_of_the_organ_are_limited_and_visible_to_the_authority(
     refused = await extend(date(2099, 12, 31), 422)
     assert (refused["code"], refused["latest_on"]) == ("too_much_time", latest.isoformat())
     authority: Caller = office.app.as_("authority", Role.AUTHORITY)
-    assert (await authority.ask("GET", case.path)).status_code == 404
+    assert (await authority.request("GET", case.path)).status_code == 404
     await extend(latest, 200)
     (read,) = (await authority.get(f"{case.path}/docket"))["items"]
     assert (read["action"], read["text"]) == ("extension", "等待鉴定。")

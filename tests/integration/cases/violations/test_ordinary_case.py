@@ -50,7 +50,7 @@ class ControlRecorder:
         """Record a page as seen by the people ``names``, by default by all. Each form is opened once per step."""
         opened, alike = set(), defaultdict(list)
         for name in names or PEOPLE:
-            answer = await self._pages.ask(PEOPLE[name], "GET", path)
+            answer = await self._pages.request(PEOPLE[name], "GET", path)
             if answer.status_code == 404:
                 continue
             page = main_of(answer.raise_for_status())
@@ -64,7 +64,7 @@ class ControlRecorder:
         self._buttons += [f"{step}, {' '.join(who)}: {shown}" for shown, who in alike.items()]
 
     async def _form(self, name: str, path: str, act: str) -> None:
-        form = main_of(await self._pages.ask(PEOPLE[name], "GET", f"{path}?do={act}"))
+        form = main_of(await self._pages.request(PEOPLE[name], "GET", f"{path}?do={act}"))
         side = "unit" if isinstance(PEOPLE[name], int) else "officer"
         known = self._fields[f"{path.split('/')[2]}, {unquote_plus(act)}, {side}"]
         known += [field for field in dict.fromkeys(FIELD.findall(form)) if field not in known]
@@ -93,15 +93,15 @@ async def test_an_ordinary_case_shows_only_the_listed_buttons_and_fields(
     case = Case(office, f"/v1/violation-cases/{opened['case_id']}")
     await seen.at("opened", case.path)
     for step, take in (
-        ("taken on", lambda: case.take(1, "investigator")),
+        ("taken on", lambda: case.assign(1, "investigator")),
         ("served", lambda: case.as_officer(1, "service")),
         ("answered", lambda: case.do(case.unit, "response", COMPLETE_RESPONSE)),
         ("findings made", lambda: case.as_officer(1, "findings", FINDINGS)),
         ("heard", lambda: case.do(case.unit, "response", COMPLETE_RESPONSE)),
-        ("before the decider", lambda: case.take(2, "decider")),
+        ("before the decider", lambda: case.assign(2, "decider")),
         ("decided", lambda: case.as_officer(2, "decision", DECISION)),
         ("published", case.publish),
-        ("final", lambda: office.days(20)),
+        ("final", lambda: office.advance_days(20)),
     ):
         await take()
         await seen.at(step, case.path)

@@ -52,7 +52,7 @@ async def decide_and_publish(
     await case.do(case.unit, "response", {**COMPLETE_RESPONSE, "text": answer})
     await case.as_officer(1, "findings", {**FINDINGS, "findings": found or [finding(1)]})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.take(2, "decider")
+    await case.assign(2, "decider")
     await case.as_officer(2, "decision", {**DECISION, **decision})
     return await case.publish()
 
@@ -62,7 +62,7 @@ def breaches(result: Any) -> list[bool]:
 
 
 async def answers(reader: Caller, report: str) -> list[str]:
-    docket = await reader.pages(f"{report}/docket")
+    docket = await reader.list_all(f"{report}/docket")
     return [entry["details"]["verdict"] for entry in docket if entry["action"] == "answer"]
 
 
@@ -100,11 +100,11 @@ async def test_three_of_eight_claims_in_an_advertisement_mislead(office: CaseOff
 
 async def test_a_paper_prints_its_correction_late_and_too_small(office: CaseOffice) -> None:
     """The Harbour Post must correct an article. It misses the deadline, and only its second attempt is accepted."""
-    case, day = await Case.opened(office), await in_days(office, 8)
+    case, day = await Case.open(office), await in_days(office, 8)
     await decide_and_publish(case, text=f"报道失实。\n{day} correction")
     assert await to_do(case.unit) == ["correction"]
     await advance_and_list_reminders(office, 9)
-    news = await office.announced("cases.matter.updated.v1")
+    news = await office.published_events("cases.matter.updated.v1")
     assert [event["due_on"] for event in news].count(str(day)) == 3
     assert (await case.unit.get(case.path))["watched_days"][0]["status"] == "overdue"
     for is_good in (False, True):
@@ -127,7 +127,7 @@ async def test_reopened_case_finds_a_breach_of_one_of_two_clauses(office: CaseOf
     assert (cleared["member_id"], breaches(cleared)) == (None, [False, False])
     await case.do(rival, "reconsideration-request", COMPLETE_RESPONSE, expect=404)
     await case.as_officer(4, "reopening", {"text": "第二项证据被忽略。"})
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     upheld = {**DECISION, "outcome": "replaced", "findings": [finding(2)]}
     assert (await case.as_officer(3, "reconsideration", upheld, 409))["code"] == "not_heard_yet"
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
@@ -148,7 +148,7 @@ async def test_three_sites_carry_one_story_and_each_gets_its_own_ruling(office: 
         assert result["member_id"] == (office.units[site] if is_breach else None)
         assert await answers(reader, report) == ["breach" if is_breach else "cleared"]
     for site in sites:
-        assert len(await office.unit(site).pages("/v1/violation-cases")) == 1
+        assert len(await office.unit(site).list_all("/v1/violation-cases")) == 1
 
 
 async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOffice) -> None:
@@ -167,10 +167,10 @@ async def test_an_employee_reports_and_the_company_reports_itself(office: CaseOf
     await decide_and_publish(case)
     for author, report in reports.items():
         assert await answers(author, report) == ["breach"]
-    mails = await office.announced("cases.matter.reporter_addressed.v1")
+    mails = await office.published_events("cases.matter.reporter_addressed.v1")
     assert [mail["email"] for mail in mails] == ["chen@home.example"] * 2
     await company.get(reports[employee], expect=404)
-    assert "chen@" not in str(await company.pages(f"{case.path}/docket"))
+    assert "chen@" not in str(await company.list_all(f"{case.path}/docket"))
 
 
 async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
@@ -179,7 +179,7 @@ async def test_a_result_about_a_vexatious_complaint_does_not_name_its_victim(
     """Maple Labs complains only to harm a rival, and becomes the respondent itself."""
     report = await complaint(office, office.unit(C), RIVAL)
     await office.officer(5).post(f"{report}/refusal", STATEMENT, headers=ANY_VERSION)
-    case = await Case.opened(office, source_id=report.rpartition("/")[2])
+    case = await Case.open(office, source_id=report.rpartition("/")[2])
     assert (await decide_and_publish(case))["member_id"] == office.units[C]
     named = {"text": {"zh": f"恶意举报{office.units[RIVAL]}。"}}
     assert (await case.as_officer(2, "addendum", named, 422))["code"] == "names_secret_unit"
@@ -190,7 +190,7 @@ async def test_one_report_leads_to_cases_against_a_firm_and_its_sister(office: C
     rival, day = office.unit(RIVAL), await in_days(office, 180)
     report = await complaint(office, rival)
     first = await case_from(office, report)
-    second = await Case.opened(office, OTHER, source_id=report.rpartition("/")[2])
+    second = await Case.open(office, OTHER, source_id=report.rpartition("/")[2])
     second.unit = office.unit(OTHER)
     results = [await decide_and_publish(case, answer=f"{day} controls") for case in (first, second)]
     assert [one["member_id"] for one in results] == [office.units[C], office.units[OTHER]]
@@ -214,7 +214,7 @@ async def test_withdrawn_complaint_does_not_clear_the_respondent(office: CaseOff
 
 async def test_two_audits_stay_on_the_agenda_long_after_the_case(office: CaseOffice) -> None:
     """Northlight Medical is audited twice. It fails the first audit, which is rescheduled."""
-    case, officer = await Case.opened(office), office.officer(2)
+    case, officer = await Case.open(office), office.officer(2)
     first, second, again = [await in_days(office, days) for days in (90, 270, 150)]
     await decide_and_publish(case, text=f"接受审计：\n1. {first} spring\n2. {second} autumn")
     await office.execute("UPDATE test_clock SET advance = advance + interval '91 days'")
@@ -227,10 +227,10 @@ async def test_two_audits_stay_on_the_agenda_long_after_the_case(office: CaseOff
 
 async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOffice) -> None:
     """Kestrel Domains appeals. The minutes name the panel, and one of them signs."""
-    case = await Case.opened(office, allegations=TWO_CLAUSES)
+    case = await Case.open(office, allegations=TWO_CLAUSES)
     await decide_and_publish(case, finding(1), finding(2))
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
-    await case.take(3, "reviewer")
+    await case.assign(3, "reviewer")
     await case.as_officer(3, "session", {"text": "专家组：赵明、钱红、孙立。"})
     partly = {**STATEMENT, "outcome": "replaced", "findings": [finding(1, breach=False)]}
     await case.as_officer(3, "reconsideration", partly)
@@ -240,7 +240,7 @@ async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOf
         [False, True],
         "circular",
     )
-    assert "钱红" in str(await case.unit.pages(f"{case.path}/docket"))
+    assert "钱红" in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
 async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> None:

@@ -31,7 +31,7 @@ async def advance_days(office: CaseOffice, days: int) -> None:
 
 
 async def days_left(case: Case, word: str) -> int:
-    due_on, status = await case.term(word)
+    due_on, status = await case.deadline(word)
     assert status == "running"
     return (date.fromisoformat(due_on) - date.fromisoformat(await in_days(case.office, 0))).days
 
@@ -44,7 +44,7 @@ async def suspension_agenda_items(caller: Any) -> list[tuple[str, bool]]:
 async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case, authority = await Case.opened(office), office.app.as_(*AUTHORITY)
+    case, authority = await Case.open(office), office.app.as_(*AUTHORITY)
     await case.serve()
     await advance_days(office, 5)
     day = (await suspend(case, 200))["waits_until"]
@@ -60,12 +60,12 @@ async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority
         page = await pages.open(who, case.path)
         assert WHY in page
         assert "This case waits until" in page
-    assert (await office.announced("cases.matter.updated.v1"))[-1]["due_on"] > day
+    assert (await office.published_events("cases.matter.updated.v1"))[-1]["due_on"] > day
 
     await advance_days(office, 200)
     assert (await days_left(case, "response"), await days_left(case, "investigation")) == (10, 85)
     assert (await case.unit.get(case.path))["waits_until"] is None
-    actions = {entry["action"] for entry in await case.unit.pages(f"{case.path}/docket")}
+    actions = {entry["action"] for entry in await case.unit.list_all(f"{case.path}/docket")}
     assert actions == {"service", "extension"}
     assert await suspension_agenda_items(office.officer(1)) == [(day, True)]
     await advance_days(office, 1)
@@ -75,7 +75,7 @@ async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority
 async def test_suspension_is_renewed_by_another_officer_and_can_end_early(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     for days in (-40_000, -1, 0):
         assert (await suspend(case, days, expect=409))["code"] == "deadline_not_running"
     assert (await suspend(case, 3650, expect=422))["latest_on"] == await in_days(office, 366)
@@ -104,7 +104,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
         "documents": [{"id": proof["id"], "title": "证据"}],
     }
     path = f"/v1/reports/{(await office.unit(0).post('/v1/reports', report, expect=201))['id']}"
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await office.officer(5).post(
         f"{path}/joining", {**STATEMENT, "case_id": case.id}, headers=ANY_VERSION
     )
@@ -112,7 +112,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    await case.take(2, "decider")
+    await case.assign(2, "decider")
     erasure, reason = f"/v1/documents/{proof['id']}/erasure", {"reason": "误传。"}
     await office.officer(3).post(erasure, reason)
     waiting = await suspend(case, 30, by=2)
@@ -122,7 +122,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
         await office.officer(4).post(erasure, reason, expect=409),
     ]
     assert [one["code"] for one in refused] == ["case_waits"] * 2
-    assert WHY not in str(await office.unit(0).pages(f"{path}/docket"))
+    assert WHY not in str(await office.unit(0).list_all(f"{path}/docket"))
     assert (await suspend(case, 0, by=2))["next_action"] == "decision"
     assert (await office.officer(4).post(erasure, reason))["erased_at"]
 
@@ -130,7 +130,7 @@ async def test_suspension_blocks_decisions_and_erasures_including_in_joined_repo
 async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_case(
     office: CaseOffice,
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await suspend(case, 60)
     refused = await case.as_officer(2, "publication", {"text": {"zh": "结果。"}}, expect=409)
@@ -138,7 +138,7 @@ async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_ca
     await advance_days(office, 40)
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     assert await days_left(case, "investigation") == 20 + 90
-    assert (await case.take(3, "reviewer"))["next_action"] is None
+    assert (await case.assign(3, "reviewer"))["next_action"] is None
     confirmed = {**STATEMENT, "outcome": "confirmed"}
     await case.as_officer(3, "reconsideration", confirmed, expect=409)
     # Day 1 reports the new activity, and the others remind of the end of the suspension.
@@ -149,11 +149,11 @@ async def test_suspension_blocks_publication_and_reconsideration_of_a_decided_ca
 async def test_former_member_can_respond_however_long_its_case_is_suspended(
     office: CaseOffice,
 ) -> None:
-    case, other = await Case.opened(office), await Case.opened(office, 1)
+    case, other = await Case.open(office), await Case.open(office, 1)
     await case.serve()
     await other.serve()
     for place in (C, 1):
-        await office.end(office.units[place])
+        await office.end_membership(office.units[place])
     for officer in (1, 2, 1):
         await suspend(case, 360, by=officer)
         await advance_days(office, 360)
@@ -170,23 +170,23 @@ async def test_former_member_can_respond_however_long_its_case_is_suspended(
 async def test_a_unit_that_has_left_reads_a_result_that_does_not_name_it(
     office: CaseOffice,
 ) -> None:
-    office.units[C] = await office.member(scope=Scope.ALL)
-    case = await Case.opened(office)
+    office.units[C] = await office.add_member(scope=Scope.ALL)
+    case = await Case.open(office)
     await case.serve()
-    await office.end(office.units[C])
+    await office.end_membership(office.units[C])
     await case.as_officer(2, "discontinuance")
     await case.publish()
-    (result,) = await case.unit.pages("/v1/case-results")
+    (result,) = await case.unit.list_all("/v1/case-results")
     assert (result["verdict"], result["member_id"]) == ("discontinued", None)
 
 
 async def test_members_and_the_authority_can_read_case_handling_and_statistics(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case = await Case.opened(office)
+    case = await Case.open(office)
     await case.decide("circular")
     await case.publish()
-    office.units.append(await office.member(scope=Scope.ALL))
+    office.units.append(await office.add_member(scope=Scope.ALL))
     for who in (AUTHORITY, len(office.units) - 1):
         handled = (await pages.open(who, "/v1/case-results/1")).partition("was handled")[2]
         assert handled.count("<li><p>") == (await case.unit.get(case.path))["version"]

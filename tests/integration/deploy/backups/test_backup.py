@@ -60,7 +60,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
         await asyncio.to_thread(upgrade, url, service.migrations)
     file = tmp_path / "gongyue.zip"
     async with running_world(services) as world:
-        await world.people()
+        await world.populate()
         acceding = asyncio.create_task(accede(world, 20))
         await asyncio.sleep(0.3)
         await backup(file, services)
@@ -91,7 +91,7 @@ async def test_a_backup_during_operation_is_restored_with_equal_rosters(
 async def accede(world: World, count: int) -> None:
     """Add ``count`` new members, one after the other."""
     for _ in range(count):
-        await world.member(Who.LEGAL)
+        await world.create_member(Who.LEGAL)
 
 
 async def test_backup_is_recorded_in_the_audit_log_and_its_age_is_a_metric(

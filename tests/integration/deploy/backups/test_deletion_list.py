@@ -199,10 +199,10 @@ async def test_offsite_storage_supports_the_home_folder_and_gbk_file_names(
     offsite_storage: SftpFolder, tmp_path: Path
 ) -> None:
     home, offsite_storage = tmp_path / "away", replace(offsite_storage, folder="~/backups")
-    await asyncio.to_thread(offsite_storage.try_out)
+    await asyncio.to_thread(offsite_storage.verify_access)
     assert [one.name for one in home.iterdir()] == ["backups"]
     (home / "backups" / os.fsdecode("说明.txt".encode("gbk"))).touch()
-    await asyncio.to_thread(offsite_storage.try_out)
+    await asyncio.to_thread(offsite_storage.verify_access)
     (home / "~/backups").mkdir(parents=True)
     (home / "~/backups/earlier").touch()
     assert "earlier" in await asyncio.to_thread(offsite_storage.sizes), (

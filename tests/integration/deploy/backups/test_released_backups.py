@@ -154,7 +154,7 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
     ):
         statuses = set()
         for reader in readers:
-            answer = await reader.ask("GET", path)
+            answer = await reader.request("GET", path)
             statuses.add(answer.status_code)
             assert answer.status_code < 500, f"{path}: {answer.text}"
             if answer.status_code == 404:
@@ -218,7 +218,7 @@ async def assert_api_matches_backup(
     counted = [one for one in (await officer.get("/v1/proposals"))["items"] if one["seal"]]
     assert counted
     for proposal in counted:
-        record = await officer.ask("GET", f"{path_of(proposal)}/record", expect=200)
+        record = await officer.request("GET", f"{path_of(proposal)}/record", expect=200)
         holds, lines = verify.run(record.content, seal=proposal["seal"])
         assert holds, lines
 
@@ -236,8 +236,8 @@ async def write_to_each_service(world: World, unit: Caller) -> None:
     Assert that the new events are positioned after those of the backup.
     """
     before = {name: await event_positions(world, name) for name in world.apps}
-    newcomer = await world.member(Who.LEGAL)
-    await world.roster()
+    newcomer = await world.create_member(Who.LEGAL)
+    await world.wait_for_rosters()
     dispute = {"parties": [newcomer], "text": "对方未经许可使用我单位的数据。"}
     await unit.post("/v1/disputes", dispute, expect=201)
     await unit.post("/v1/proposals", await proposal_body(world), expect=201)

@@ -93,7 +93,7 @@ async def sign_in(
     machine: Machine, mails: Mailbox, officer: str, app: TOTP | None = None
 ) -> tuple[list[str], TOTP]:
     """Sign in with the authenticator ``app``, or set up a new one. Return the token's roles and the authenticator."""
-    proxy = TlsProxy(machine.port(8000))
+    proxy = TlsProxy(machine.forward_port(8000))
     async with httpx.AsyncClient(
         transport=proxy, base_url=URL, follow_redirects=True, timeout=60
     ) as visitor:
@@ -158,7 +158,9 @@ def test_all_containers_recover_after_a_power_cut(machine: Machine, checkout: Pa
 
 
 async def test_excel_export_works_in_read_only_containers(machine: Machine) -> None:
-    async with httpx.AsyncClient(transport=TlsProxy(machine.port(8000)), timeout=60) as visitor:
+    async with httpx.AsyncClient(
+        transport=TlsProxy(machine.forward_port(8000)), timeout=60
+    ) as visitor:
         # Served by the hub and by a service.
         for path in ("/zh/members.xlsx", "/files/members.xlsx"):
             assert (await visitor.get(URL + path)).content.startswith(b"PK"), path

@@ -128,7 +128,7 @@ async def test_documentation_covers_all_services(hub: httpx.AsyncClient) -> None
 
 @pytest.mark.asyncio(loop_scope="module")
 async def test_every_error_code_has_a_documentation_page(hub: httpx.AsyncClient) -> None:
-    codes = {kind.code for service in DECLARED for kind in service.all_refusals()}
+    codes = {kind.code for service in DECLARED for kind in service.all_errors()}
     missing = [c for c in codes if (await hub.get(f"/docs/problems/{c}")).status_code != 200]
     assert missing == []
 

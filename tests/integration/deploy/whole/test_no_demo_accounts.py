@@ -46,7 +46,7 @@ async def test_import_without_email_addresses_creates_no_representatives(
             return bool((await li.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
         await eventually(is_done)
-        codes = await li.ask("POST", "/v1/claim-codes", {}, expect=201)
+        codes = await li.request("POST", "/v1/claim-codes", {}, expect=201)
         assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
         form = {"act": "POST claim-codes", "also_again": "on"}
         codes = await http.post(

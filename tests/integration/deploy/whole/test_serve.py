@@ -44,7 +44,7 @@ async def server(
 
         await eventually(waits, within=180)
         server.postgres.start()
-        await server.ready()
+        await server.wait_until_ready()
         yield server
 
 
@@ -71,7 +71,9 @@ async def test_production_has_no_test_clock_or_demo_login_and_requires_2fa(
         browser = Browser(server, wire, "198.18.0.1")
         assert 'name="address"' in await browser.open("/sign-in?login_hint=secretary")
         await browser.open("", address=OFFICER)
-        page = await browser.open("", address=OFFICER, code=await SignInCodes(mails).of(OFFICER))
+        page = await browser.open(
+            "", address=OFFICER, code=await SignInCodes(mails).wait_for(OFFICER)
+        )
         assert 'name="number"' in page
 
 
@@ -86,14 +88,14 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
             await visitors.finish_import(server, http, path)
             server.kill()
         server.start()
-        await server.ready()
+        await server.wait_until_ready()
         await visitors.issue_circular(server, http, MEMBERS)
         async with raw_connection(server.postgres.url()) as administrator:
             await administrator.execute("CHECKPOINT")  # this test server does not sync to disk
         server.postgres.kill()
         assert (await http.get("/readyz")).status_code == 503
         server.postgres.start()
-        await server.ready()
+        await server.wait_until_ready()
         browser = Browser(server, wire, "2001:db8::1")
         page = await visitors.read_circular(browser, SignInCodes(mails), visitors.representative(7))
         assert "请阅知。" in page

@@ -23,7 +23,7 @@ async def test_signing_the_instrument_makes_the_unit_a_member(office: Office) ->
     assert shown["member_since"] == (await office.today()).isoformat()
     register = await office.public.get("/v1/register")
     assert (register["members_count"], register["register_version"]) == (1, 2)
-    acceded, appointed = await office.announced(MemberAcceded, RepresentativeAppointed)
+    acceded, appointed = await office.published_events(MemberAcceded, RepresentativeAppointed)
     assert acceded.data["application_id"] == application["id"]
     assert acceded.data["effective_on"] == shown["member_since"]
     assert appointed.data["subject_sub"] == unit.chair
@@ -82,7 +82,9 @@ async def test_applicant_can_add_missing_documents_and_resubmit(office: Office) 
     await liaison.post(add, content=b"x" * (5 * 1024**2 + 1), headers=pdf, expect=413)
     (listed,) = (await office.registrar.get(f"{path}/documents"))["items"]
     assert listed["title"] == licence
-    downloaded = await office.registrar.ask("GET", f"{path}/documents/{listed['id']}", expect=200)
+    downloaded = await office.registrar.request(
+        "GET", f"{path}/documents/{listed['id']}", expect=200
+    )
     assert downloaded.content == b"%PDF-1.7 licence"
     body = {name: value for name, value in an_application(unit).items() if name != "identifier"}
     await liaison.post(f"{path}/resubmission", {**body, "remark": "营业执照正在换发。"})
@@ -98,7 +100,7 @@ async def test_subject_containing_a_member_id_does_not_share_its_idempotency_key
     unit = await office.member()
     key = {"Idempotency-Key": "one"}
     answers = [
-        await caller.ask("POST", "/v1/applications", an_application(office.unit()), headers=key)
+        await caller.request("POST", "/v1/applications", an_application(office.unit()), headers=key)
         for caller in (
             office.acting_for(unit, "li"),
             office.app.as_(f"li {unit.member_id}"),
@@ -111,10 +113,10 @@ async def test_repeated_idempotency_key_returns_the_first_response(office: Offic
     unit = office.unit()
     key = {"Idempotency-Key": "one"}
     liaison = office.liaison(unit)
-    first = await liaison.ask(
+    first = await liaison.request(
         "POST", "/v1/applications", an_application(unit), headers=key, expect=201
     )
-    again = await liaison.ask(
+    again = await liaison.request(
         "POST", "/v1/applications", an_application(unit), headers=key, expect=201
     )
     assert again.content == first.content
@@ -228,7 +230,9 @@ async def test_mandate_filed_later_does_not_back_date_the_accession(office: Offi
     assert signed["status"] == "acceded"
     shown = await office.public.get(f"/v1/members/{signed['member_id']}")
     assert shown["member_since"] == (await office.today()).isoformat()
-    appointed = [e.data["subject_sub"] for e in await office.announced(RepresentativeAppointed)]
+    appointed = [
+        e.data["subject_sub"] for e in await office.published_events(RepresentativeAppointed)
+    ]
     assert appointed == [unit.chair], "the mandate to sign ended with the signature"
 
 
@@ -314,11 +318,11 @@ async def test_callers_list_their_own_applications_and_the_registrar_lists_all(
     mine = await office.apply(unit, entrusted=[entrusted])
     others = await office.apply(other)
     for sub in (unit.liaison, unit.chair, "deputy"):
-        assert [a["id"] for a in await office.app.as_(sub).pages("/v1/applications")] == [
+        assert [a["id"] for a in await office.app.as_(sub).list_all("/v1/applications")] == [
             mine["id"]
         ]
-    assert await office.app.as_("stranger").pages("/v1/applications") == []
-    seen = await office.registrar.pages("/v1/applications?status=submitted")
+    assert await office.app.as_("stranger").list_all("/v1/applications") == []
+    seen = await office.registrar.list_all("/v1/applications?status=submitted")
     assert [a["id"] for a in seen] == [others["id"], mine["id"]]
     await office.public.get("/v1/applications", expect=401)
 

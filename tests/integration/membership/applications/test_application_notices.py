@@ -12,7 +12,7 @@ APPLICATION_EVENTS = ApplicationAdvanced, ApplicationWaits
 
 async def published_stages(office: Office) -> list[str]:
     """Return the stages of all published application events, in order."""
-    return [event.data["stage"] for event in await office.announced(*APPLICATION_EVENTS)]
+    return [event.data["stage"] for event in await office.published_events(*APPLICATION_EVENTS)]
 
 
 async def test_each_stage_of_a_returned_and_approved_application_is_published(
@@ -27,7 +27,7 @@ async def test_each_stage_of_a_returned_and_approved_application_is_published(
     )
     approved = await office.handle(done, "approval")
     assert await published_stages(office) == ["submitted", "returned", "resubmitted", "approved"]
-    event_data = (await office.announced(ApplicationAdvanced))[-1].data
+    event_data = (await office.published_events(ApplicationAdvanced))[-1].data
     assert event_data["email"] == "liaison@unit.example"
     assert event_data["due_on"] == approved["signature_due_on"]
 

@@ -37,7 +37,7 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office
     assert back.member_id == unit.member_id
     history = await office.public.get(f"{unit.path}/history")
     assert [p["ended_on"] for p in history["periods"]] == [left_on.isoformat(), None]
-    first, second = await office.announced(MemberAcceded)
+    first, second = await office.published_events(MemberAcceded)
     assert first.data["member_id"] == second.data["member_id"]
     assert first.data["period_id"] != second.data["period_id"]
 
@@ -50,10 +50,10 @@ async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office:
     today = await office.today()
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{today + 30 * DAY}"}
     headers = if_match(await office.read(unit))
-    await office.chair(unit).ask("PATCH", unit.path, planned, headers=headers, expect=200)
+    await office.chair(unit).request("PATCH", unit.path, planned, headers=headers, expect=200)
     await office.withdraw(unit)
     await office.advance(35 * DAY)
-    (former,) = await office.public.pages("/v1/members?status=ceased")
+    (former,) = await office.public.list_all("/v1/members?status=ceased")
     assert former["legal_name_zh"] == "老字号公司"
     details = particulars_of(unit, contact_email="new@unit.example")
     await office.member_from(unit, await office.apply(unit, particulars=details))
@@ -71,13 +71,13 @@ async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
     unit = await office.member(office.unit("老字号公司"))
     planned = {"legal_name_zh": "新字号公司", "valid_from": f"{await office.today() + 30 * DAY}"}
     headers = if_match(await office.read(unit))
-    await office.chair(unit).ask("PATCH", unit.path, planned, headers=headers, expect=200)
+    await office.chair(unit).request("PATCH", unit.path, planned, headers=headers, expect=200)
     decided = await office.cancel(unit)
     await office.advance(35 * DAY)
-    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
     await office.advance(DAY)
     assert (await office.public.get(unit.path))["legal_name_zh"] == "新字号公司"
-    *_, event = await office.announced(MemberParticularsChanged)
+    *_, event = await office.published_events(MemberParticularsChanged)
     assert event.data["legal_name_zh"] == "新字号公司"
 
 
@@ -107,8 +107,8 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
         "closing",
     ]
     pending = await colleague.act(application, "approval", expect=409)
-    assert (await office.registrar.agree(pending, expect=403))["code"] == "officer_is_concerned"
-    await office.app.as_("third", Role.REGISTRAR).agree(pending)
+    assert (await office.registrar.approve(pending, expect=403))["code"] == "officer_is_concerned"
+    await office.app.as_("third", Role.REGISTRAR).approve(pending)
     await office.sign(unit, application)
     assert (await office.public.get(unit.path))["status"] == "member"
 
@@ -122,7 +122,7 @@ async def test_last_contact_address_is_notified_before_rejoining_is_approved(
     application = await office.apply(unit, particulars=new)
     for _ in range(2):
         await office.handle(application, "approval", expect=409)
-    (published,) = (event.data for event in await office.announced(ReturnRequested))
+    (published,) = (event.data for event in await office.published_events(ReturnRequested))
     assert (published["email"], published["legal_representative"]) == (
         "liaison@unit.example",
         "王强",
@@ -137,12 +137,12 @@ async def test_import_readmits_a_former_member_only_if_two_person_approval_is_of
     await office.withdraw(unit)
     file = member_list_csv(unit, acceded_on=f"{await office.today()}")
     job = await office.import_file(file)
-    (row,) = await office.registrar.pages(f"{path_of(job)}/rows")
+    (row,) = await office.registrar.list_all(f"{path_of(job)}/rows")
     assert (job["status"], row["reasons"][0]["zh"][:7]) == ("refused", "该单位已经退出")
-    assert await office.announced(ReturnRequested) == []
+    assert await office.published_events(ReturnRequested) == []
     await one_registrar_decides(office)
     assert (await office.import_file(file))["status"] == "done"
-    (published,) = (event.data for event in await office.announced(ReturnRequested))
+    (published,) = (event.data for event in await office.published_events(ReturnRequested))
     assert (published["email"], published["is_decided"]) == ("liaison@unit.example", True)
 
 
@@ -160,12 +160,12 @@ async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
     founded = ConventionFounded(
         convention_id=new_id("cnv"), valid_on=await office.today(), initiating_units=[named]
     )
-    (event,) = await office.tell(office.amendments, founded)
+    (event,) = await office.deliver(office.amendments, founded)
     assert (await office.status_of(event))[1] is None
     assert (await office.read(unit))["status"] == "ceased"
-    (made,) = await office.app.as_("stranger").pages("/v1/applications")
+    (made,) = await office.app.as_("stranger").list_all("/v1/applications")
     assert (made["kind"], made["status"]) == ("return", "submitted")
-    published = await office.announced(ApplicationWaits)
+    published = await office.published_events(ApplicationWaits)
     assert made["id"] in str(published[-1])
 
 
@@ -232,7 +232,7 @@ async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(offi
     await office.member(unit, particulars=renamed)
     await office.advance(DAY)
     assert (await office.public.get(unit.path))["legal_name_zh"] == "新名有限公司"
-    then = await office.public.pages(f"/v1/members?as_of={joined_on}&status=ceased")
+    then = await office.public.list_all(f"/v1/members?as_of={joined_on}&status=ceased")
     assert [m["legal_name_zh"] for m in then] == ["旧名有限公司"]
 
 
@@ -242,7 +242,7 @@ async def test_movements_of_one_day_each_show_the_name_at_that_time(
     unit = await office.member(office.unit("旧名有限公司"))
     await office.withdraw(unit)
     await office.member(unit, particulars=particulars_of(unit, legal_name_zh="新名有限公司"))
-    movements = await office.public.pages("/v1/register/movements")
+    movements = await office.public.list_all("/v1/register/movements")
     assert [(m["kind"], m["legal_name_zh"]) for m in movements] == [
         ("joined", "旧名有限公司"),
         ("ceased", "旧名有限公司"),

@@ -39,7 +39,8 @@ async def test_signatories_are_notified_once_of_approval_and_of_signing_deadline
     days = (date.fromisoformat(approved["signature_due_on"]) - await office.today()).days
     await office.advance((days - 5) * DAY)
     notified = [
-        (e.data["stage"], e.data["email"]) for e in await office.announced(ApplicationAdvanced)
+        (e.data["stage"], e.data["email"])
+        for e in await office.published_events(ApplicationAdvanced)
     ]
     assert notified == [
         (stage, f"{person}@unit.example")

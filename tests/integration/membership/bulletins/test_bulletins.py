@@ -34,7 +34,7 @@ async def advance_to_next_month(office: Office) -> date:
 async def rename(office: Office, unit: Unit, name: str) -> None:
     """Change the unit's name, valid from today."""
     seen = await office.read(unit)
-    await office.chair(unit).ask(
+    await office.chair(unit).request(
         "PATCH", unit.path, {"legal_name_zh": name}, headers=if_match(seen), expect=200
     )
 
@@ -67,7 +67,7 @@ async def test_edition_is_published_when_its_month_ends(office: Office) -> None:
         ("renamed", "乙公司", "甲公司"),
         ("ceased", leaving.name, None),
     ]
-    (event,) = await office.announced(BulletinPublished)
+    (event,) = await office.published_events(BulletinPublished)
     assert event.data["bulletin_id"] == summary["id"]
     assert [event.data[name] for name in counted[:3]] == [1, 2, 1]
     assert event.data["register_head"] == summary["register_head"]
@@ -96,7 +96,7 @@ async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office:
     await advance_to_next_month(office)
     seen = await office.read(unit)
     late = {"legal_name_zh": "乙公司", "valid_from": renamed_on.isoformat()}
-    await office.chair(unit).ask("PATCH", unit.path, late, headers=if_match(seen), expect=200)
+    await office.chair(unit).request("PATCH", unit.path, late, headers=if_match(seen), expect=200)
     for _ in range(2):
         await advance_to_next_month(office)
     (movement,) = (await edition(office, 2))["movements"]
@@ -117,7 +117,7 @@ async def test_names_that_never_took_effect_are_not_published(office: Office) ->
     ):
         body = {"legal_name_zh": name, "valid_from": f"{planned}"}
         headers = if_match(await office.read(member))
-        await office.chair(member).ask("PATCH", member.path, body, headers=headers, expect=200)
+        await office.chair(member).request("PATCH", member.path, body, headers=headers, expect=200)
     assert "乙公" not in str(await office.public.get(f"{unit.path}/history"))
     await advance_to_next_month(office)
     renamed = [m for m in (await edition(office, 1))["movements"] if m["kind"] == "renamed"]
@@ -140,7 +140,7 @@ async def test_missed_editions_are_published_later_in_order(office: Office) -> N
     assert await office.run_timer("publish_bulletins") == 3 + (
         next_month(next_month(next_month(next_month(start)))) <= later
     )
-    events = await office.announced(BulletinPublished)
+    events = await office.published_events(BulletinPublished)
     assert [e.data["number"] for e in events] == list(range(1, len(events) + 1))
     days = [(e.data["from_day"], e.data["to_day"]) for e in events]
     for (_, before), (after, _) in pairwise(days):
@@ -156,7 +156,7 @@ async def test_advancing_the_clock_publishes_every_later_edition_on_time(office:
     resumed_at = await office.now()
     await office.advance(70 * DAY)
     on_time = 0
-    for event in await office.announced(BulletinPublished):
+    for event in await office.published_events(BulletinPublished):
         due = start_of(date.fromisoformat(event.data["to_day"]) + DAY, ZONE)
         if due > resumed_at:
             assert event.time - due < timedelta(minutes=1)
@@ -168,7 +168,7 @@ async def test_concurrent_workers_publish_each_edition_once(office: Office) -> N
     await office.member()
     await office.skip(40 * DAY)
     await asyncio.gather(*(office.run_timer("publish_bulletins") for _ in range(3)))
-    events = await office.announced(BulletinPublished)
+    events = await office.published_events(BulletinPublished)
     assert [e.data["number"] for e in events] == list(range(1, len(events) + 1))
     assert len({e.data["from_day"] for e in events}) == len(events)
 
@@ -192,7 +192,11 @@ async def test_erratum_is_a_new_edition_and_leaves_the_old_one_unchanged(
     assert await edition(office, 2) == erratum | {"errata": [3]}
     listed = (await office.public.get("/v1/bulletins"))["items"]
     assert [b["number"] for b in listed] == [3, 2, 1]
-    assert [e.data["erratum_of"] for e in await office.announced(BulletinPublished)] == [None, 1, 1]
+    assert [e.data["erratum_of"] for e in await office.published_events(BulletinPublished)] == [
+        None,
+        1,
+        1,
+    ]
     await advance_to_next_month(office)
     assert (await edition(office, 4))["erratum_of"] is None
 
@@ -226,7 +230,7 @@ async def test_csv_escapes_cells_that_start_like_formulas(office: Office) -> Non
     insert_formulas = "UPDATE particulars SET legal_name_en = '=1+1', legal_name_zh = '＠甲'"
     await office.execute(insert_formulas)
     await advance_to_next_month(office)
-    answer = await office.public.ask(
+    answer = await office.public.request(
         "GET", "/v1/bulletins/1", headers={"Accept": "text/csv"}, expect=200
     )
     assert answer.headers["content-type"] == "text/csv; charset=utf-8"

@@ -21,7 +21,7 @@ async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Off
     file = io.StringIO()
     csv.writer(file).writerows(rows)
     await office.import_file(file.getvalue().encode())
-    (unit,) = await office.registrar.pages("/v1/members")
+    (unit,) = await office.registrar.list_all("/v1/members")
     path, right = f"/v1/members/{unit['id']}", wrong - 400 * DAY
     await advance_to_next_month(office)
     assert [m["on"] for m in (await edition(office, 1))["movements"]] == [f"{wrong}"]
@@ -35,14 +35,14 @@ async def test_correcting_an_imported_join_date_publishes_an_erratum(office: Off
     assert "correction-confirmation" in (await second.get(path))["allowed_actions"]
     done = await second.post(f"{path}/correction-confirmation", headers=if_match(entered))
     assert done["member_since"] == f"{right}"
-    (past,) = await office.public.pages(f"/v1/members?as_of={right}")
+    (past,) = await office.public.list_all(f"/v1/members?as_of={right}")
     assert past["id"] == unit["id"]
     erratum = await edition(office, 2)
     assert erratum["erratum_of"] == 1
     assert f"{right}" in erratum["correction"]["en"]
-    *_, event = await office.announced(MemberAcceded)
+    *_, event = await office.published_events(MemberAcceded)
     assert (event.data["basis"], event.data["effective_on"]) == ("import", f"{right}")
-    (notice,) = await office.announced(MemberRecordChanged)
+    (notice,) = await office.published_events(MemberRecordChanged)
     assert notice.data["changes"] == ["member_since"]
 
 
@@ -75,7 +75,7 @@ async def test_correction_rejects_the_identifier_of_another_unit(office: Office)
         f"{unit.path}/correction", {**right, **EVIDENCE}, headers=headers
     )
     assert entered["details"]["awaited_correction"]["identifier"] == right["identifier"]
-    taken_back = await office.registrar.ask(
+    taken_back = await office.registrar.request(
         "DELETE", f"{unit.path}/correction", headers=if_match(entered), expect=200
     )
     assert taken_back.json()["identifier"] == unit.identifier

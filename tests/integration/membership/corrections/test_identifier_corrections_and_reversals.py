@@ -45,7 +45,7 @@ async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_terminatio
         await office.withdraw(unit)
         await office.registrar.post(f"{await ending_path(office, unit)}/reversal", EVIDENCE)
     await office.cancel(fled)
-    await office.chair(fled).ask("DELETE", f"{fled.path}/withdrawal", expect=409)
+    await office.chair(fled).request("DELETE", f"{fled.path}/withdrawal", expect=409)
     await office.member(returned)
     for unit, code in ((fled, "expelled_meanwhile"), (returned, "nothing_to_confirm")):
         ending = await ending_path(office, unit)
@@ -59,14 +59,14 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(office: Of
         office, unit, identifier=other.identifier, identifiers_exchanged=True
     )
     assert (done["identifier"], done["details"]["former_identifiers"]) == (other.identifier, [])
-    (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
+    (found,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
     assert (found["id"], found["identifier"]) == (other.member_id, unit.identifier)
-    changes = await office.announced(MemberParticularsChanged)
+    changes = await office.published_events(MemberParticularsChanged)
     assert [(one.data["member_id"], one.data["identifier"]) for one in changes] == [
         (unit.member_id, other.identifier),
         (other.member_id, unit.identifier),
     ]
-    notified = {one.data["member_id"] for one in await office.announced(MemberRecordChanged)}
+    notified = {one.data["member_id"] for one in await office.published_events(MemberRecordChanged)}
     assert notified == {unit.member_id, other.member_id}
 
 
@@ -75,7 +75,7 @@ async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_regis
 ) -> None:
     unit = await office.member()
     await apply_correction(office, unit, identifier=office.unit().identifier)
-    (found,) = await office.public.pages(f"/v1/members?q={unit.identifier}")
+    (found,) = await office.public.list_all(f"/v1/members?q={unit.identifier}")
     assert found["id"] == unit.member_id
     application = path_of(await office.apply(unit))
     assert (await office.registrar.get(application))["formerly_used_by"] == [unit.member_id]
@@ -90,7 +90,7 @@ async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_regis
         csv.writer(file).writerows([listed, listed.values()])
         return await office.import_file(file.getvalue().encode())
 
-    (refused,) = await office.registrar.pages(f"{path_of(await imported(''))}/rows")
+    (refused,) = await office.registrar.list_all(f"{path_of(await imported(''))}/rows")
     assert refused["member_id"] == unit.member_id
     assert refused["problems"] == ["identifier: a unit on the register had this identifier before"]
     assert (await imported(unit.identifier))["status"] == "done"

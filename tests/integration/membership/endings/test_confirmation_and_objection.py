@@ -26,7 +26,7 @@ async def status_of(office: Office, unit: Unit) -> str:
 
 
 async def notices(office: Office) -> list[Json]:
-    return [event.data for event in await office.announced(MemberEndingNotified)]
+    return [event.data for event in await office.published_events(MemberEndingNotified)]
 
 
 async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> None:
@@ -84,7 +84,7 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     assert (contested["status"], contested["allowed_actions"]) == ("awaits_confirmation", [])
     again = await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=409)
     assert again["code"] == "already_objected"
-    (event,) = await office.announced(MemberEndingContested)
+    (event,) = await office.published_events(MemberEndingContested)
     assert event.data["objection"] == STILL_HERE["reasons"]
     await office.advance(30 * DAY)
     assert await status_of(office, unit) == "member"
@@ -178,7 +178,7 @@ async def test_objection_period_applies_even_if_the_rulebook_allows_one_registra
     await office.cease(unit, "dissolution")
     assert [notice["stage"] for notice in await notices(office)] == ["confirmed"]
     await office.advance(10 * DAY)
-    assert await office.announced(MemberEnded) == []
+    assert await office.published_events(MemberEnded) == []
     await office.advance(1 * DAY)
     assert await status_of(office, unit) == "ceased"
 
@@ -212,4 +212,4 @@ async def test_registrars_cannot_change_a_withdrawal_that_the_unit_declared(offi
         path, {"evidence": "来函"}, headers=if_match(shown), expect=409
     )
     assert answer["code"] == "has_withdrawn"
-    await office.registrar.ask("DELETE", path, headers=if_match(shown), expect=409)
+    await office.registrar.request("DELETE", path, headers=if_match(shown), expect=409)

@@ -23,7 +23,9 @@ async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: 
 
     Return the next working day, which is the actual deadline.
     """
-    await office.tell(office.amendments, in_force(await office.now(), 2, holidays__CN=1, **terms))
+    await office.deliver(
+        office.amendments, in_force(await office.now(), 2, holidays__CN=1, **terms)
+    )
     last = first = await office.today() + days * DAY
     while next_working_day(last, "CN") == last:
         last += DAY

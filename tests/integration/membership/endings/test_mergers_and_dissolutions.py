@@ -51,7 +51,7 @@ async def merge(
 
 async def endings(office: Office) -> list[tuple[str, str]]:
     """Return the member ID and kind of each termination, in register order."""
-    ended = await office.announced(MemberEnded)
+    ended = await office.published_events(MemberEnded)
     return [(event.data["member_id"], event.data["ending"]) for event in ended]
 
 
@@ -67,7 +67,7 @@ async def test_merger_ends_the_membership_and_names_the_successor(office: Office
     before = (await office.public.get("/v1/register"))["register_version"]
     shown = await merge(office, unit, successor)
     assert (shown["status"], shown["ceased_on"]) == ("ceased", str(await office.today()))
-    (ended,) = await office.announced(MemberEnded)
+    (ended,) = await office.published_events(MemberEnded)
     assert (ended.data["ending"], ended.data["successor_member_id"]) == (
         "merged",
         successor.member_id,
@@ -98,7 +98,7 @@ async def test_only_the_registrar_and_the_successor_see_the_merger(
     public = await office.public.get(path)
     assert set(public["periods"][0]) == {"id", "opened_on", "ended_on"}
     everything = [
-        (await office.public.ask("GET", public_path)).text
+        (await office.public.request("GET", public_path)).text
         for public_path in (unit.path, path, "/v1/register/movements", "/v1/members?status=ceased")
     ]
     assert not [text for text in everything if "merge" in text or "2026-118" in text]
@@ -133,7 +133,7 @@ async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(offic
     day = await office.today() + 3 * DAY
     shown = await merge(office, unit, successor, days=3)
     assert {"merger", "merger-retraction", "dissolution"} <= set(shown["allowed_actions"])
-    (announced,) = await office.announced(MemberEndingAnnounced)
+    (announced,) = await office.published_events(MemberEndingAnnounced)
     assert (announced.data["ending"], announced.data["effective_on"]) == ("merged", str(day))
     await office.clock.advance_to(start_of(day, ZONE))
     assert await endings(office) == [(unit.member_id, "merged")]
@@ -152,7 +152,7 @@ async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, ac
     taken_back = await office.take_back(unit, act)
     assert taken_back["details"]["announced_endings"] == []
     assert f"{act}-retraction" not in taken_back["allowed_actions"]
-    assert len(await office.announced(MemberEndingRetracted)) == 1
+    assert len(await office.published_events(MemberEndingRetracted)) == 1
     await office.advance(5 * DAY)
     assert await endings(office) == []
     none = await office.take_back(unit, act, expect=409)
@@ -167,7 +167,7 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
     shown = await office.cease(unit, "dissolution", dissolved_on=str(dissolved_on))
     (period,) = shown["details"]["periods"]
     assert (period["ending"], period["dissolved_on"]) == ("dissolved", str(dissolved_on))
-    (ended,) = await office.announced(MemberEnded)
+    (ended,) = await office.published_events(MemberEnded)
     assert (ended.data["ending"], ended.data["effective_on"]) == (
         "dissolved",
         str(await office.today()),
@@ -191,7 +191,7 @@ async def test_movements_and_bulletin_show_every_ending_as_ceased(
     lines = (await office.public.get(f"/v1/bulletins/{bulletin['number']}"))["movements"]
     ceased = [line["member_id"] for line in lines if line["kind"] == "ceased"]
     assert ceased == [third.member_id, unit.member_id]
-    moved = await office.public.pages("/v1/register/movements")
+    moved = await office.public.list_all("/v1/register/movements")
     assert [one["kind"] for one in moved] == ["joined"] * 3 + ["ceased"] * 2
 
 
@@ -220,8 +220,10 @@ async def test_merger_and_dissolution_need_the_current_version_of_the_member(
     await office.registrar.post(f"{unit.path}/merger", body, expect=428)
     seen = if_match(await office.read(unit))
     answers = await asyncio.gather(
-        office.registrar.ask("POST", f"{unit.path}/merger", body, headers=seen),
-        office.registrar.ask("POST", f"{unit.path}/dissolution", {"evidence": "9"}, headers=seen),
+        office.registrar.request("POST", f"{unit.path}/merger", body, headers=seen),
+        office.registrar.request(
+            "POST", f"{unit.path}/dissolution", {"evidence": "9"}, headers=seen
+        ),
     )
     assert sorted(answer.status_code for answer in answers) == [200, 412]
     assert len(await endings(office)) == 1
@@ -241,7 +243,7 @@ async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) 
     await merge(office, unit, successor, days=5)
     await office.withdraw(successor)
     assert await settled(office, unit) == [("merged", "lapsed")]
-    (retracted,) = await office.announced(MemberEndingRetracted)
+    (retracted,) = await office.published_events(MemberEndingRetracted)
     assert retracted.data["member_id"] == unit.member_id
     await office.advance(7 * DAY)
     assert await endings(office) == [(successor.member_id, "withdrawn")]
@@ -316,8 +318,10 @@ async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: O
     async def both(unit: Unit, successor: Unit) -> tuple[int, int]:
         body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
         merged, withdrawn = await asyncio.gather(
-            office.registrar.ask("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"}),
-            office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}),
+            office.registrar.request(
+                "POST", f"{unit.path}/merger", body, headers={"If-Match": "*"}
+            ),
+            office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}),
         )
         return merged.status_code, withdrawn.status_code
 
@@ -334,17 +338,17 @@ async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
 ) -> None:
     unit, successor = await unit_and_successor(office)
     body = {"successor_member_id": successor.member_id, "evidence": "2026-118"}
-    async with office.register_held():
+    async with office.hold_register_lock():
         merging = asyncio.create_task(
-            office.registrar.ask("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"})
+            office.registrar.request("POST", f"{unit.path}/merger", body, headers={"If-Match": "*"})
         )
-        await office.waits_for_lock(1)
-        await office.cases.announce(cancellation_of(unit))
-        await office.waits_for_lock(2)
+        await office.wait_until_blocked(1)
+        await office.cases.publish_events(cancellation_of(unit))
+        await office.wait_until_blocked(2)
     assert (await merging).status_code == 200
     await office.clock.settle()
     assert await endings(office) == [(unit.member_id, "merged")]
-    (moot,) = await office.announced(MemberCancellationMoot)
+    (moot,) = await office.published_events(MemberCancellationMoot)
     assert moot.data["ended_by"] == "merged"
 
 
@@ -356,7 +360,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
     types = {event.type: event for event in ROSTER_EVENTS}
     changes: list[RegisterChange] = [
         types[envelope.type].model_validate(envelope.data)
-        for envelope in await office.announced(*ROSTER_EVENTS)
+        for envelope in await office.published_events(*ROSTER_EVENTS)
     ]
     listener = Database(await asyncio.to_thread(postgres.new_database), zone=ZONE)
     async with listener.begin() as tx:
@@ -373,7 +377,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
 async def test_unit_that_splits_off_from_a_member_has_to_apply(office: Office) -> None:
     parent = await office.member()
     spun_off = office.unit(f"{parent.name}分立公司")
-    by_name = await office.public.pages(f"/v1/members?q={spun_off.identifier}")
+    by_name = await office.public.list_all(f"/v1/members?q={spun_off.identifier}")
     assert by_name == []
     application = await office.apply(spun_off)
     assert (application["kind"], application["member_id"]) == ("first", None)

@@ -14,9 +14,9 @@ async def test_late_stay_reverses_a_cancellation_that_already_took_effect(office
     await office.advance(2 * DAY)
     assert (await office.public.get(unit.path))["status"] == "ceased"
     same = decided.model_dump(include={"case_id", "member_id", "decision_number"})
-    await office.tell(office.cases, CancellationStayed(**same))
+    await office.deliver(office.cases, CancellationStayed(**same))
     (period,) = (await office.chair(unit).get(unit.path))["details"]["periods"]
     assert period["ending"] is None
-    await office.tell(office.cases, decided)
+    await office.deliver(office.cases, decided)
     details = (await office.read(unit))["details"]
     assert (details["periods"][0]["ending"], details["settled_endings"]) == ("cancelled", [])

@@ -21,7 +21,7 @@ from tests.support.postgres import ZONE
 
 async def endings(office: Office) -> list[str]:
     """Return the kinds of all terminations, in register order."""
-    return [event.data["ending"] for event in await office.announced(MemberEnded)]
+    return [event.data["ending"] for event in await office.published_events(MemberEnded)]
 
 
 async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
@@ -31,7 +31,7 @@ async def test_withdrawal_takes_effect_on_receipt(office: Office) -> None:
     shown = await office.withdraw(unit)
     assert (shown["status"], shown["ceased_on"]) == ("ceased", (await office.today()).isoformat())
     assert (await office.public.get("/v1/register"))["members_count"] == 0
-    (ended,) = await office.announced(MemberEnded)
+    (ended,) = await office.published_events(MemberEnded)
     assert (ended.data["ending"], ended.data["ground_case_id"]) == ("withdrawn", None)
     assert before <= datetime.fromisoformat(ended.data["recorded_at"]) <= await office.now()
 
@@ -45,7 +45,9 @@ async def test_withdrawal_for_a_later_day_takes_effect_at_the_start_of_that_day(
     (announced,) = notice["details"]["announced_endings"]
     assert datetime.fromisoformat(announced["effective_at"]) == start_of(last_day, ZONE)
     assert (notice["status"], notice["ceased_on"]) == ("member", None)
-    assert (await office.announced(MemberEndingAnnounced))[0].data["effective_on"] == str(last_day)
+    assert (await office.published_events(MemberEndingAnnounced))[0].data["effective_on"] == str(
+        last_day
+    )
     await office.clock.advance_to(start_of(last_day, ZONE))
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["ceased_on"]) == ("ceased", last_day.isoformat())
@@ -64,7 +66,7 @@ async def test_overdue_ending_does_not_delay_the_next_one(
     await office.withdraw(next_one, today + 6 * DAY)
     await office.skip(4 * DAY)
     await office.advance(6 * DAY)
-    late, on_time = await office.announced(MemberEnded)
+    late, on_time = await office.published_events(MemberEnded)
     assert [late.data["member_id"], on_time.data["member_id"]] == [
         overdue.member_id,
         next_one.member_id,
@@ -85,20 +87,20 @@ async def test_withdrawal_cannot_be_back_dated(office: Office) -> None:
 async def test_withdrawal_can_be_retracted_until_the_end_of_its_day(office: Office) -> None:
     unit = await office.member()
     chair = office.chair(unit)
-    none = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
+    none = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
     assert none.json()["code"] == "no_withdrawal_pending"
     notice = await office.withdraw(unit, await office.today() + 3 * DAY)
     assert "withdrawal-retraction" in notice["allowed_actions"]
-    taken_back = (await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
+    taken_back = (await chair.request("DELETE", f"{unit.path}/withdrawal", expect=200)).json()
     assert taken_back["details"]["announced_endings"] == []
     (settled,) = taken_back["details"]["settled_endings"]
     assert settled["outcome"] == "retracted"
-    assert len(await office.announced(MemberEndingRetracted)) == 1
+    assert len(await office.published_events(MemberEndingRetracted)) == 1
     await office.advance(5 * DAY)
     assert (await office.public.get(unit.path))["status"] == "member"
     await office.withdraw(unit)
     await office.advance(DAY)
-    too_late = await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=409)
+    too_late = await chair.request("DELETE", f"{unit.path}/withdrawal", expect=409)
     assert facts(too_late.json(), "ended_by") == ("not_member", "withdrawn")
 
 
@@ -112,7 +114,7 @@ async def test_second_notice_of_withdrawal_replaces_the_first(office: Office) ->
     ]
     assert [e["outcome"] for e in notice["details"]["settled_endings"]] == ["replaced"]
     await office.advance(12 * DAY)
-    (ended,) = await office.announced(MemberEnded)
+    (ended,) = await office.published_events(MemberEnded)
     assert ended.data["effective_on"] == str(today + 2 * DAY)
 
 
@@ -124,7 +126,7 @@ async def test_cancellation_after_a_withdrawal_is_recorded_as_moot(
     await office.withdraw(unit)
     decided = await office.cancel(unit)
     assert await endings(office) == ["withdrawn"]
-    (moot,) = await office.announced(MemberCancellationMoot)
+    (moot,) = await office.published_events(MemberCancellationMoot)
     assert moot.data == {
         "member_id": unit.member_id,
         "case_id": decided.case_id,
@@ -146,7 +148,7 @@ async def test_cancellation_ends_the_membership_and_names_its_case(
     """Art. 23."""
     unit = await office.member()
     decided = await office.cancel(unit)
-    (ended,) = await office.announced(MemberEnded)
+    (ended,) = await office.published_events(MemberEnded)
     assert ended.data["ending"] == "cancelled"
     assert ended.data["ground_case_id"] == decided.case_id
     assert ended.dataclassification == "internal"
@@ -162,11 +164,11 @@ async def test_repeated_cancellation_has_one_effect(office: Office) -> None:
     """The same event arrives again, and then another event about the same case."""
     unit = await office.member()
     decided = cancellation_of(unit)
-    (event,) = await office.tell(office.cases, decided)
+    (event,) = await office.deliver(office.cases, decided)
     await office.cases.publish([event])
-    (again,) = await office.tell(office.cases, decided)
+    (again,) = await office.deliver(office.cases, decided)
     assert await endings(office) == ["cancelled"]
-    assert await office.announced(MemberCancellationMoot) == []
+    assert await office.published_events(MemberCancellationMoot) == []
     assert await office.status_of(again) == ("done", None)
     assert (await office.public.get("/v1/register"))["register_version"] == 3
 
@@ -182,7 +184,7 @@ async def test_cancellation_takes_effect_at_its_instant_but_is_not_back_dated(
     details = (await office.chair(later).get(later.path))["details"]
     assert [e["kind"] for e in details["announced_endings"]] == ["cancelled"]
     await office.advance(11 * DAY)
-    first, second = await office.announced(MemberEnded)
+    first, second = await office.published_events(MemberEnded)
     assert first.data["effective_on"] == (await office.today() - 11 * DAY).isoformat()
     assert second.data["effective_on"] == effective_at.astimezone(ZONE).date().isoformat()
 
@@ -194,7 +196,7 @@ async def test_withdrawal_makes_a_pending_cancellation_moot(office: Office) -> N
     await office.withdraw(unit)
     await office.advance(11 * DAY)
     assert await endings(office) == ["withdrawn"]
-    (moot,) = await office.announced(MemberCancellationMoot)
+    (moot,) = await office.published_events(MemberCancellationMoot)
     assert (moot.data["case_id"], moot.data["ended_by"]) == (decided.case_id, "withdrawn")
 
 
@@ -221,7 +223,7 @@ async def test_first_announced_of_two_endings_at_one_instant_takes_effect(
     await office.cancel(unit, effective_at=start_of(day, ZONE))
     await office.advance(6 * DAY)
     assert await endings(office) == ["withdrawn"]
-    assert len(await office.announced(MemberCancellationMoot)) == 1
+    assert len(await office.published_events(MemberCancellationMoot)) == 1
 
 
 async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_meanwhile(
@@ -230,11 +232,11 @@ async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_m
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 2 * DAY)
     body = {"kind": "machine", "name": "r", "subject": {"sub": "r"}, "scopes": ["circulars"]}
-    async with office.register_held():
+    async with office.hold_register_lock():
         act = asyncio.create_task(
             office.chair(unit).post(f"{unit.path}/representatives", body, expect=409)
         )
-        await office.waits_for_lock()
+        await office.wait_until_blocked()
         await office.skip(3 * DAY)
     assert facts(await act, "ended_by") == ("not_member", "withdrawn")
     assert await endings(office) == []
@@ -252,21 +254,21 @@ async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
     unit = await office.member()
 
     async def withdraw() -> tuple[int, object]:
-        answer = await office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {})
+        answer = await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {})
         return answer.status_code, answer.json().get("ended_by")
 
-    async with office.register_held():
+    async with office.hold_register_lock():
         if first == "withdrawal":
             withdrawn = asyncio.create_task(withdraw())
-            await office.waits_for_lock(1)
-        await office.cases.announce(cancellation_of(unit))
+            await office.wait_until_blocked(1)
+        await office.cases.publish_events(cancellation_of(unit))
         if first == "cancellation":
-            await office.waits_for_lock(1)
+            await office.wait_until_blocked(1)
             withdrawn = asyncio.create_task(withdraw())
-        await office.waits_for_lock(2)
+        await office.wait_until_blocked(2)
     withdrawal = await withdrawn
     await office.clock.settle()
-    moot = [e.data["ended_by"] for e in await office.announced(MemberCancellationMoot)]
+    moot = [e.data["ended_by"] for e in await office.published_events(MemberCancellationMoot)]
     if first == "withdrawal":
         assert (withdrawal, moot) == ((200, None), ["withdrawn"])
         assert await endings(office) == ["withdrawn"]
@@ -280,8 +282,8 @@ async def test_concurrent_withdrawal_and_cancellation_give_one_ending(office: Of
 
     async def both(unit: Unit) -> int:
         answer, _ = await asyncio.gather(
-            office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}),
-            office.cases.announce(cancellation_of(unit)),
+            office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}),
+            office.cases.publish_events(cancellation_of(unit)),
         )
         return answer.status_code
 
@@ -289,10 +291,12 @@ async def test_concurrent_withdrawal_and_cancellation_give_one_ending(office: Of
     await office.clock.settle()
     ended = {
         event.data["member_id"]: event.data["ending"]
-        for event in await office.announced(MemberEnded)
+        for event in await office.published_events(MemberEnded)
     }
-    assert len(await office.announced(MemberEnded)) == len(units)
-    moot = {event.data["member_id"] for event in await office.announced(MemberCancellationMoot)}
+    assert len(await office.published_events(MemberEnded)) == len(units)
+    moot = {
+        event.data["member_id"] for event in await office.published_events(MemberCancellationMoot)
+    }
     for unit, status in zip(units, statuses, strict=True):
         won = ended[unit.member_id] == "withdrawn"
         assert status == (200 if won else 409)
@@ -309,13 +313,16 @@ async def test_annulment_can_restore_the_membership_without_a_gap(
     gap = await office.today()
     await office.advance(10 * DAY)
     assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 0
-    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"], shown["ceased_on"]) == ("member", since, None)
     assert (await office.public.get(f"/v1/register?as_of={gap}"))["members_count"] == 1
-    acceded = (await office.announced(MemberAcceded))[-1]
+    acceded = (await office.published_events(MemberAcceded))[-1]
     assert acceded.data["basis"] == "reinstated"
-    assert acceded.data["period_id"] == (await office.announced(MemberAcceded))[0].data["period_id"]
+    assert (
+        acceded.data["period_id"]
+        == (await office.published_events(MemberAcceded))[0].data["period_id"]
+    )
     await office.chair(unit).get(f"{unit.path}/representatives")
 
 
@@ -327,9 +334,9 @@ async def test_annulment_can_readmit_the_unit_from_a_day(office: Office) -> None
     await office.advance(10 * DAY)
     from_day = ceased_on + 5 * DAY
     without_day = office.annulment_of(decided, "readmitted")
-    (event,) = await office.tell(office.cases, without_day)
+    (event,) = await office.deliver(office.cases, without_day)
     assert await office.status_of(event) == ("refused", "readmission_day_missing")
-    await office.tell(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
+    await office.deliver(office.cases, without_day.model_copy(update={"readmitted_from": from_day}))
     shown = await office.public.get(unit.path)
     assert (shown["status"], shown["member_since"]) == ("member", from_day.isoformat())
     for day, members in ((from_day - DAY, 0), (from_day, 1)):
@@ -345,7 +352,7 @@ async def test_annulled_cancellation_does_not_take_effect(
 ) -> None:
     unit = await office.member()
     decided = await office.cancel(unit, effective_at=await office.now() + 10 * DAY)
-    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
     await office.advance(12 * DAY)
     assert await endings(office) == []
     assert (await office.public.get(unit.path))["status"] == "member"
@@ -361,14 +368,14 @@ async def test_annulment_after_a_readmission_joins_the_two_periods(office: Offic
     await office.advance(10 * DAY)
     await office.member(unit)
     for _ in range(2):
-        (event,) = await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+        (event,) = await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
         assert (await office.status_of(event))[0] == "done"
     (period,) = (await office.registrar.get(f"{unit.path}/history"))["periods"]
     assert (period["opened_on"], period["ground_case_id"]) == (since, None)
     assert (await office.public.get(unit.path))["member_since"] == since
     assert (await office.public.get("/v1/register"))["members_count"] == 1
-    assert len(await office.public.pages(f"/v1/members?as_of={in_the_gap}")) == 1
-    *_, readmitted, joined = await office.announced(MemberAcceded)
+    assert len(await office.public.list_all(f"/v1/members?as_of={in_the_gap}")) == 1
+    *_, readmitted, joined = await office.published_events(MemberAcceded)
     assert joined.data["period_id"] == readmitted.data["period_id"]
     assert joined.data["effective_on"] == since
 
@@ -379,7 +386,7 @@ async def test_annulment_that_restores_a_membership_closes_the_units_open_applic
     unit = await office.member()
     decided = await office.cancel(unit)
     application = await office.apply(unit)
-    await office.tell(office.cases, office.annulment_of(decided, "never_ceased"))
+    await office.deliver(office.cases, office.annulment_of(decided, "never_ceased"))
     path = f"/v1/applications/{application['id']}"
     assert (await office.liaison(unit).get(path))["closed_because"] == "superseded"
     assert (await office.apply(unit, expect=409))["code"] == "already_member"
@@ -388,5 +395,5 @@ async def test_annulment_that_restores_a_membership_closes_the_units_open_applic
 async def test_cancellation_of_an_unknown_unit_is_retried(office: Office) -> None:
     """Events of different services can arrive in any order."""
     unknown_unit = Unit(99, "未知公司", new_id("mem"))
-    (event,) = await office.tell(office.cases, cancellation_of(unknown_unit))
+    (event,) = await office.deliver(office.cases, cancellation_of(unknown_unit))
     assert await office.status_of(event) == ("pending", "not_found")

@@ -20,7 +20,7 @@ Rows = list[dict[str, str]]
 
 async def export_members(office: Office) -> Rows:
     """Export the member list as a registrar and return its CSV rows."""
-    answer = await office.registrar.ask(
+    answer = await office.registrar.request(
         "GET", "/v1/members", headers={"Accept": "text/csv"}, expect=200
     )
     return list(csv.DictReader(io.StringIO(answer.text)))
@@ -36,7 +36,7 @@ def to_csv(rows: Rows) -> bytes:
 
 async def rows_of(office: Office, job: Json) -> list[Json]:
     """Return the per-row results of an import job."""
-    found: list[Json] = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    found: list[Json] = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     return found
 
 
@@ -73,7 +73,7 @@ async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> No
     assert (await office.import_file(to_csv(rows), has_changes=True))["status"] == "done"
     assert (await office.read(first))["contact"]["contact_email"] == "new@unit.example"
     assert (await office.read(second))["legal_name_zh"] == "新名有限公司"
-    events = await office.announced(MemberRecordChanged)
+    events = await office.published_events(MemberRecordChanged)
     assert [(t.data["member_id"], t.data["changes"]) for t in events] == [
         (first.member_id, ["contact"]),
         (second.member_id, ["names"]),
@@ -96,7 +96,7 @@ async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None
         ["not_member"],
         ["id: this unit is twice in the file"],
     ]
-    assert await office.announced(MemberRecordChanged) == []
+    assert await office.published_events(MemberRecordChanged) == []
 
 
 async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(office: Office) -> None:
@@ -105,7 +105,7 @@ async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(offi
     rows = await export_members(office)
     headers = if_match(await office.read(first))
     change = {"contact_email": "today@unit.example"}
-    await office.chair(first).ask("PATCH", first.path, change, headers=headers, expect=200)
+    await office.chair(first).request("PATCH", first.path, change, headers=headers, expect=200)
     rows[1]["legal_name_zh"] = "新名有限公司"
     job = await office.import_file(to_csv(rows), has_changes=True)
     (row,) = [row for row in await rows_of(office, job) if row["problems"]]
@@ -141,7 +141,7 @@ async def test_reimporting_an_unedited_export_changes_nothing(office: Office) ->
     file = read_data_file("roll.csv")
     assert (await office.import_file(file))["status"] == "done"
     for kind in (XLSX, "text/csv"):
-        answer = await office.registrar.ask(
+        answer = await office.registrar.request(
             "GET", "/v1/members", headers={"Accept": kind}, expect=200
         )
         job = await office.import_file(answer.content, has_changes=True)

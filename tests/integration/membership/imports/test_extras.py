@@ -20,10 +20,12 @@ async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit
         expect=202,
     )
     await office.run_timer("run_imports")
-    codes = await office.registrar.ask("POST", f"/v1/imports/{job['id']}/claim-codes", expect=201)
+    codes = await office.registrar.request(
+        "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
+    )
     (letter,) = csv.DictReader(io.StringIO(codes.text))
     assert list(letter.values())[-2:] == ["王芳", "示例路1号"]
-    assert await office.announced(ContactsAnnounced) == []
+    assert await office.published_events(ContactsAnnounced) == []
 
     await second_registrar(office).post(f"{codes.headers['location']}/release")
     nameless = await office.app.as_("claimer").post("/v1/claims", {"code": letter["code"]}, 422)
@@ -31,7 +33,7 @@ async def test_imported_extras_appear_in_claim_letters_and_expire_after_the_unit
     await claim(office, letter["code"])
     path, chair = f"/v1/members/{letter['member_id']}", office.app.as_("claimer")
     assert (await chair.get(path))["contact"]["legal_representative"] == "王强"
-    assert not any("王芳" in str(event.data) for event in await office.announced())
+    assert not any("王芳" in str(event.data) for event in await office.published_events())
 
     await chair.post(f"{path}/withdrawal", {})
     for days, person in ((700, "王芳"), (40, None)):

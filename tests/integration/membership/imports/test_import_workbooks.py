@@ -61,7 +61,7 @@ async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     text = read_data_file("roll.csv").decode("utf-8-sig")
     job = await import_workbook(office, as_workbook(text))
     assert (job["status"], job["rows_accepted"]) == ("done", 1200)
-    members = await office.public.pages("/v1/members")
+    members = await office.public.list_all("/v1/members")
     rows = list(csv.DictReader(io.StringIO(text)))
     assert [
         (m["identifier"], m["legal_name_zh"], m["member_since"], sorted(m["sectors"]))

@@ -41,7 +41,7 @@ def member_list_csv(*units: Unit, acceded_on: str = "2014-08-21", encoding: str 
 
 async def report(office: Office, job: Json, query: str = "") -> dict[int, list[str]]:
     """Return the validation errors of each imported row, by line number."""
-    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows{query}")
+    rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows{query}")
     return {row["line"]: row["problems"] for row in rows}
 
 
@@ -80,7 +80,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
         line = reader.line_num + 1
     job = await office.import_file(out.getvalue().encode("gb18030"))
     assert (job["status"], job["rows_refused"]) == ("done", 0)
-    members = await office.public.pages("/v1/members")
+    members = await office.public.list_all("/v1/members")
     assert len(members) == job["rows_accepted"] == 29
     assert {member["legal_name_zh"] for member in members} <= set(names)
 
@@ -99,14 +99,14 @@ async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     assert then["members_count"] == sum(row["acceded_on"] <= day for row in rows)
     assert then["explanation"] is None
     head = EMPTY_HEAD
-    events = await office.announced(MemberAcceded)
+    events = await office.published_events(MemberAcceded)
     for version, event in enumerate(events, start=1):
         claimed = event.data.pop("register_head")
         head = next_head(head, event.data)
         assert (event.data["register_version"], claimed) == (version, head)
         assert event.data["basis"] == "import"
     assert register["register_head"] == head
-    report_rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    report_rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert [row["member_id"] for row in report_rows] == [e.data["member_id"] for e in events]
     assert [row["identifier"] for row in rows] == [e.data["identifier"] for e in events]
     again = await office.import_file(file)
@@ -119,7 +119,7 @@ async def test_list_with_an_existing_member_is_rejected_entirely(office: Office)
     assert (job["status"], job["rows_accepted"], job["rows_refused"]) == ("refused", 1, 1)
     assert await report(office, job) == {2: ["already_member"], 3: []}
     assert (await office.public.get("/v1/register"))["members_count"] == 1
-    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert {row["member_id"] for row in rows} == {None}
 
 
@@ -165,7 +165,7 @@ async def test_decider_of_a_cancellation_cannot_import_the_unit_again(
 async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) -> None:
     units = [office.unit() for _ in range(6)]
     job = await office.import_file(member_list_csv(*units), dry_run=True)
-    rows = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    rows = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     read = [row["entry"] for row in rows]
     assert [entry and entry["legal_name_zh"] for entry in read] == [
         *(u.name for u in units[:5]),
@@ -173,7 +173,7 @@ async def test_dry_run_shows_the_first_rows_as_they_were_read(office: Office) ->
     ]
     assert (read[0]["identifier"], read[0]["acceded_on"]) == (units[0].identifier, "2014-08-21")
     done = await office.import_file(member_list_csv(*units))
-    kept = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
+    kept = await office.registrar.list_all(f"/v1/imports/{done['id']}/rows")
     assert {row["entry"] for row in kept} == {None}
 
 
@@ -194,9 +194,9 @@ async def test_import_shows_its_progress_and_starts_over_after_a_crash(
     )
     path = f"/v1/imports/{job['id']}"
     assert (job["status"], job["rows_checked"], job["rows_total"]) == ("queued", 0, None)
-    async with office.register_held():
+    async with office.hold_register_lock():
         dying = asyncio.create_task(run_imports(office.database, None))
-        await office.waits_for_lock()
+        await office.wait_until_blocked()
         seen = await office.registrar.get(path)
         assert (seen["status"], seen["finished_at"]) == ("checking", None)
         assert (seen["rows_checked"], seen["rows_total"]) == (600, 600)
@@ -235,8 +235,8 @@ async def test_import_can_appoint_a_development_representative_for_each_member(
         expect=202,
     )
     await run_imports(office.database, ISSUER)
-    (member,) = await office.public.pages("/v1/members")
-    (event,) = await office.announced(RepresentativeAppointed)
+    (member,) = await office.public.list_all("/v1/members")
+    (event,) = await office.published_events(RepresentativeAppointed)
     assert event.data["subject_sub"] == f"dev:{member['id']}"
     acting = office.app.as_(f"dev:{member['id']}", member=member["id"])
     await acting.get(f"/v1/members/{member['id']}/representatives")
@@ -281,7 +281,7 @@ async def test_realistic_list_with_title_row_and_chinese_headers_is_imported(
     assert job["status"] == "done", await report(office, job)
     assert job["left_out"] == ["序号", "1: 某行业协会会员单位名单"]
     assert job["columns"]["legal_representative"] == "法人"
-    (member,) = await office.registrar.pages("/v1/members")
+    (member,) = await office.registrar.list_all("/v1/members")
     assert member["legal_name_en"] == unit.name
     assert member["contact"]["contact_email"] == "r&d@unit.example"
     assert member["contact"]["contact_phone"] == "010-62345678 转 8001"
@@ -294,7 +294,7 @@ async def test_row_errors_use_the_column_names_of_the_file(office: Office) -> No
         "甲公司,911,接入服务,张磊,a@unit.example,3/9/2014",
     ]
     job = await office.import_file("\n".join(lines).encode(), dry_run=True)
-    (row,) = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    (row,) = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert [(one["column"], one["zh"]) for one in row["reasons"]] == [
         ("信用代码", "统一社会信用代码须为18位"),
         ("入会时间", "无法确定是哪一天。请写成 2026-03-09。"),

@@ -22,7 +22,7 @@ NEWER = "the register may have a newer one"
 
 async def update_as_unit(office: Office, unit: Unit, **change: str) -> None:
     headers = if_match(await office.read(unit))
-    await office.chair(unit).ask("PATCH", unit.path, change, headers=headers, expect=200)
+    await office.chair(unit).request("PATCH", unit.path, change, headers=headers, expect=200)
 
 
 async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
@@ -45,7 +45,7 @@ async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
     assert [row["id"] for row in await export_members(office) if not row["group"]] == [
         changed.member_id
     ]
-    (event,) = await office.announced(RowsSkipped)
+    (event,) = await office.published_events(RowsSkipped)
     assert event.data == {"import_id": job["id"], "skipped_count": 2}
 
 
@@ -56,10 +56,10 @@ async def test_registrars_are_notified_when_an_address_set_by_the_unit_is_not_re
     await update_as_unit(office, unit, contact_email="own@unit.example")
     file = to_csv([{"identifier": unit.identifier, "contact_email": "listed@unit.example"}])
     await office.import_file(file, has_changes=True, dry_run=True)
-    assert await office.announced(RowsSkipped) == []
+    assert await office.published_events(RowsSkipped) == []
     job = await office.import_file(file, has_changes=True)
     assert (job["status"], job["rows_refused"]) == ("done", 1)
-    (event,) = await office.announced(RowsSkipped)
+    (event,) = await office.published_events(RowsSkipped)
     assert event.data == {"import_id": job["id"], "skipped_count": 1}
 
 
@@ -106,7 +106,9 @@ async def test_error_for_a_former_or_different_identifier_names_the_matching_mem
     (downloaded,) = await export_members(office)
     body = {"identifier": office.unit().identifier, "evidence": "抄错了"}
     headers = if_match(await office.read(unit))
-    await office.registrar.ask("POST", f"{unit.path}/correction", body, headers=headers, expect=200)
+    await office.registrar.request(
+        "POST", f"{unit.path}/correction", body, headers=headers, expect=200
+    )
     await office.app.as_("second", Role.REGISTRAR).post(
         f"{unit.path}/correction-confirmation", headers=if_match(await office.read(unit))
     )
@@ -136,7 +138,7 @@ async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged
     file = member_list_csv(*(office.unit() for _ in range(30)), acceded_on="2016-05-04")
     job = await office.import_file(file, query="&joins_today=true")
     assert not any((await report(office, job)).values())
-    (event,) = await office.announced(ListJoined)
+    (event,) = await office.published_events(ListJoined)
     assert (event.data["joined_count"], event.data["joined_on"]) == (30, f"{today}")
     assert (await office.public.get(yesterday))["members_digest"] == digest
     figures = await office.app.as_("authority", Role.AUTHORITY).get(
@@ -164,4 +166,4 @@ async def test_members_of_a_second_import_appear_in_one_bulletin_with_their_join
     (movement,) = (await edition(office, 1))["movements"]
     assert (movement["legal_name_zh"], movement["on"]) == (late.name, "2016-05-04")
     assert (await edition(office, 2))["movements"] == []
-    assert await office.announced(ListJoined) == []
+    assert await office.published_events(ListJoined) == []

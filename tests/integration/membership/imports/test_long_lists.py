@@ -65,7 +65,7 @@ async def interrupted(office: Office, job: Json) -> AsyncIterator[None]:
     """Cancel the import after its first batches, as if its process had died, and resume it after the block."""
     dying = asyncio.create_task(office.run_timer("run_imports"))
     await eventually(has_written(office, job))
-    async with office.register_held():
+    async with office.hold_register_lock():
         dying.cancel()
         await asyncio.wait([dying])
     seen = await get_job(office, job)
@@ -80,7 +80,7 @@ async def check_register(office: Office, *types: type[RegisterChange]) -> list[s
     Return the member IDs in the order of the changes.
     """
     head = EMPTY_HEAD
-    changes = [event.data for event in await office.announced(*types)]
+    changes = [event.data for event in await office.published_events(*types)]
     for version, change in enumerate(changes, start=1):
         claimed = change.pop("register_head")
         head = next_head(head, change)
@@ -103,7 +103,7 @@ async def test_multi_batch_import_is_all_or_nothing(office: Office) -> None:
     assert (await office.public.get("/v1/register"))["members_count"] == 1
     done = await office.import_file(member_list_csv(*others))
     assert (done["status"], done["rows_written"]) == ("done", len(others))
-    rows = await office.registrar.pages(f"/v1/imports/{done['id']}/rows")
+    rows = await office.registrar.list_all(f"/v1/imports/{done['id']}/rows")
     assert (await check_register(office, MemberAcceded))[1:] == [row["member_id"] for row in rows]
 
 
@@ -114,11 +114,11 @@ async def test_import_is_rejected_if_a_unit_joins_between_validation_and_writing
     *others, last = units_for(office, 2)
     application = await office.approved(last)
     job = await upload_list(office, member_list_csv(*others, last))
-    async with office.register_held():
+    async with office.hold_register_lock():
         signing = asyncio.create_task(office.sign(last, application))
-        await office.waits_for_lock()
+        await office.wait_until_blocked()
         importing = asyncio.create_task(office.run_timer("run_imports"))
-        await office.waits_for_lock(2)
+        await office.wait_until_blocked(2)
         assert (await get_job(office, job))["rows_checked"] == len(others) + 1
     await asyncio.gather(signing, importing)
     seen = await get_job(office, job)
@@ -190,7 +190,7 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Office) -
     async with interrupted(office, job):
         headers = if_match(await office.registrar.get(path))
         change = {"contact_email": "today@unit.example"}
-        await office.registrar.ask("PATCH", path, change, headers=headers, expect=200)
+        await office.registrar.request("PATCH", path, change, headers=headers, expect=200)
     seen = await get_job(office, job)
     assert (seen["status"], seen["rows_refused"]) == ("done", 1)
     assert seen["rows_written"] == len(units) - 1

@@ -70,13 +70,13 @@ async def test_imported_representatives_can_act_after_approval(office: Office) -
     (batch,) = await batches(office)
     assert (batch["addresses"], batch["codes"], batch["member_id"]) == (2, 0, None)
     path = f"/v1/claim-codes/{batch['id']}/addresses"
-    people = await second_registrar(office).pages(path)
+    people = await second_registrar(office).list_all(path)
     assert [(one["name"], one["email"]) for one in people] == [
         ("张磊", "zhang@unit.example"),
         ("张磊", "wang@unit.example"),
     ]
     headers = {"Accept": "text/csv"}
-    file = await second_registrar(office).ask("GET", path, headers=headers, expect=200)
+    file = await second_registrar(office).request("GET", path, headers=headers, expect=200)
     assert "zhang@unit.example" in file.text
     assert "wang@unit.example" not in str(await office.public.get("/v1/members"))
     early = await office.registrar.post(f"/v1/claim-codes/{batch['id']}/release", expect=403)
@@ -90,7 +90,9 @@ async def test_imported_representatives_can_act_after_approval(office: Office) -
     (mandate,) = (await acting.get(f"/v1/members/{member_id}/representatives"))["items"]
     assert (mandate["kind"], mandate["name"]) == ("legal_representative", "张磊")
     assert mandate["subject"] == {"issuer": ISSUER, "sub": "zhang@unit.example"}
-    codes = await office.registrar.ask("POST", f"/v1/imports/{job['id']}/claim-codes", expect=201)
+    codes = await office.registrar.request(
+        "POST", f"/v1/imports/{job['id']}/claim-codes", expect=201
+    )
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
@@ -139,7 +141,7 @@ async def test_approval_response_lists_skipped_appointments_with_reasons(office:
         expect=202,
     )
     await office.run_timer("run_imports")
-    rows = await by.pages(f"/v1/imports/{job['id']}/rows")
+    rows = await by.list_all(f"/v1/imports/{job['id']}/rows")
     ids = [row["member_id"] for row in rows]
     issued = await by.post(f"/v1/members/{ids[3]}/claim-code", expect=201)
     await second_registrar(office).post(f"/v1/claim-codes/{issued['batch_id']}/release")
@@ -184,7 +186,7 @@ async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
     job = await office.import_file(
         list_with_representatives({office.unit(): "zhang@unit.example"}), dry_run=True
     )
-    (row,) = await office.registrar.pages(f"/v1/imports/{job['id']}/rows")
+    (row,) = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert row["entry"]["representative_email"] == "zhang@unit.example"
     assert (await office.import_file(member_list_csv(office.unit()), dry_run=True))[
         "status"
@@ -196,7 +198,7 @@ async def test_the_address_of_a_former_legal_representative_is_not_appointed(
     office: Office,
 ) -> None:
     await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
-    (unit,) = await office.public.pages("/v1/members")
+    (unit,) = await office.public.list_all("/v1/members")
     await record_successor(office, unit["id"])
     assert (await release(office))["not_appointed"][0]["reason"] == "representative_changed"
     assert await mandate_count(office, "zhang@unit.example") == 0
@@ -228,7 +230,7 @@ async def test_list_with_addresses_replaces_development_representatives(
         "/v1/imports", content=member_list_csv(unit), headers=csv_file, expect=202
     )
     await run_imports(office.database, ISSUER)
-    assert await office.registrar.pages("/v1/members?represented=false") == []
+    assert await office.registrar.list_all("/v1/members?represented=false") == []
     await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
     assert (await release(office))["not_appointed"] == []
     assert await mandate_count(office, "zhang@unit.example") == 1

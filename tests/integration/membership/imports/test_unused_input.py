@@ -72,9 +72,9 @@ async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office:
     path = f"{unit.path}/certificates"
     problem = await office.chair(unit).post(path, {"as_of": "2020-01-01"}, expect=422)
     assert [(e["pointer"], e["code"]) for e in problem["errors"]] == [("/as_of", "extra_forbidden")]
-    made = await office.chair(unit).ask("POST", path, {"note": "投标", "用途": 1}, expect=201)
+    made = await office.chair(unit).request("POST", path, {"note": "投标", "用途": 1}, expect=201)
     assert made.headers["Gongyue-Ignored"] == "note, %E7%94%A8%E9%80%94"
-    assert "Gongyue-Ignored" not in (await office.chair(unit).ask("POST", path, {})).headers
+    assert "Gongyue-Ignored" not in (await office.chair(unit).request("POST", path, {})).headers
 
 
 async def test_identifier_search_ignores_pasted_separators_and_invisible_characters(

@@ -99,8 +99,8 @@ async def test_retried_request_gets_a_new_code(office: Office) -> None:
     unit = await office.member()
     key = {"Idempotency-Key": "again"}
     path = f"{unit.path}/claim-code"
-    first = await office.registrar.ask("POST", path, REASONS, headers=key, expect=201)
-    second = await office.registrar.ask("POST", path, REASONS, headers=key, expect=201)
+    first = await office.registrar.request("POST", path, REASONS, headers=key, expect=201)
+    second = await office.registrar.request("POST", path, REASONS, headers=key, expect=201)
     assert first.headers["cache-control"] == "no-store"
     assert first.json()["code"] != second.json()["code"]
 
@@ -135,7 +135,7 @@ async def test_one_registrar_alone_cannot_replace_the_representatives_of_a_membe
     refused = await office.registrar.post(f"{unit.path}/claim-code", expect=422)
     assert refused["code"] == "reasons_missing"
     code = await issue(office, unit, released=False)
-    (notice,) = await office.announced(MemberClaimCodeIssued)
+    (notice,) = await office.published_events(MemberClaimCodeIssued)
     assert notice.data == {"member_id": unit.member_id, **REASONS}
     problem = await claim(office, code, "second login", expect=409)
     assert facts(problem, "reason") == ("claim_code_not_valid", "not_released")
@@ -162,7 +162,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
     """Members that already have a representative get no code."""
     job = await office.import_file(invented_member_list(3))
     path = f"/v1/imports/{job['id']}/claim-codes"
-    answer = await office.registrar.ask("POST", path, expect=201)
+    answer = await office.registrar.request("POST", path, expect=201)
     units = list(csv.DictReader(io.StringIO(answer.text)))
     assert len({unit["member_id"] for unit in units}) == 3
     early = await claim(office, units[0]["code"], expect=409)
@@ -172,7 +172,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
     await second_registrar(office).post(f"{batch}/release")
     mandate = await claim(office, units[0]["code"])
     assert mandate["member_id"] == units[0]["member_id"]
-    rest = await office.registrar.ask("POST", path, expect=201)
+    rest = await office.registrar.request("POST", path, expect=201)
     assert units[0]["member_id"] not in rest.text
     await claim(office, units[1]["code"], "another")  # the code from the first file still works
     late = next(u for u in csv.DictReader(io.StringIO(rest.text)) if u["code"])
@@ -185,7 +185,7 @@ async def test_members_of_an_import_get_their_codes_as_one_file(office: Office) 
 
 async def issue_code_batch(office: Office, **body: bool) -> list[dict[str, str]]:
     """Issue and approve a batch of claim codes, and return the rows of its CSV file."""
-    answer = await office.registrar.ask("POST", "/v1/claim-codes", body, expect=201)
+    answer = await office.registrar.request("POST", "/v1/claim-codes", body, expect=201)
     batch = httpx.URL(answer.headers["location"]).path
     await second_registrar(office).post(f"{batch}/release")
     return list(csv.DictReader(io.StringIO(answer.text)))
@@ -195,10 +195,10 @@ async def test_members_without_a_representative_are_found_and_get_codes(office: 
     """Members that already have an unused code get a second code only if the registrar asks for a reminder."""
     with_chair = await office.member()
     await office.import_file(invented_member_list(2))
-    listed = await office.registrar.pages("/v1/members?represented=false")
+    listed = await office.registrar.list_all("/v1/members?represented=false")
     assert with_chair.member_id not in {unit["id"] for unit in listed}
     assert len(listed) == 2
-    assert (await office.public.ask("GET", "/v1/members?represented=false")).status_code == 403
+    assert (await office.public.request("GET", "/v1/members?represented=false")).status_code == 403
 
     first = await issue_code_batch(office)
     assert {unit["member_id"] for unit in first} == {unit["id"] for unit in listed}

@@ -42,7 +42,7 @@ def make_provider(office: Office, folder: Path) -> Starlette:
 
 def browser_of(provider: Starlette, person: str = "") -> httpx.AsyncClient:
     """Return an HTTP client in which ``person``, if given, is signed in at the provider."""
-    cookies = {SESSION_COOKIE: issuer.proof(person, 3600)} if person else {}
+    cookies = {SESSION_COOKIE: issuer.sign_proof(person, 3600)} if person else {}
     return httpx.AsyncClient(
         transport=httpx.ASGITransport(provider), base_url=SUITE.public_url, cookies=cookies
     )
@@ -132,7 +132,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
             )
             assert [one["may_read"] for one in me.json()["mandates"]] == [may_read]
     # An earlier release grants a system only its scopes, and hashes the fields that it receives.
-    given = [one.data for one in await office.announced(RepresentativeAppointed)][-3:]
+    given = [one.data for one in await office.published_events(RepresentativeAppointed)][-3:]
     assert [one["scopes"] for one in given] == [["circulars"]] * 3
     assert [one.get("reads_all") for one in given] == [None, True, None]
 
@@ -199,7 +199,7 @@ async def test_rejected_appointment_shows_an_error_and_issues_no_credential(
         assert 'role="alert"' in page.text
         assert f'value="{form["name"]}"' in page.text
     never_appointed = f"system-{'0' * 32}"
-    credential = (never_appointed, issuer.proof(never_appointed, 3600))
+    credential = (never_appointed, issuer.sign_proof(never_appointed, 3600))
     async with browser_of(provider) as system:
         answer = await system.post("/issuer/token", data=GRANT, auth=credential)
         assert answer.status_code == 401
@@ -212,12 +212,12 @@ async def test_token_endpoint_returns_503_while_the_api_is_down(tmp_path: Path) 
     (tmp_path / "issuer.json").write_text(json.dumps(issuer._jwk))
     provider = create_provider(tmp_path / "issuer.json", SUITE, MAIL, httpx.MockTransport(network))
     async with browser_of(provider) as system:
-        credential = ("system-1", issuer.proof("system-1", 3600))
+        credential = ("system-1", issuer.sign_proof("system-1", 3600))
         answer = await system.post("/issuer/token", data=GRANT, auth=credential)
         assert answer.status_code == 503
 
 
 async def count_systems(office: Office) -> int:
     """Count all systems that were ever appointed as representatives."""
-    appointed = await office.announced(RepresentativeAppointed)
+    appointed = await office.published_events(RepresentativeAppointed)
     return sum(one.data["kind"] == "machine" for one in appointed)

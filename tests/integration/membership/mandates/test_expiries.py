@@ -24,8 +24,8 @@ async def appoint(
 
 async def expiry_events(office: Office) -> list[tuple[str, bool]]:
     """Return the name and ``is_over`` flag of each expiry event, and assert that registrars got the same events."""
-    to_unit = [event.data for event in await office.announced(MandateExpiring)]
-    assert to_unit == [event.data for event in await office.announced(MandateExpiryReported)]
+    to_unit = [event.data for event in await office.published_events(MandateExpiring)]
+    assert to_unit == [event.data for event in await office.published_events(MandateExpiryReported)]
     return [(data["name"], data["is_over"]) for data in to_unit]
 
 
@@ -61,7 +61,7 @@ async def test_unit_is_unreachable_while_it_has_no_mandate_with_all_scopes(
     office: Office,
 ) -> None:
     unit, second = await office.member(), office.app.as_("second", Role.REGISTRAR)
-    lasting = await office.registrar.pages(f"{unit.path}/representatives")
+    lasting = await office.registrar.list_all(f"{unit.path}/representatives")
     await appoint(office, unit, "deputy", 10 * DAY, "all")
     await appoint(office, unit, "only votes", 300 * DAY)
     for mandate in lasting:
@@ -70,7 +70,7 @@ async def test_unit_is_unreachable_while_it_has_no_mandate_with_all_scopes(
 
     async def marks() -> tuple[bool, bool, bool]:
         contact = (await office.read(unit))["contact"]
-        listed = await office.registrar.pages("/v1/members?lacks=reachability")
+        listed = await office.registrar.list_all("/v1/members?lacks=reachability")
         is_listed = unit.member_id in [one["id"] for one in listed]
         return contact["mandates_ended"], contact["unreachable"], is_listed
 

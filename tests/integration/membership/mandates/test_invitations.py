@@ -45,7 +45,7 @@ async def test_open_invitations_are_listed_and_can_be_withdrawn(office: Office) 
     invitation, chair = await invite(office, unit), office.chair(unit)
     (listed,) = (await chair.get(f"{unit.path}/invitations"))["items"]
     assert listed == {**invitation, "code": None}
-    await chair.ask("DELETE", path_of(invitation), expect=204)
+    await chair.request("DELETE", path_of(invitation), expect=204)
     assert (await chair.get(f"{unit.path}/invitations"))["items"] == []
     assert (await accept(office, invitation, expect=409))["reason"] == "superseded"
 

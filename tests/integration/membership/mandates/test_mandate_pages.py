@@ -28,7 +28,7 @@ def choice(unit: Unit) -> dict[str, str]:
 async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: Office) -> None:
     unit = await office.member()
     await office.withdraw(unit, await office.today() + 30 * DAY)
-    async with office.on_pages(unit.chair) as chair:
+    async with office.portal_client(unit.chair) as chair:
         page = (await chair.get(f"/zh/members/{unit.member_id}")).text
         endings = (await chair.get("/zh/endings")).text
     assert "<dt>种类</dt><dd>退出公约</dd>" in page
@@ -40,7 +40,7 @@ async def test_representative_of_two_units_is_asked_to_select_one(office: Office
     first, second = await office.member(), await office.member()
     for unit in (first, second):
         await appoint(office, unit)
-    async with office.on_pages("li") as browser:
+    async with office.portal_client("li") as browser:
         asked = await browser.get("/zh/endings?limit=5", follow_redirects=True)
         assert "请选择您要代表哪家单位办理" in asked.text
         back = await browser.post(asked.url, data=choice(second), follow_redirects=True)
@@ -52,7 +52,7 @@ async def test_representative_of_two_units_is_asked_to_select_one(office: Office
 async def test_representative_removed_from_one_unit_can_switch_to_the_other(office: Office) -> None:
     first, second = await office.member(), await office.member()
     lost, kept = await appoint(office, first), await appoint(office, second)
-    async with office.on_pages("li") as browser:
+    async with office.portal_client("li") as browser:
         await browser.post("/zh/mandates", data=choice(first))
         await office.chair(first).post(f"{path_of(lost)}/removal")
         for path in ("/zh/", "/zh/inbox", "/zh/agenda", "/zh/endings"):
@@ -68,7 +68,7 @@ async def test_representative_removed_from_one_unit_can_switch_to_the_other(offi
 
 async def test_first_mandate_takes_effect_without_signing_in_again(office: Office) -> None:
     unit = await office.member()
-    async with office.on_pages("li") as browser:
+    async with office.portal_client("li") as browser:
         await appoint(office, unit)
         assert (await browser.get("/zh/endings")).is_success
         assert browser.cookies[MEMBER] == unit.member_id
@@ -82,7 +82,7 @@ async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(
     refused = await appoint(office, unit, expect=409)
     assert re.search("valid from its end|现有授权的到期时间", refused["detail"])
     path = f"members/{unit.member_id}"
-    async with office.on_pages(unit.chair) as chair:
+    async with office.portal_client(unit.chair) as chair:
         await chair.post("/zh/mandates", data=choice(unit))
         assert re.search(f'"{day}">[^<]*</time> 09:00', (await chair.get(f"/zh/{path}")).text)
         form = {"act": f"POST {path}/representatives", "key": "k" * 20, "kind": "entrusted"}

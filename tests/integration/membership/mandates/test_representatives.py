@@ -42,12 +42,12 @@ async def test_member_appoints_and_removes_a_representative(office: Office) -> N
     assert deputy["allowed_actions"] == ["removal"]
     listed = await office.chair(unit).get(f"{unit.path}/representatives")
     assert listed["items"][-1] == deputy
-    appointed = (await office.announced(RepresentativeAppointed))[-1].data
+    appointed = (await office.published_events(RepresentativeAppointed))[-1].data
     assert (appointed["kind"], appointed["scopes"]) == ("entrusted", ["cases", "vote"])
     assert (appointed["subject_sub"], appointed["valid_until"]) == ("deputy", None)
     removed = await office.chair(unit).post(removal_of(deputy))
     assert (removed["status"], removed["allowed_actions"]) == ("ended", [])
-    (ended,) = await office.announced(RepresentativeRemoved)
+    (ended,) = await office.published_events(RepresentativeRemoved)
     assert ended.data["representative_id"] == deputy["id"]
     assert ended.data["removed_at"] == ended.data["recorded_at"]
     assert (await office.public.get("/v1/register"))["register_version"] == 4
@@ -164,7 +164,7 @@ async def test_mandate_starts_now_at_the_earliest(office: Office) -> None:
     unit = await office.member()
     before = (await office.now() - DAY).isoformat(timespec="seconds")
     await appoint(office, unit, "deputy", valid_from=before)
-    appointed = (await office.announced(RepresentativeAppointed))[-1].data
+    appointed = (await office.published_events(RepresentativeAppointed))[-1].data
     assert appointed["valid_from"] == appointed["recorded_at"]
     refused = await appoint(
         office, unit, "other", valid_from=before, valid_until=before, expect=422
@@ -258,6 +258,6 @@ async def test_the_register_names_the_new_legal_representative(office: Office) -
 async def test_other_mandates_do_not_change_the_legal_representatives_name(office: Office) -> None:
     unit = await office.member()
     shown, body = await office.read(unit), {"legal_representative": "张垒"}
-    await office.registrar.ask("PATCH", unit.path, body, headers=if_match(shown), expect=200)
+    await office.registrar.request("PATCH", unit.path, body, headers=if_match(shown), expect=200)
     await appoint(office, unit, "deputy")
     assert (await office.read(unit))["contact"]["legal_representative"] == "张垒"

@@ -27,7 +27,7 @@ async def test_naming_a_successor_after_approval_requires_another_review(
     named = await office.liaison(unit).post(f"{path}/succession", SUCCESSOR)
     assert (named["status"], named["signature_due_on"]) == ("submitted", None)
     assert named["review_due_on"] == f"{await office.today() + 30 * DAY}"
-    assert (await office.announced(ApplicationWaits))[-1].data["stage"] == "resubmitted"
+    assert (await office.published_events(ApplicationWaits))[-1].data["stage"] == "resubmitted"
     await wang.post(f"{path}/instrument", expect=409)
 
     await office.handle(named, "approval")
@@ -35,7 +35,7 @@ async def test_naming_a_successor_after_approval_requires_another_review(
     assert again["code"] == "nothing_changed", "a second click does not undo the approval"
     await office.chair(unit).post(f"{path}/instrument", expect=404)
     member = (await wang.post(f"{path}/instrument"))["member_id"]
-    (held,) = await office.registrar.pages(f"/v1/members/{member}/representatives")
+    (held,) = await office.registrar.list_all(f"/v1/members/{member}/representatives")
     assert (held["name"], held["subject"]["sub"]) == ("王强", "wang")
 
 
@@ -61,7 +61,7 @@ async def record_successor(office: Office, member_id: str, days: int = 0) -> Non
     path = f"/v1/members/{member_id}"
     body = {"legal_representative": "王强", "valid_from": f"{await office.today() + days * DAY}"}
     headers = if_match(await office.registrar.get(path))
-    await office.registrar.ask("PATCH", path, body, headers=headers, expect=200)
+    await office.registrar.request("PATCH", path, body, headers=headers, expect=200)
 
 
 async def test_claim_code_of_the_former_legal_representative_is_rejected(office: Office) -> None:

@@ -18,7 +18,7 @@ AGENT = "agent"
 
 async def record_changes(office: Office) -> list[dict[str, Any]]:
     """Return the payloads of all ``MemberRecordChanged`` events."""
-    return [event.data for event in await office.announced(MemberRecordChanged)]
+    return [event.data for event in await office.published_events(MemberRecordChanged)]
 
 
 async def with_agent(office: Office) -> Unit:
@@ -35,10 +35,10 @@ async def test_other_representatives_are_notified_of_the_legal_representatives_c
     unit = await with_agent(office)
     headers = if_match(await office.read(unit))
     body = {"legal_name_zh": "新名公司"}
-    await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
     await office.withdraw(unit)
     assert await record_changes(office) == []
-    published = await office.announced(LegalRepresentativeActed)
+    published = await office.published_events(LegalRepresentativeActed)
     assert [one.data["changes"] for one in published] == [["names"], ["withdrawal"]]
 
 
@@ -46,17 +46,19 @@ async def test_successor_and_registrars_are_notified_of_a_handover(office: Offic
     unit, today = await office.member(), await office.today()
     body = {"legal_name_zh": "新名公司", "legal_representative": "王强"}
     headers = if_match(await office.read(unit))
-    await office.chair(unit).ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await office.chair(unit).request("PATCH", unit.path, body, headers=headers, expect=200)
     invited = await invite(office, unit, kind="legal_representative", name="王强", scopes=["all"])
     await office.withdraw(unit, today + 30 * DAY)
     await accept(office, invited, "wang")
-    assert await office.announced(LegalRepresentativeActed) == [], "nobody else would read it"
-    (published,) = await office.announced(OfficeHandedOver)
+    assert await office.published_events(LegalRepresentativeActed) == [], (
+        "nobody else would read it"
+    )
+    (published,) = await office.published_events(OfficeHandedOver)
     text = [
         published.data[name] for name in ("legal_name_zh", "predecessor", "successor", "leaves_on")
     ]
     assert text == ["新名公司", "张磊", "王强", f"{today + 30 * DAY}"]
-    *_, last = await office.announced(MemberChangeDeclared)
+    *_, last = await office.published_events(MemberChangeDeclared)
     assert (last.data["act"], last.data["changes"][0]["new"]) == ("handover", "王强")
 
 
@@ -68,7 +70,7 @@ async def test_unit_is_notified_of_changes_by_a_registrar(office: Office) -> Non
         "legal_name_zh": "新名公司",
         "sectors": shown["sectors"],
     }
-    await office.registrar.ask("PATCH", unit.path, body, headers=if_match(shown), expect=200)
+    await office.registrar.request("PATCH", unit.path, body, headers=if_match(shown), expect=200)
     (change,) = await record_changes(office)
     assert change["changes"] == ["names", "contact"], "the sectors are the same"
     assert (change["by_registrar"], change["effective_on"]) == (
@@ -83,7 +85,7 @@ async def test_unit_is_notified_when_an_agent_declares_its_withdrawal(office: Of
     assert shown["status"] == "ceased"
     (change,) = await record_changes(office)
     assert (change["changes"], change["by_registrar"]) == (["withdrawal"], False)
-    ids = [event.type for event in await office.announced()]
+    ids = [event.type for event in await office.published_events()]
     ended = "membership.member.ended.v1"
     assert ids.index(MemberRecordChanged.type) < ids.index(ended), "or no e-mail would arrive"
 
@@ -130,4 +132,4 @@ async def test_revoking_a_mandate_requires_two_registrars_and_notifies_the_unit(
     assert [change["changes"] for change in await record_changes(office)] == [
         ["representative_removed"]
     ]
-    await office.chair(unit).ask("POST", f"{unit.path}/withdrawal", {}, expect=403)
+    await office.chair(unit).request("POST", f"{unit.path}/withdrawal", {}, expect=403)

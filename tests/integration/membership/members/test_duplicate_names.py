@@ -44,7 +44,7 @@ async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
     application = await office.apply(office.unit(NAME))
     path, box = f"applications/{application['id']}", 'name="name_confirmed"'
     form = {"act": f"POST {path}/approval", "etag": "*"}
-    async with office.on_pages("registrar", Role.REGISTRAR) as registrar:
+    async with office.portal_client("registrar", Role.REGISTRAR) as registrar:
         page = f"/en/{path}?do=approval"
         assert box not in (await registrar.get(page)).text
         asked = (await registrar.post(page, data=form)).text
@@ -67,9 +67,9 @@ async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_regist
     famous, unit = await office.member(office.unit(NAME)), await office.member()
     refused = await change(office, unit, legal_name_zh=NAME)
     assert facts(refused.json(), "identifier") == ("name_taken", famous.identifier)
-    assert await office.announced(MemberChangeDeclared) == []
+    assert await office.published_events(MemberChangeDeclared) == []
     await change(office, unit, legal_name_zh=NAME, legal_representative="王强", **CONFIRMED)
-    (published,) = await office.announced(MemberChangeDeclared)
+    (published,) = await office.published_events(MemberChangeDeclared)
     assert (published.data["legal_name_zh"], published.data["namesake"]) == (
         unit.name,
         famous.identifier,
@@ -102,11 +102,11 @@ async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: O
     later = f"{await office.today() + 30 * DAY}"
     await change(office, planning, legal_name_zh=NAME, valid_from=later)
     headers = if_match(await office.read(third))
-    await office.registrar.ask(
+    await office.registrar.request(
         "PATCH", third.path, {"legal_name_zh": NAME}, headers=headers, expect=409
     )
     assert (await change(office, unit, legal_name_zh=NAME)).status_code == 200
-    *_, published = await office.announced(MemberChangeDeclared)
+    *_, published = await office.published_events(MemberChangeDeclared)
     assert published.data["namesake"] == planning.identifier
     assert (await change(office, third, legal_name_zh=unit.name)).status_code == 200, "given up"
 
@@ -151,11 +151,11 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
     unit = await office.member()
     today, headers = await office.today(), if_match(await office.read(unit))
     body = {"legal_name_zh": NAME}
-    await office.registrar.ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
     await change(office, unit, contact_email="b@unit.example")
-    assert await office.announced(MemberChangeDeclared) == []
+    assert await office.published_events(MemberChangeDeclared) == []
     await office.withdraw(unit, today + 9 * DAY)
-    await office.chair(unit).ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+    await office.chair(unit).request("DELETE", f"{unit.path}/withdrawal", expect=200)
     heir = {
         "kind": "legal_representative",
         "name": "王强",
@@ -163,7 +163,7 @@ async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
         "scopes": ["all"],
     }
     await office.chair(unit).post(f"{unit.path}/representatives", heir, expect=201)
-    published = [event.data for event in await office.announced(MemberChangeDeclared)]
+    published = [event.data for event in await office.published_events(MemberChangeDeclared)]
     assert [(one["act"], one["effective_on"], one["changes"]) for one in published] == [
         ("withdrawal", f"{today + 9 * DAY}", []),
         ("withdrawal_retraction", f"{today}", []),

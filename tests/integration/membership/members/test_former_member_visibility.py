@@ -30,9 +30,9 @@ async def units_with_all_endings(office: Office) -> list[Unit]:
     await office.cancel(moot)
     today = await office.today()
     await office.advance(DAY)
-    await office.tell(office.cases, office.annulment_of(never_ceased, "never_ceased"))
+    await office.deliver(office.cases, office.annulment_of(never_ceased, "never_ceased"))
     annulled = office.annulment_of(from_a_day, "readmitted")
-    await office.tell(office.cases, annulled.model_copy(update={"readmitted_from": today + DAY}))
+    await office.deliver(office.cases, annulled.model_copy(update={"readmitted_from": today + DAY}))
     await office.advance(40 * DAY)
     correction = {"correction_zh": "更正", "correction_en": "Corrected"}
     await office.registrar.post("/v1/bulletins/1/errata", correction, expect=201)
@@ -56,20 +56,20 @@ async def public_responses(
         ("/v1/bulletins", ""),
     ]
     for path, query in requests:
-        yield path, await office.public.ask("GET", path + query, expect=200)
-    for bulletin in await office.public.pages("/v1/bulletins"):
+        yield path, await office.public.request("GET", path + query, expect=200)
+    for bulletin in await office.public.list_all("/v1/bulletins"):
         for accept in ("application/json", "text/csv"):
             yield (
                 "/v1/bulletins/{number}",
-                await office.public.ask(
+                await office.public.request(
                     "GET", path_of(bulletin), headers={"Accept": accept}, expect=200
                 ),
             )
     for unit in units:
-        yield "/v1/members/{member_id}", await office.public.ask("GET", unit.path, expect=200)
+        yield "/v1/members/{member_id}", await office.public.request("GET", unit.path, expect=200)
         yield (
             "/v1/members/{member_id}/history",
-            await office.public.ask("GET", f"{unit.path}/history", expect=200),
+            await office.public.request("GET", f"{unit.path}/history", expect=200),
         )
 
 
@@ -95,7 +95,7 @@ async def test_other_members_do_not_see_why_a_unit_ceased(office: Office) -> Non
     other = office.chair(await office.member())
     for unit in units:
         for path in (unit.path, f"{unit.path}/history"):
-            assert not REASONS.search((await other.ask("GET", path, expect=200)).text)
+            assert not REASONS.search((await other.request("GET", path, expect=200)).text)
 
 
 async def test_returned_unit_and_registrar_see_how_earlier_periods_ended(office: Office) -> None:

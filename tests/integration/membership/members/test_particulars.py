@@ -14,7 +14,7 @@ async def change(office: Office, unit: Unit, **changes: Any) -> httpx.Response:
     """Update the unit's details as its legal representative, with the current version in If-Match."""
     chair = office.chair(unit)
     seen = await chair.get(unit.path)
-    return await chair.ask("PATCH", unit.path, changes, headers=if_match(seen))
+    return await chair.request("PATCH", unit.path, changes, headers=if_match(seen))
 
 
 async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office) -> None:
@@ -32,11 +32,11 @@ async def test_register_of_a_past_day_shows_the_name_of_that_day(office: Office)
         (renamed_on, "新名有限公司"),
         (await office.today(), "新名有限公司"),
     ):
-        (shown,) = await office.public.pages(f"/v1/members?as_of={day}")
+        (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == name
-    found = await office.public.pages(f"/v1/members?as_of={joined_on}&q=旧名")
+    found = await office.public.list_all(f"/v1/members?as_of={joined_on}&q=旧名")
     assert [m["id"] for m in found] == [unit.member_id]
-    assert len(await office.public.pages("/v1/members?q=旧名")) == 1
+    assert len(await office.public.list_all("/v1/members?q=旧名")) == 1
     history = await office.public.get(f"{unit.path}/history")
     assert [(n["valid_from"], n["legal_name_zh"]) for n in history["names"]] == [
         (joined_on.isoformat(), "旧名有限公司"),
@@ -54,11 +54,11 @@ async def test_back_dated_name_correction_preserves_a_later_phone_number_change(
     corrected = {"legal_name_zh": "正名有限公司", "valid_from": joined_on.isoformat()}
     assert (await change(office, unit, **corrected)).status_code == 200
     for day in (joined_on, await office.today()):
-        (shown,) = await office.public.pages(f"/v1/members?as_of={day}")
+        (shown,) = await office.public.list_all(f"/v1/members?as_of={day}")
         assert shown["legal_name_zh"] == "正名有限公司"
     contact = (await office.read(unit))["contact"]
     assert contact["contact_phone"] == "010-88888888"
-    *_, event = await office.announced(MemberParticularsChanged)
+    *_, event = await office.published_events(MemberParticularsChanged)
     assert event.data["legal_name_zh"] == "正名有限公司"
 
 
@@ -68,7 +68,7 @@ async def test_the_public_history_has_no_changes_of_private_particulars(office: 
     await change(office, unit, legal_name_en="Renamed Ltd.")
     history = await office.public.get(f"{unit.path}/history")
     assert [name["legal_name_en"] for name in history["names"]][1:] == ["Renamed Ltd."]
-    movements = await office.public.pages("/v1/register/movements")
+    movements = await office.public.list_all("/v1/register/movements")
     assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
 
 
@@ -79,26 +79,28 @@ async def test_a_change_with_a_future_day_is_announced_on_that_day(office: Offic
     assert answer.json()["legal_name_zh"] == "旧名有限公司"
     await office.advance(5 * DAY)
     assert (await office.read(unit))["legal_name_zh"] == "新名有限公司"
-    names = [e.data["legal_name_zh"] for e in await office.announced(MemberParticularsChanged)]
+    names = [
+        e.data["legal_name_zh"] for e in await office.published_events(MemberParticularsChanged)
+    ]
     assert names == ["旧名有限公司", "新名有限公司"]
 
 
 async def test_event_of_a_change_has_all_public_particulars(office: Office) -> None:
     unit = await office.member()
     await change(office, unit, sectors=["venue_operator", "access_service"])
-    (event,) = await office.announced(MemberParticularsChanged)
+    (event,) = await office.published_events(MemberParticularsChanged)
     assert event.data["sectors"] == ["access_service", "venue_operator"]
     assert (event.data["legal_name_zh"], event.data["identifier"]) == (unit.name, unit.identifier)
     assert event.data["register_version"] == 3
     assert "contact_email" not in event.data
-    movements = await office.public.pages("/v1/register/movements")
+    movements = await office.public.list_all("/v1/register/movements")
     assert [m["kind"] for m in movements] == ["joined", "particulars_changed"]
 
 
 async def test_new_contact_addresses_are_announced(office: Office) -> None:
     unit = await office.member()
     await change(office, unit, contact_email="new@unit.example")
-    contacts = [e.data["contacts"] for e in await office.announced(ContactsAnnounced)]
+    contacts = [e.data["contacts"] for e in await office.published_events(ContactsAnnounced)]
     assert contacts == [
         [{"member_id": unit.member_id, "email": email}]
         for email in ("liaison@unit.example", "new@unit.example")
@@ -109,7 +111,7 @@ async def test_last_of_two_changes_on_the_same_day_wins(office: Office) -> None:
     unit = await office.member(office.unit("甲公司"))
     for name in ("乙公司", "丙公司"):
         assert (await change(office, unit, legal_name_zh=name)).status_code == 200
-    shown = await office.public.pages(f"/v1/members?as_of={await office.today()}")
+    shown = await office.public.list_all(f"/v1/members?as_of={await office.today()}")
     assert [m["legal_name_zh"] for m in shown] == ["丙公司"]
 
 
@@ -179,9 +181,9 @@ async def test_change_needs_the_current_version_of_the_member(office: Office) ->
     chair = office.chair(unit)
     seen = await chair.get(unit.path)
     body = {"legal_name_zh": "新名"}
-    assert (await chair.ask("PATCH", unit.path, body)).status_code == 428
-    await chair.ask("PATCH", unit.path, body, headers=if_match(seen), expect=200)
-    stale = await office.registrar.ask("PATCH", unit.path, body, headers=if_match(seen))
+    assert (await chair.request("PATCH", unit.path, body)).status_code == 428
+    await chair.request("PATCH", unit.path, body, headers=if_match(seen), expect=200)
+    stale = await office.registrar.request("PATCH", unit.path, body, headers=if_match(seen))
     assert (stale.status_code, stale.json()["code"]) == (412, "outdated")
 
 
@@ -189,7 +191,7 @@ async def test_particulars_of_a_former_member_cannot_be_changed(office: Office) 
     unit = await office.member()
     await office.withdraw(unit)
     seen = await office.read(unit)
-    answer = await office.registrar.ask(
+    answer = await office.registrar.request(
         "PATCH", unit.path, {"legal_name_zh": "新名"}, headers=if_match(seen)
     )
     assert facts(answer.json(), "ended_by") == ("not_member", "withdrawn")

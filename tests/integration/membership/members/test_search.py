@@ -14,16 +14,16 @@ async def test_a_registrar_finds_a_member_by_its_people_and_addresses(office: Of
     )
     wanted = await office.member(wanted, particulars=details)
     for words in ("info@wanted.example", "欧阳兰", wanted.chair, f"{wanted.name} INFO@WANTED"):
-        found = await office.registrar.pages(f"/v1/members?q={words}")
+        found = await office.registrar.list_all(f"/v1/members?q={words}")
         assert [unit["id"] for unit in found] == [wanted.member_id], words
         if wanted.name not in words:
-            assert await office.public.pages(f"/v1/members?q={words}") == []
+            assert await office.public.list_all(f"/v1/members?q={words}") == []
 
 
 async def test_registrars_see_what_their_colleagues_did(office: Office) -> None:
     colleague = office.app.as_("colleague", Role.REGISTRAR)
     job = await office.import_file(invented_member_list(1), dry_run=True)
-    (listed,) = await colleague.pages("/v1/imports")
+    (listed,) = await colleague.list_all("/v1/imports")
     assert (listed["id"], listed["requested_by"]["sub"]) == (job["id"], "registrar")
     unit = office.unit()
     application = await office.approved(unit)
@@ -32,7 +32,7 @@ async def test_registrars_see_what_their_colleagues_did(office: Office) -> None:
     assert (await office.liaison(unit).get(path_of(application)))["decided_by"] is None
     unit = await office.sign(unit, application)
     await office.cease(unit, "dissolution")
-    acts = await colleague.pages(f"/operations/membership/acts?resource={unit.path}")
+    acts = await colleague.list_all(f"/operations/membership/acts?resource={unit.path}")
     assert [(act["operation"], act["subject"]["sub"]) for act in acts] == [
         ("dissolve_member", "registrar")
     ]

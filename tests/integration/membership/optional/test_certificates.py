@@ -17,7 +17,7 @@ async def test_a_unit_and_the_registrar_get_certificates(office: Office) -> None
         register = await office.public.get("/v1/register")
         assert made["register_version"] == register["register_version"]
         assert await caller.get(path_of(made)) == made
-        issued = (await office.announced(CertificateIssued))[-1].data
+        issued = (await office.published_events(CertificateIssued))[-1].data
         digest = hashlib.sha256(made["original"].encode()).hexdigest()
         assert issued == {
             "certificate_id": made["id"],
@@ -31,7 +31,7 @@ async def test_a_certificate_does_not_change_with_the_register(office: Office) -
     made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
     headers = {"If-Match": "*"}
     body = {"legal_name_zh": "新名公司"}
-    await office.registrar.ask("PATCH", unit.path, body, headers=headers, expect=200)
+    await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
     assert await office.registrar.get(path_of(made)) == made
 
 

@@ -10,8 +10,8 @@ from tests.integration.membership.office import DAY, Json, Office
 async def request_roll(office: Office) -> Json:
     """Request the roll of a new ballot. Returns the data of the certified roll."""
     request = RollRequested(request_id=new_id("rrq"), proposal_id=new_id("prp"))
-    await office.tell(office.amendments, request)
-    roll = (await office.announced(RollCertified))[-1].data
+    await office.deliver(office.amendments, request)
+    roll = (await office.published_events(RollCertified))[-1].data
     assert roll["proposal_id"] == request.proposal_id
     return roll
 
@@ -21,7 +21,7 @@ async def test_roll_has_all_members_and_the_register_version(office: Office) -> 
     await office.withdraw(units.pop())
     roll = await request_roll(office)
     assert (roll["count"], roll["digest"]) == (2, roll_digest(unit.member_id for unit in units))
-    listed = await office.public.pages("/v1/members")
+    listed = await office.public.list_all("/v1/members")
     assert roll["digest"] == roll_digest(member["id"] for member in listed)
     register = await office.public.get("/v1/register")
     assert roll["register_version"] == register["register_version"]

@@ -32,21 +32,21 @@ class Walk:
         self.today = date.min
         self.count = 0
 
-    def new(self, what: str) -> str:
+    def unique_name(self, what: str) -> str:
         """Return a unique name that starts with ``what``."""
         self.count += 1
         return f"{what}{self.count}号"
 
-    def one(self, *, member: bool) -> int | None:
+    def pick_unit(self, *, member: bool) -> int | None:
         """Return the index of a random member (or non-member), or None if there is none."""
         found = [place for place, rules in enumerate(self.rules) if rules.is_member is member]
         return self.random.choice(found) if found else None
 
     async def joins(self) -> None:
         """A new or former unit applies and signs."""
-        if (place := self.one(member=False)) is None:
+        if (place := self.pick_unit(member=False)) is None:
             return
-        unit, name, chair = self.units[place], self.new("公司"), self.new("代表")
+        unit, name, chair = self.units[place], self.unique_name("公司"), self.unique_name("代表")
         details = particulars_of(unit, legal_name_zh=name, legal_representative=chair)
         self.units[place] = await self.office.member(unit, particulars=details)
         self.chairs[place] = unit.chair
@@ -54,15 +54,15 @@ class Walk:
 
     async def is_renamed(self) -> None:
         """The legal representative or a registrar renames a member, effective today or later."""
-        if (place := self.one(member=True)) is None:
+        if (place := self.pick_unit(member=True)) is None:
             return
-        unit, name = self.units[place], self.new("公司")
+        unit, name = self.units[place], self.unique_name("公司")
         since = self.today + self.random.choice([0, 0, 5, 20, 40]) * DAY
         if self.rules[place].leaves_on == since:
             return
         by_registrar = self.random.random() < 0.5
         chair = self.office.acting_for(unit, self.chairs[place])
-        await (self.office.registrar if by_registrar else chair).ask(
+        await (self.office.registrar if by_registrar else chair).request(
             "PATCH",
             unit.path,
             {"legal_name_zh": name, "valid_from": since.isoformat()},
@@ -74,9 +74,9 @@ class Walk:
 
     async def is_handed_over(self) -> None:
         """A member's legal representative appoints a successor."""
-        if (place := self.one(member=True)) is None:
+        if (place := self.pick_unit(member=True)) is None:
             return
-        unit, name = self.units[place], self.new("代表")
+        unit, name = self.units[place], self.unique_name("代表")
         body = {
             "kind": "legal_representative",
             "name": name,
@@ -90,7 +90,7 @@ class Walk:
 
     async def leaves(self) -> None:
         """A unit withdraws, today or later."""
-        if (place := self.one(member=True)) is None:
+        if (place := self.pick_unit(member=True)) is None:
             return
         unit, rules = self.units[place], self.rules[place]
         day = self.today + self.random.choice([0, 7, 30]) * DAY
@@ -99,22 +99,22 @@ class Walk:
         body = {"effective_on": day.isoformat()}
         await self.office.acting_for(unit, self.chairs[place]).post(f"{unit.path}/withdrawal", body)
         rules.leaves_on = day
-        self.pass_to(self.today)
+        self.apply_due_endings(self.today)
 
     async def leaves_by_mistake(self) -> None:
         """A unit withdraws and retracts the withdrawal on the same day, which must leave no trace."""
-        if (place := self.one(member=True)) is None:
+        if (place := self.pick_unit(member=True)) is None:
             return
         unit = self.units[place]
         awaited = any(other.merges_into == unit.member_id for other in self.rules)
         if not (awaited or self.rules[place].leaves_on):
             chair = self.office.acting_for(unit, self.chairs[place])
             await chair.post(f"{unit.path}/withdrawal", {})
-            await chair.ask("DELETE", f"{unit.path}/withdrawal", expect=200)
+            await chair.request("DELETE", f"{unit.path}/withdrawal", expect=200)
 
     async def merges(self) -> None:
         """Two registrars record a merger, without an objection."""
-        place, into = self.one(member=True), self.one(member=True)
+        place, into = self.pick_unit(member=True), self.pick_unit(member=True)
         if place is None or into is None or place == into:
             return
         rules, target = self.rules[place], self.rules[into]
@@ -141,7 +141,7 @@ class Walk:
         writer = csv.writer(file)
         writer.writerow(["id", "legal_name_zh"])
         for place in chosen:
-            name, unit = self.new("公司"), self.units[place]
+            name, unit = self.unique_name("公司"), self.units[place]
             writer.writerow([unit.member_id, name])
             self.rules[place].names.append(DatedValue(self.today, self.today, name))
             self.told.append((unit.member_id, ["names"]))
@@ -150,7 +150,7 @@ class Walk:
         job = await self.office.import_file(names, has_changes=True, query=f"&seen={read['id']}")
         assert (job["status"], job["rows_refused"]) == ("done", 0)
 
-    def pass_to(self, today: date) -> None:
+    def apply_due_endings(self, today: date) -> None:
         """Apply the terminations that are due by ``today`` to the model. A merger into a unit that has left lapses."""
         due = [
             (rules.leaves_on, rules.merges_into is not None, place)
@@ -170,7 +170,7 @@ class Walk:
         if days := self.random.randint(0, 7):
             await self.office.advance(days * DAY)
         self.today = await self.office.today()
-        self.pass_to(self.today)
+        self.apply_due_endings(self.today)
         acts = [self.joins, self.joins, self.is_renamed, self.is_renamed, self.is_handed_over]
         acts += [self.leaves, self.leaves_by_mistake, self.merges, self.are_changed_by_a_list]
         await self.random.choice(acts)()
@@ -185,7 +185,7 @@ async def check_days(walk: Walk, first: date) -> None:
     """Assert that the register of every tenth past day lists that day's members under their names of that day."""
     for back in range(0, (walk.today - first).days + 1, 10):
         day = walk.today - timedelta(days=back)
-        listed = await walk.office.registrar.pages(f"/v1/members?as_of={day}")
+        listed = await walk.office.registrar.list_all(f"/v1/members?as_of={day}")
         expected = {
             id: (value_on(day, rules.names), value_on(day, rules.chairs))
             for id, rules in walk.by_id().items()
@@ -199,7 +199,7 @@ async def check_days(walk: Walk, first: date) -> None:
 
 async def check_bulletins(walk: Walk) -> None:
     """Assert that each bulletin lists exactly the units that joined, left or were renamed in its month."""
-    for summary in await walk.office.public.pages("/v1/bulletins"):
+    for summary in await walk.office.public.list_all("/v1/bulletins"):
         edition = await walk.office.public.get(f"/v1/bulletins/{summary['number']}")
         days = date.fromisoformat(edition["from_day"]), date.fromisoformat(edition["to_day"])
         expected = set()
@@ -227,5 +227,5 @@ async def test_register_bulletins_and_notices_match_the_reference_model(
         await walk.step()
     await check_days(walk, first)
     await check_bulletins(walk)
-    told = await office.announced(MemberRecordChanged)
+    told = await office.published_events(MemberRecordChanged)
     assert sorted((t.data["member_id"], t.data["changes"]) for t in told) == sorted(walk.told)

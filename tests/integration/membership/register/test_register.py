@@ -62,9 +62,9 @@ async def test_register_of_a_past_day_shows_the_end_of_that_day(office: Office) 
         register = await office.public.get(f"/v1/register?as_of={day}")
         assert (register["members_count"], register["as_of"]) == (len(ids), day.isoformat())
         assert register["members_digest"] == roll_digest(ids)
-        listed = await office.public.pages(f"/v1/members?as_of={day}")
+        listed = await office.public.list_all(f"/v1/members?as_of={day}")
         assert [member["id"] for member in listed] == ids
-    ceased = await office.public.pages("/v1/members?status=ceased")
+    ceased = await office.public.list_all("/v1/members?status=ceased")
     assert [(m["id"], m["ceased_on"]) for m in ceased] == [(early.member_id, left_on.isoformat())]
 
 
@@ -80,7 +80,7 @@ async def test_register_before_the_first_entry_is_empty_with_an_explanation(offi
         "zh": "该日尚无成员登记",
         "en": "The register had no entry on that day",
     }
-    assert await office.public.pages("/v1/members?as_of=2001-12-31") == []
+    assert await office.public.list_all("/v1/members?as_of=2001-12-31") == []
 
 
 async def test_register_of_a_future_or_malformed_day_is_refused(office: Office) -> None:
@@ -112,7 +112,7 @@ async def test_members_can_be_searched_by_name_identifier_and_sector(office: Off
     plain = await office.member(office.unit("百分之百公司"))
 
     async def found(query: str) -> list[str]:
-        return [m["id"] for m in await office.public.pages(f"/v1/members?{query}")]
+        return [m["id"] for m in await office.public.list_all(f"/v1/members?{query}")]
 
     assert await found("q=百分之") == [percent.member_id, plain.member_id]
     assert await found("q=100%25") == [percent.member_id]
@@ -142,10 +142,10 @@ async def test_search_tolerates_spelling_variants_and_partial_identifiers(office
         number[-5:],
         grouped,
     ):
-        found = await office.public.pages(f"/v1/members?{urlencode({'q': typed})}")
+        found = await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}")
         assert [one["id"] for one in found] == [unit.member_id], typed
     for typed in ("澄岚电信", "&", "（）"):
-        assert await office.public.pages(f"/v1/members?{urlencode({'q': typed})}") == []
+        assert await office.public.list_all(f"/v1/members?{urlencode({'q': typed})}") == []
 
 
 async def test_members_can_be_sorted_in_both_directions_and_are_counted(office: Office) -> None:
@@ -172,7 +172,7 @@ async def test_the_register_is_a_csv_file_with_contacts_only_for_the_registrar(
     unit = await office.member()
     csv = {"Accept": "text/csv"}
     for caller, sees_contacts in ((office.public, False), (office.registrar, True)):
-        answer = await caller.ask("GET", "/v1/members?limit=1", headers=csv, expect=200)
+        answer = await caller.request("GET", "/v1/members?limit=1", headers=csv, expect=200)
         header, line = answer.text.splitlines()
         assert unit.identifier in line
         assert ("contact_email" in header, "liaison@unit.example" in line) == (
@@ -226,7 +226,7 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Off
     withdrawn, cancelled = await office.member(), await office.member()
     await office.withdraw(withdrawn)
     await office.cancel(cancelled)
-    movements = await office.public.pages("/v1/register/movements")
+    movements = await office.public.list_all("/v1/register/movements")
     assert [(m["kind"], m["member_id"]) for m in movements] == [
         ("joined", withdrawn.member_id),
         ("joined", cancelled.member_id),
@@ -234,7 +234,7 @@ async def test_movements_show_who_joined_and_ceased_without_a_reason(office: Off
         ("ceased", cancelled.member_id),
     ]
     assert movements[2].keys() == movements[0].keys()
-    later = await office.public.pages(
+    later = await office.public.list_all(
         f"/v1/register/movements?after_version={movements[1]['register_version']}"
     )
     assert later == movements[2:]
@@ -248,16 +248,16 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Office) 
     deputy = await chair.post(f"{unit.path}/representatives", body, expect=201)
     await chair.post(f"{unit.path}/representatives/{deputy['id']}/removal")
     seen = await chair.get(unit.path)
-    await chair.ask(
+    await chair.request(
         "PATCH", unit.path, {"legal_name_zh": "新名公司"}, headers=if_match(seen), expect=200
     )
     decided = await office.cancel(other)
     await office.withdraw(unit)
-    await office.tell(
+    await office.deliver(
         office.cases,
         office.annulment_of(decided, "never_ceased"),
     )
-    changes = [e.data for e in await office.announced(*REGISTER_CHANGES)]
+    changes = [e.data for e in await office.published_events(*REGISTER_CHANGES)]
     assert [change["register_version"] for change in changes] == list(range(1, 11))
     head = EMPTY_HEAD
     for change in changes:
@@ -268,7 +268,7 @@ async def test_every_change_has_the_next_version_and_chain_head(office: Office) 
     assert (register["register_version"], register["register_head"]) == (10, head)
     shown = {
         m["register_version"]: m["register_head"]
-        for m in await office.public.pages("/v1/register/movements")
+        for m in await office.public.list_all("/v1/register/movements")
     }
     assert set(shown) == {1, 3, 7, 8, 9, 10}
     assert shown[10] == head
@@ -280,16 +280,16 @@ async def test_original_bytes_of_every_change_hash_to_its_published_chain_head(
 ) -> None:
     unit, other = await office.member(), await office.member()
     await office.withdraw(other)
-    for event in await office.announced(*REGISTER_CHANGES):
+    for event in await office.published_events(*REGISTER_CHANGES):
         version, member = event.data["register_version"], event.data["member_id"]
         path = f"/v1/members/{member}/changes/{version}/original"
-        original = (await office.registrar.ask("GET", path, expect=200)).content
+        original = (await office.registrar.request("GET", path, expect=200)).content
         assert sha256(original).hexdigest() == event.data["register_head"]
         assert json.loads(original[32:])["register_version"] == version
         is_own = member == unit.member_id
-        await office.chair(unit).ask("GET", path, expect=200 if is_own else 403)
+        await office.chair(unit).request("GET", path, expect=200 if is_own else 403)
     path = f"{unit.path}/changes/3/original"  # a change of the other unit
-    await office.chair(unit).ask("GET", path, expect=404)
+    await office.chair(unit).request("GET", path, expect=404)
 
 
 async def test_only_the_member_and_the_registrar_see_the_details(office: Office) -> None:
@@ -329,11 +329,11 @@ async def test_each_unit_of_a_group_counts_as_a_member(office: Office) -> None:
 async def test_unreachable_unit_stays_a_member(office: Office) -> None:
     unit = await office.member()
     seen = await office.read(unit)
-    flagged = await office.registrar.ask(
+    flagged = await office.registrar.request(
         "PATCH", unit.path, {"unreachable": True}, headers=if_match(seen), expect=200
     )
     assert flagged.json()["contact"]["unreachable"] is True
-    refused = await office.chair(unit).ask(
+    refused = await office.chair(unit).request(
         "PATCH",
         unit.path,
         {"unreachable": False},

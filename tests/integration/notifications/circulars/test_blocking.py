@@ -16,28 +16,28 @@ async def test_public_log_still_verifies_and_keeps_the_hash_of_a_blocked_circula
     service: Service,
 ) -> None:
     async with office_with_log(service) as office:
-        unit, wrong = await office.member(), await office.issue()
+        unit, wrong = await office.add_member(), await office.issue()
         (notice,) = await office.inbox(unit)
         await sign_checkpoint_now(office)
         watching = monitor(office)
-        before = await watching.look()
+        before = await watching.fetch_and_verify()
         waits = await office.act(wrong, "/blocking", WHY, expect=202)
-        await office.app.as_("registrar", Role.REGISTRAR).agree(waits)
+        await office.app.as_("registrar", Role.REGISTRAR).approve(waits)
         await office.issue()
         await sign_checkpoint_now(office)
-        after = await watching.look()
+        after = await watching.fetch_and_verify()
         assert len(after) > len(before)
         assert after[: len(before)] == before
 
         (block,) = (await office.secretary.get(f"/v1/circulars/{wrong['id']}"))["blocked"]
         name = hashlib.sha256(f"notice/{notice['id']}".encode()).hexdigest()
-        proof = await office.app.public.ask("GET", f"/v1/log/proof?name={name}", expect=200)
+        proof = await office.app.public.request("GET", f"/v1/log/proof?name={name}", expect=200)
         extra = proof.text.splitlines()[1].removeprefix("extra ")
         assert base64.b64decode(extra).decode() == f"{name} {block['sha256']}"
 
 
 async def test_a_reason_in_a_correction_is_ignored(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     draft = await office.act(await office.issue(), "/correction", {"reason": "有误。"}, expect=201)
     assert draft["status"] == "draft"
 
@@ -45,7 +45,7 @@ async def test_a_reason_in_a_correction_is_ignored(office: Office) -> None:
 async def test_in_single_officer_mode_blocking_a_correction_also_blocks_the_original(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await deliver(office, single_registrar_rulebook(office.register.now))
     wrong = await office.issue(body={"zh": "工资表"})
     draft = await office.act(wrong, "/correction", {"mistake": "工资表有误。"}, expect=201)

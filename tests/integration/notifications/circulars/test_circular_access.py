@@ -11,7 +11,7 @@ from tests.support.suite import status_and_code
 async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves(
     office: Office,
 ) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     to_all = await office.issue()
     sector = await office.issue(audience=to_sector("venue_operator"))
     mine = await office.issue(audience=to_members(unit, other))
@@ -19,16 +19,16 @@ async def test_members_can_read_circulars_to_all_to_any_sector_and_to_themselves
     await office.draft()
     listed = (await office.as_member(unit).get("/v1/circulars"))["items"]
     assert [item["id"] for item in listed] == [mine["id"], sector["id"], to_all["id"]]
-    hidden = await office.as_member(unit).ask("GET", path_of(theirs))
+    hidden = await office.as_member(unit).request("GET", path_of(theirs))
     assert status_and_code(hidden) == (404, "not_found")
 
 
 async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     draft = await office.draft()
     scheduled = await office.act(draft, "/scheduling", {"issue_at": "2100-01-01T00:00:00Z"})
     for stage in (draft, scheduled):
-        assert (await office.as_member(unit).ask("GET", path_of(stage))).status_code == 404
+        assert (await office.as_member(unit).request("GET", path_of(stage))).status_code == 404
     assert (await office.as_member(unit).get("/v1/circulars?status=scheduled"))["items"] == []
     await office.act(scheduled, "/issue")
     assert (await office.as_member(unit).get(path_of(draft)))["status"] == "issued"
@@ -36,10 +36,10 @@ async def test_a_draft_is_invisible_to_members_until_it_is_issued(office: Office
 
 async def test_members_do_not_see_editorial_fields(office: Office) -> None:
     """The list of addressees is one of these fields, so a member cannot see the other addressees."""
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     issued = await office.issue(audience=to_members(unit, other))
     await office.act(issued, "/correction", expect=201)
-    answer = await office.as_member(unit).ask("GET", path_of(issued), expect=200)
+    answer = await office.as_member(unit).request("GET", path_of(issued), expect=200)
     shown = answer.json()
     assert shown["audience"] == {"kind": "members", "sector": None, "members": None}
     assert (shown["ordered_by"], shown["correction_id"], shown["allowed_actions"]) == (
@@ -52,7 +52,7 @@ async def test_members_do_not_see_editorial_fields(office: Office) -> None:
 
 
 async def test_the_archive_is_sorted_by_time_of_issue(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     early, late = await office.draft(), await office.draft()
     await office.act(late, "/issue")
     await office.act(early, "/issue")
@@ -61,17 +61,17 @@ async def test_the_archive_is_sorted_by_time_of_issue(office: Office) -> None:
 
 
 async def test_the_secretary_can_filter_circulars_by_status(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     draft, issued = await office.draft(), await office.issue()
     for status, expected in (("draft", draft), ("issued", issued)):
         listed = await office.secretary.get(f"/v1/circulars?status={status}")
         assert [item["id"] for item in listed["items"]] == [expected["id"]]
     assert len((await office.secretary.get("/v1/circulars"))["items"]) == 2
-    assert (await office.secretary.ask("GET", "/v1/circulars?status=lost")).status_code == 422
+    assert (await office.secretary.request("GET", "/v1/circulars?status=lost")).status_code == 422
 
 
 async def test_paging_returns_every_circular_once(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     drafts = [(await office.draft())["id"] for _ in range(3)]
     issued = [(await office.issue())["id"] for _ in range(2)]
     seen: list[str] = []
@@ -87,7 +87,7 @@ async def test_paging_returns_every_circular_once(office: Office) -> None:
     "role", sorted({Role.REGISTRAR, Role.CASE_OFFICER, Role.AUTHORITY, Role.OPERATOR})
 )
 async def test_other_organ_roles_have_no_access_to_circulars(office: Office, role: Role) -> None:
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     officer = office.app.as_("officer", role)
     for method, path in (
@@ -96,38 +96,38 @@ async def test_other_organ_roles_have_no_access_to_circulars(office: Office, rol
         ("GET", path_of(issued)),
         ("POST", f"{path_of(issued)}/correction"),
     ):
-        answer = await officer.ask(method, path, headers=if_match(issued))
+        answer = await officer.request(method, path, headers=if_match(issued))
         assert status_and_code(answer) == (404, "not_found"), (method, path)
 
 
 async def test_callers_without_a_mandate_cannot_read_circulars(office: Office) -> None:
     """404 without a mandate, also if the caller names a member, and 401 without a token."""
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     applicant = office.app.as_("applicant")
-    assert (await applicant.ask("GET", path_of(issued))).status_code == 404
+    assert (await applicant.request("GET", path_of(issued))).status_code == 404
     pretender = office.app.as_("applicant", member="mem_" + "1" * 32)
-    assert (await pretender.ask("GET", path_of(issued))).status_code == 404
-    assert (await office.app.public.ask("GET", path_of(issued))).status_code == 401
+    assert (await pretender.request("GET", path_of(issued))).status_code == 404
+    assert (await office.app.public.request("GET", path_of(issued))).status_code == 401
 
 
 async def test_representatives_cannot_write_circulars(office: Office) -> None:
     """403 on the collection, which representatives can read; 404 on the secretary's routes for one circular."""
-    unit = await office.member()
+    unit = await office.add_member()
     draft = await office.draft()
     caller = office.as_member(unit)
-    refused = await caller.ask("POST", "/v1/circulars", a_circular())
+    refused = await caller.request("POST", "/v1/circulars", a_circular())
     assert status_and_code(refused) == (403, "role_missing")
     for method, path in (
         ("GET", f"{path_of(draft)}/preview"),
         ("POST", f"{path_of(draft)}/issue"),
         ("POST", f"{path_of(draft)}/discarding"),
     ):
-        answer = await caller.ask(method, path, headers=if_match(draft))
+        answer = await caller.request(method, path, headers=if_match(draft))
         assert status_and_code(answer) == (404, "not_found")
     assert await office.secretary.get(path_of(draft)) == draft
 
 
 async def test_a_mandate_without_the_circulars_scope_gives_no_access(office: Office) -> None:
-    unit = await office.member(scope=Scope.VOTE)
-    assert (await office.as_member(unit).ask("GET", "/v1/circulars")).status_code == 404
+    unit = await office.add_member(scope=Scope.VOTE)
+    assert (await office.as_member(unit).request("GET", "/v1/circulars")).status_code == 404

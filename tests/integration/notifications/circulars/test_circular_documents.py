@@ -12,7 +12,7 @@ PDF = b"%PDF-1.7 " + bytes(600_000)
 
 async def attach(office: Office, circular: dict[str, Any], title: str, content: bytes) -> Any:
     """Add a file to a circular. Returns the response."""
-    return await office.secretary.ask(
+    return await office.secretary.request(
         "POST",
         f"{path_of(circular)}/documents?title={title}",
         content=content,
@@ -30,12 +30,12 @@ async def issue(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
 async def test_only_addressees_can_download_the_attachments_listed_in_the_notice(
     office: Office,
 ) -> None:
-    reader, other = await office.member(), await office.member()
+    reader, other = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(reader))
     made = (await attach(office, draft, "自查表 2026.pdf", PDF)).json()
     extra = (await attach(office, draft, "wrong.pdf", b"x")).json()
     documents = f"{path_of(draft)}/documents"
-    await office.secretary.ask("DELETE", f"{documents}/{extra['id']}", expect=204)
+    await office.secretary.request("DELETE", f"{documents}/{extra['id']}", expect=204)
     preview = await office.secretary.get(f"{path_of(draft)}/preview")
     assert preview["body"]["zh"].endswith("附件：自查表 2026.pdf")
     await issue(office, draft)
@@ -44,16 +44,16 @@ async def test_only_addressees_can_download_the_attachments_listed_in_the_notice
     assert shown["body"] == preview["body"]
     (listed,) = (await office.as_member(reader).get(documents))["items"]
     assert (listed["title"], listed["size"]) == ("自查表 2026.pdf", len(PDF))
-    file = await office.as_member(reader).ask("GET", f"{documents}/{made['id']}", expect=200)
+    file = await office.as_member(reader).request("GET", f"{documents}/{made['id']}", expect=200)
     assert file.content == PDF
     for path in (documents, f"{documents}/{made['id']}"):
-        assert (await office.as_member(other).ask("GET", path)).status_code == 404
+        assert (await office.as_member(other).request("GET", path)).status_code == 404
 
 
 async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
     office: Office,
 ) -> None:
-    await office.member()
+    await office.add_member()
     draft = await office.draft()
     made = (await attach(office, draft, "rules.pdf", PDF)).json()
     issued = await issue(office, draft)
@@ -62,16 +62,16 @@ async def test_attachments_are_immutable_after_issue_and_copied_to_a_correction(
         409,
         "not_allowed_now",
     )
-    refused = await office.secretary.ask("DELETE", f"{documents}/{made['id']}")
+    refused = await office.secretary.request("DELETE", f"{documents}/{made['id']}")
     assert status_and_code(refused) == (409, "not_allowed_now")
     correction = await office.secretary.post(
         f"{path_of(issued)}/correction", headers=if_match(issued), expect=201
     )
     own = f"{path_of(correction)}/documents"
     (copied,) = (await office.secretary.get(own))["items"]
-    file = await office.secretary.ask("GET", f"{own}/{copied['id']}", expect=200)
+    file = await office.secretary.request("GET", f"{own}/{copied['id']}", expect=200)
     assert file.content == PDF
-    await office.secretary.ask("DELETE", f"{own}/{copied['id']}", expect=204)
+    await office.secretary.request("DELETE", f"{own}/{copied['id']}", expect=204)
     assert len((await office.secretary.get(documents))["items"]) == 1
 
 

@@ -13,7 +13,7 @@ UNKNOWN_UNIT = "mem_" + "0" * 32
 
 
 async def test_creating_a_draft_returns_its_location_and_etag(office: Office) -> None:
-    answer = await office.secretary.ask("POST", "/v1/circulars", a_circular(), expect=201)
+    answer = await office.secretary.request("POST", "/v1/circulars", a_circular(), expect=201)
     draft = answer.json()
     assert answer.headers["Location"] == draft["url"]
     assert answer.headers["ETag"].startswith('"1-')
@@ -30,7 +30,7 @@ async def test_creating_a_draft_returns_its_location_and_etag(office: Office) ->
 async def test_a_draft_can_be_replaced_as_a_whole(office: Office) -> None:
     draft = await office.draft()
     audience = to_sector("product_maker")
-    answer = await office.secretary.ask(
+    answer = await office.secretary.request(
         "PUT",
         f"{path_of(draft)}/draft",
         a_circular(title={"zh": "新标题"}, audience=audience),
@@ -60,9 +60,11 @@ async def test_every_action_needs_the_current_etag(office: Office, method: str, 
     draft = await office.draft()
     body = {"/draft": a_circular(), "/scheduling": {"issue_at": "2100-01-01T00:00:00Z"}}.get(act)
     path = path_of(draft) + act
-    assert status_and_code(await office.secretary.ask(method, path, body))[0] == 428
+    assert status_and_code(await office.secretary.request(method, path, body))[0] == 428
     stale = {"If-Match": '"7-writer"'}
-    assert status_and_code(await office.secretary.ask(method, path, body, headers=stale))[0] == 412
+    assert (
+        status_and_code(await office.secretary.request(method, path, body, headers=stale))[0] == 412
+    )
     assert await office.secretary.get(path_of(draft)) == draft
 
 
@@ -85,15 +87,17 @@ async def test_every_action_needs_the_current_etag(office: Office, method: str, 
 async def test_an_invalid_draft_is_refused_with_a_pointer_to_the_error(
     office: Office, changes: dict[str, Any], pointer: str
 ) -> None:
-    answer = await office.secretary.ask("POST", "/v1/circulars", a_circular(**changes), expect=422)
+    answer = await office.secretary.request(
+        "POST", "/v1/circulars", a_circular(**changes), expect=422
+    )
     assert [error["pointer"] for error in answer.json()["errors"]] == [pointer]
 
 
 async def test_a_preview_shows_the_notice_and_the_number_of_addressees(office: Office) -> None:
     for sector in ("product_maker", "product_maker", "venue_operator"):
-        await office.member(sector)
-    gone = await office.member("product_maker")
-    await office.end(gone)
+        await office.add_member(sector)
+    gone = await office.add_member("product_maker")
+    await office.end_membership(gone)
     everyone = await office.draft(acknowledgement_required=True)
     makers = await office.draft(audience=to_sector("product_maker"))
     named = await office.draft(audience=to_members(gone, UNKNOWN_UNIT))
@@ -111,7 +115,7 @@ async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(offi
     scheduled = await office.act(draft, "/scheduling", {"issue_at": "2100-01-01T08:00:00+08:00"})
     assert (scheduled["status"], scheduled["issue_at"]) == ("scheduled", "2100-01-01T00:00:00Z")
     assert scheduled["ordered_by"] == "secretary"
-    refused = await office.secretary.ask(
+    refused = await office.secretary.request(
         "PUT", f"{path_of(draft)}/draft", a_circular(), headers=if_match(scheduled)
     )
     assert status_and_code(refused) == (409, "not_allowed_now")
@@ -121,7 +125,7 @@ async def test_a_scheduled_circular_must_be_unscheduled_before_it_is_edited(offi
 
 
 async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
-    answer = await office.secretary.ask(
+    answer = await office.secretary.request(
         "POST",
         f"{path_of(draft := await office.draft())}/scheduling",
         {"issue_at": "2020-01-01T00:00:00Z"},
@@ -131,11 +135,11 @@ async def test_scheduling_for_a_past_time_is_refused(office: Office) -> None:
 
 
 async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     assert issued["allowed_actions"] == ["correction", "blocking"]
     for act in ("/unscheduling", "/issue", "/discarding"):
-        refused = await office.secretary.ask(
+        refused = await office.secretary.request(
             "POST", path_of(issued) + act, headers=if_match(issued)
         )
         assert status_and_code(refused) == (409, "not_allowed_now")
@@ -145,7 +149,7 @@ async def test_the_only_action_on_an_issued_circular_is_a_correction(office: Off
 async def test_a_correction_is_a_new_circular_that_names_the_original_number(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     wrong = await office.issue()
     correction = await office.act(wrong, "/correction", expect=201)
     assert (correction["status"], correction["corrects"]) == ("draft", wrong["id"])
@@ -162,11 +166,11 @@ async def test_a_correction_is_a_new_circular_that_names_the_original_number(
 
 
 async def test_a_circular_has_at_most_one_open_correction(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     first = await office.act(issued, "/correction", expect=201)
     issued = await office.secretary.get(path_of(issued))
-    refused = await office.secretary.ask(
+    refused = await office.secretary.request(
         "POST", f"{path_of(issued)}/correction", headers=if_match(issued)
     )
     assert status_and_code(refused) == (409, "correction_open")
@@ -179,11 +183,11 @@ async def test_a_circular_has_at_most_one_open_correction(office: Office) -> Non
 
 
 async def test_only_the_latest_correction_can_be_corrected_again(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     successor = await office.act(await office.act(issued, "/correction", expect=201), "/issue")
     corrected = await office.secretary.get(path_of(issued))
-    refused = await office.secretary.ask(
+    refused = await office.secretary.request(
         "POST", f"{path_of(issued)}/correction", headers=if_match(corrected)
     )
     assert status_and_code(refused) == (409, "already_corrected")
@@ -192,9 +196,9 @@ async def test_only_the_latest_correction_can_be_corrected_again(office: Office)
 
 
 async def test_a_correction_cannot_change_the_kind_of_audience(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     correction = await office.act(await office.issue(), "/correction", expect=201)
-    refused = await office.secretary.ask(
+    refused = await office.secretary.request(
         "PUT",
         f"{path_of(correction)}/draft",
         a_circular(audience=to_sector("product_maker")),
@@ -205,7 +209,7 @@ async def test_a_correction_cannot_change_the_kind_of_audience(office: Office) -
 
 async def test_a_sector_missing_from_the_rulebook_is_refused(office: Office) -> None:
     draft = a_circular(audience=to_sector("fishing"))
-    refused = await office.secretary.ask("POST", "/v1/circulars", draft)
+    refused = await office.secretary.request("POST", "/v1/circulars", draft)
     assert status_and_code(refused) == (422, "sector_unknown")
     assert "access_service" in refused.json()["sectors"]
 
@@ -213,7 +217,7 @@ async def test_a_sector_missing_from_the_rulebook_is_refused(office: Office) -> 
 async def test_repeating_an_idempotency_key_creates_one_draft(office: Office) -> None:
     headers = {"Idempotency-Key": "draft-1"}
     first, second = [
-        await office.secretary.ask("POST", "/v1/circulars", a_circular(), headers=headers)
+        await office.secretary.request("POST", "/v1/circulars", a_circular(), headers=headers)
         for _ in range(2)
     ]
     assert first.json() == second.json()
@@ -226,13 +230,13 @@ async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlo
     office: Office,
 ) -> None:
     """One request succeeds, and the others are rejected."""
-    await office.member()
+    await office.add_member()
     issued = await office.issue()
     correction = await office.act(issued, "/correction", expect=201)
     issued = await office.secretary.get(path_of(issued))
     answers = await asyncio.gather(
         *(
-            office.secretary.ask("POST", path_of(circular) + act, headers=if_match(circular))
+            office.secretary.request("POST", path_of(circular) + act, headers=if_match(circular))
             for circular, act in [
                 (correction, "/issue"),
                 (issued, "/issue"),
@@ -247,12 +251,12 @@ async def test_concurrent_actions_on_a_circular_and_its_correction_do_not_deadlo
 
 
 async def test_a_text_can_have_fifty_thousand_characters(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     body = {"zh": "法" * 50_000, "en": "a" * 50_000}
     await office.issue(body=body)
     (notice,) = await office.inbox(unit)
     shown = await office.as_member(unit).get(f"/v1/inbox/{notice['id']}")
     assert (shown["body"]["zh"], shown["body"]["en"]) == (body["zh"], body["en"])
     longer = a_circular(body={"zh": "法" * 50_001})
-    answer = await office.secretary.ask("POST", "/v1/circulars", longer)
+    answer = await office.secretary.request("POST", "/v1/circulars", longer)
     assert answer.status_code == 422

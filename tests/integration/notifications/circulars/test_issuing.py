@@ -27,7 +27,7 @@ def sequence_of(number: str) -> int:
 
 
 async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     numbers = [(await office.issue())["number"] for _ in range(3)]
     year = office.register.now.year
     assert [sequence_of(number) for number in numbers] == [1, 2, 3]
@@ -36,7 +36,7 @@ async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
 
 
 async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     drafts = [await office.draft() for _ in range(20)]
     issued = await asyncio.gather(*(office.act(draft, "/issue") for draft in drafts))
     assert sorted(sequence_of(circular["number"]) for circular in issued) == list(range(1, 21))
@@ -45,7 +45,7 @@ async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
 
 
 async def test_a_rolled_back_issue_leaves_no_gap(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     lost, kept = await office.draft(), await office.draft()
     with pytest.raises(ZeroDivisionError):
         await _issue_and_roll_back(office, lost)
@@ -62,11 +62,11 @@ async def _issue_and_roll_back(office: Office, draft: dict[str, Any]) -> None:
 
 
 async def test_concurrent_requests_issue_a_draft_once(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     draft = await office.draft()
     answers = await asyncio.gather(
         *(
-            office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+            office.secretary.request("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
             for _ in range(5)
         )
     )
@@ -76,12 +76,12 @@ async def test_concurrent_requests_issue_a_draft_once(office: Office) -> None:
 
 
 async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     draft = await office.draft()
     headers = {**if_match(draft), "Idempotency-Key": "issue-1"}
     path = f"{path_of(draft)}/issue"
-    first = await office.secretary.ask("POST", path, headers=headers, expect=200)
-    second = await office.secretary.ask("POST", path, headers=headers, expect=200)
+    first = await office.secretary.request("POST", path, headers=headers, expect=200)
+    second = await office.secretary.request("POST", path, headers=headers, expect=200)
     assert second.headers["Idempotency-Replayed"] == "true"
     assert second.json() == first.json()
     assert len(await office.inbox(unit)) == 1
@@ -89,7 +89,9 @@ async def test_repeating_an_idempotency_key_issues_once(office: Office) -> None:
 
 async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> None:
     draft = await office.draft()
-    answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+    answer = await office.secretary.request(
+        "POST", f"{path_of(draft)}/issue", headers=if_match(draft)
+    )
     assert status_and_code(answer) == (409, "roster_not_ready")
     assert await office.secretary.get(path_of(draft)) == draft
     assert await office.scalar("SELECT count(*) FROM notices") == 0
@@ -97,7 +99,7 @@ async def test_issuing_is_refused_while_the_roster_is_empty(office: Office) -> N
 
 async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) -> None:
     """An incomplete roster would leave out members, and an issued circular cannot be recalled."""
-    first, second = await office.member(), await office.member()
+    first, second = await office.add_member(), await office.add_member()
     await office.issue()
     draft = await office.draft()
     office.register.accede()
@@ -105,7 +107,7 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
         await apply_register_changes(tx, [tampered(office.register.changes[-1])])
         await apply_register_changes(tx, office.register.changes[:2])
     path = f"{path_of(draft)}/issue"
-    refused = await office.secretary.ask("POST", path, headers=if_match(draft))
+    refused = await office.secretary.request("POST", path, headers=if_match(draft))
     assert status_and_code(refused) == (409, "roster_not_ready")
     async with office.database.begin() as tx:
         await apply_register_changes(tx, office.register.changes)
@@ -116,10 +118,12 @@ async def test_issuing_is_refused_while_the_roster_is_rebuilt(office: Office) ->
 
 async def test_issuing_to_units_that_are_not_members_is_refused(office: Office) -> None:
     """The error points to their positions in the request and does not echo their ids."""
-    stays, leaves = await office.member(), await office.member()
+    stays, leaves = await office.add_member(), await office.add_member()
     draft = await office.draft(audience=to_members(UNKNOWN_UNIT, stays, leaves))
-    await office.end(leaves)
-    answer = await office.secretary.ask("POST", f"{path_of(draft)}/issue", headers=if_match(draft))
+    await office.end_membership(leaves)
+    answer = await office.secretary.request(
+        "POST", f"{path_of(draft)}/issue", headers=if_match(draft)
+    )
     assert status_and_code(answer) == (409, "named_units_not_members")
     assert [error["pointer"] for error in answer.json()["errors"]] == [
         "/audience/members/0",
@@ -133,11 +137,11 @@ async def test_the_cost_of_issuing_does_not_depend_on_the_number_of_members(offi
     """All members share one notice row."""
     for _ in range(3):
         office.register.accede()
-    await office.tell()
+    await office.sync_roster()
     few = await _cost_of_issue(office)
     for _ in range(297):
         office.register.accede()
-    await office.tell()
+    await office.sync_roster()
     assert await _cost_of_issue(office) == few
     assert few["rows"] == {
         "notices": 1,

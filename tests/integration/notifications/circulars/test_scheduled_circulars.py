@@ -33,10 +33,10 @@ async def _reload(office: Office, circular: dict[str, Any]) -> dict[str, Any]:
 
 
 async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     scheduled = await _schedule(office, timedelta(hours=2))
     assert await office.run_timer(TIMER) == 0
-    await office.advance(timedelta(hours=3))
+    await office.set_clock_offset(timedelta(hours=3))
     assert await office.run_timer(TIMER) == 1
     issued = await _reload(office, scheduled)
     assert (issued["status"], issued["issue_at"], issued["ordered_by"]) == (
@@ -51,11 +51,11 @@ async def test_a_scheduled_circular_is_issued_when_it_is_due(office: Office) -> 
 async def test_addressees_of_a_scheduled_circular_are_determined_when_it_is_issued(
     office: Office,
 ) -> None:
-    leaves = await office.member()
+    leaves = await office.add_member()
     await _schedule(office, timedelta(hours=2))
-    await office.end(leaves)
-    joins = await office.member()
-    await office.advance(timedelta(hours=3))
+    await office.end_membership(leaves)
+    joins = await office.add_member()
+    await office.set_clock_offset(timedelta(hours=3))
     await office.run_timer(TIMER)
     assert len(await office.inbox(joins)) == 1
     assert await office.inbox(leaves) == []
@@ -64,20 +64,20 @@ async def test_addressees_of_a_scheduled_circular_are_determined_when_it_is_issu
 async def test_due_circulars_are_numbered_in_the_order_of_their_scheduled_times(
     office: Office,
 ) -> None:
-    await office.member()
+    await office.add_member()
     later = await _schedule(office, timedelta(hours=2))
     sooner = await _schedule(office, timedelta(hours=1))
-    await office.advance(timedelta(hours=3))
+    await office.set_clock_offset(timedelta(hours=3))
     assert await office.run_timer(TIMER) == 2
     numbers = [(await _reload(office, circular))["number"] for circular in (sooner, later)]
     assert numbers == sorted(numbers)
 
 
 async def test_five_concurrent_timers_issue_each_due_circular_once(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     for _ in range(5):
         await _schedule(office, timedelta(hours=1))
-    await office.advance(timedelta(hours=2))
+    await office.set_clock_offset(timedelta(hours=2))
     done = await asyncio.gather(*(office.run_timer(TIMER) for _ in range(5)))
     assert sum(done) + await office.run_timer(TIMER) == 5
     numbers = [int(number.rpartition("-")[2]) for number in await office.numbers_in(unit)]
@@ -85,10 +85,10 @@ async def test_five_concurrent_timers_issue_each_due_circular_once(office: Offic
 
 
 async def test_circulars_locked_by_another_process_are_skipped(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     await _schedule(office, timedelta(hours=1))
     await _schedule(office, timedelta(hours=1))
-    await office.advance(timedelta(hours=2))
+    await office.set_clock_offset(timedelta(hours=2))
     async with office.database.begin() as first, office.database.begin() as second:
         assert await first.row(
             text("SELECT id FROM circulars WHERE status = 'scheduled' LIMIT 1 FOR UPDATE")
@@ -101,10 +101,10 @@ async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
     office: Office,
 ) -> None:
     """The secretary is notified of the skipped addressees."""
-    stays, leaves = await office.member(), await office.member()
+    stays, leaves = await office.add_member(), await office.add_member()
     await _schedule(office, timedelta(hours=1), audience=to_members(stays, leaves))
-    await office.end(leaves)
-    await office.advance(timedelta(hours=2))
+    await office.end_membership(leaves)
+    await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 1
     assert len(await office.inbox(stays)) == 1
     assert await office.inbox(leaves) == []
@@ -117,10 +117,10 @@ async def test_a_scheduled_circular_skips_addressees_that_are_no_longer_members(
 
 async def test_an_unknown_addressee_id_does_not_block_scheduled_circulars(office: Office) -> None:
     """The unknown id is reported to the secretary in the same way as a former member."""
-    unit, unknown = await office.member(), new_id("mem")
+    unit, unknown = await office.add_member(), new_id("mem")
     await _schedule(office, timedelta(hours=1), audience=to_members(unknown, unit))
     await _schedule(office, timedelta(hours=1))
-    await office.advance(timedelta(hours=2))
+    await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 2
     assert len(await office.inbox(unit)) == 2
     body = await office.scalar(
@@ -133,7 +133,7 @@ async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
     office: Office,
 ) -> None:
     """The service was down until after the acknowledgement deadline, and one addressee left in the meantime."""
-    stays, leaves = await office.member(), await office.member()
+    stays, leaves = await office.add_member(), await office.add_member()
     async with office.database.begin() as tx:
         last_day = tx.today + timedelta(days=3)
     scheduled = await _schedule(
@@ -142,8 +142,8 @@ async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
         audience=to_members(stays, leaves),
         acknowledge_by=last_day.isoformat(),
     )
-    await office.end(leaves)
-    await office.advance(timedelta(days=5))
+    await office.end_membership(leaves)
+    await office.set_clock_offset(timedelta(days=5))
     assert await office.run_timer(TIMER) == 1
     draft = await _reload(office, scheduled)
     assert (draft["status"], draft["scheduling_refused"]) == ("draft", "acknowledge_by_too_early")
@@ -153,10 +153,10 @@ async def test_a_scheduled_circular_that_cannot_be_issued_keeps_its_addressees(
 async def test_a_scheduled_circular_to_units_that_left_becomes_a_draft_again(
     office: Office,
 ) -> None:
-    stays, leaves = await office.member(), await office.member()
+    stays, leaves = await office.add_member(), await office.add_member()
     scheduled = await _schedule(office, timedelta(hours=1), audience=to_members(leaves))
-    await office.end(leaves)
-    await office.advance(timedelta(hours=2))
+    await office.end_membership(leaves)
+    await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 1
     draft = await _reload(office, scheduled)
     assert (draft["status"], draft["scheduling_refused"]) == ("draft", "named_units_not_members")
@@ -166,10 +166,10 @@ async def test_a_scheduled_circular_to_units_that_left_becomes_a_draft_again(
 
 async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> None:
     scheduled = await _schedule(office, timedelta(hours=1))
-    await office.advance(timedelta(hours=2))
+    await office.set_clock_offset(timedelta(hours=2))
     assert await office.run_timer(TIMER) == 0
     assert (await _reload(office, scheduled))["status"] == "scheduled"
-    unit = await office.member()
+    unit = await office.add_member()
     assert await office.run_timer(TIMER) == 1
     assert len(await office.inbox(unit)) == 1
 
@@ -177,12 +177,12 @@ async def test_due_circulars_wait_while_the_roster_is_empty(office: Office) -> N
 async def test_roster_rebuild_delays_circulars_and_reminders_but_not_inbox_reads(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     first = await office.issue(acknowledgement_required=True)
     scheduled = await _schedule(office, timedelta(hours=1))
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
-    await office.advance(timedelta(days=60))
+    await office.set_clock_offset(timedelta(days=60))
     assert await office.run_timer(TIMER) == 0
     assert await office.run_timer("remind_to_acknowledge") == 0
     assert await office.numbers_in(unit) == [first["number"]]

@@ -54,7 +54,7 @@ async def members_with_endpoints(
     Returns the endpoints' secrets by member id.
     """
     units = [office.register.accede() for _ in range(count)]
-    await office.tell()
+    await office.sync_roster()
     urls = {unit: receiver.url(unit) for unit in units}
     return await create_endpoints(office.database, settings_of(office).keyring, urls)
 

@@ -87,7 +87,7 @@ class Owners:
         made = await self.register(unit, path, *event_types)
         return made | await self.until(unit, made, status="active")
 
-    async def see(self, unit: str, endpoint: dict[str, Any]) -> dict[str, Any]:
+    async def get_endpoint(self, unit: str, endpoint: dict[str, Any]) -> dict[str, Any]:
         """The endpoint's current state."""
         seen: dict[str, Any] = await self.of(unit).get(path_of(endpoint))
         return seen
@@ -96,11 +96,11 @@ class Owners:
         """Wait until the endpoint has these ``fields``, and return it."""
 
         async def is_so() -> bool:
-            seen = await self.see(unit, endpoint)
+            seen = await self.get_endpoint(unit, endpoint)
             return {name: seen[name] for name in fields} == fields
 
         await eventually(is_so)
-        return await self.see(unit, endpoint)
+        return await self.get_endpoint(unit, endpoint)
 
     async def test_event(self, unit: str, endpoint: dict[str, Any]) -> str:
         """Send a test event and return its webhook id."""
@@ -122,7 +122,7 @@ class Owners:
             if webhook_body(request)["type"] != VERIFICATION
         ]
 
-    def told(self, path: str = "hook") -> list[str]:
+    def received_types(self, path: str = "hook") -> list[str]:
         """The event types of the requests received at a path, without ownership checks."""
         return [webhook_body(request)["type"] for request in self.requests(path)]
 
@@ -150,7 +150,7 @@ class Owners:
         self.office.database.wakeups.wake({Topic.DELIVERIES})
         await self.idle()
 
-    async def register_says(self) -> None:
+    async def publish_register_changes(self) -> None:
         """Publish the changes in the fake register that the roster does not have yet."""
         known: int = await self.office.scalar("SELECT watermark FROM roster_state")
         await self.announce(*self.office.register.changes[known:])

@@ -32,13 +32,13 @@ async def attempts_of(owners: Owners, unit: str, entry: dict[str, Any]) -> list[
 
 async def set_answer(office: Office, delivery_id: str, answer: bytes) -> None:
     """Store ``answer`` as the response body of a delivery's attempts, as if the receiver had a public address."""
-    sealed = settings_of(office).keyring.seal(answer, delivery_id)
+    sealed = settings_of(office).keyring.encrypt(answer, delivery_id)
     async with office.database.begin() as tx:
         await tx.run(text(SEAL), sealed=sealed, id=delivery_id)
 
 
 async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
@@ -72,7 +72,7 @@ async def test_the_log_shows_every_attempt_with_its_outcome(office: Office) -> N
 
 
 async def test_the_log_shows_the_request_without_its_signature(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         await office.issue()
@@ -88,7 +88,7 @@ async def test_the_log_shows_the_request_without_its_signature(office: Office) -
 
 
 async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
         owners.receiver.behave = answering(500)
@@ -96,7 +96,7 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> N
         await owners.idle()
         owners.receiver.behave = echo_challenge
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         await owners.until(unit, made, status="active")
         await owners.make_due()
         (_, entry, _) = await owners.log(unit, made)
@@ -107,7 +107,7 @@ async def test_the_log_shows_the_url_that_each_attempt_used(office: Office) -> N
 
 
 async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         await office.issue()
@@ -130,7 +130,7 @@ async def test_cleanup_deletes_old_finished_deliveries_but_not_pending_ones(offi
 
 
 async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         for _ in range(2):
@@ -159,21 +159,21 @@ async def test_the_log_is_paged_latest_first_and_can_be_filtered_by_status(offic
 async def test_only_the_owner_sees_a_response_and_invisible_characters_are_escaped(
     office: Office,
 ) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         (entry,) = await owners.log(unit, made)
         await set_answer(office, entry["id"], "维护中\x1b[2J\u202e".encode())
         (attempt,) = await attempts_of(owners, unit, entry)
         assert attempt["response_excerpt"] == "维护中\\x1b[2J\\u202e"
-        listed = await owners.of(unit).ask("GET", f"{path_of(made)}/deliveries")
+        listed = await owners.of(unit).request("GET", f"{path_of(made)}/deliveries")
         assert "维护中" not in listed.text
-        hidden = await owners.of(other).ask("GET", path_of(entry))
+        hidden = await owners.of(other).request("GET", path_of(entry))
         assert status_and_code(hidden) == (404, "not_found")
 
 
 async def test_a_response_body_from_a_private_network_is_hidden(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = lambda _: Reply(500, b"the inside of a private network")
@@ -188,7 +188,7 @@ async def test_a_response_body_from_a_private_network_is_hidden(office: Office) 
 async def test_a_response_body_that_cannot_be_decrypted_is_omitted(
     office: Office, broken: str
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         (entry,) = await owners.log(unit, made)

@@ -70,7 +70,7 @@ def since(owners: Owners, at: float) -> list[Received]:
 
 @pytest.mark.parametrize("compromised", [False, True])
 async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromised: bool) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
         new = (await rotate(owners, unit, made, compromised=compromised))["secret"]
         rotated_at = asyncio.get_running_loop().time()
@@ -85,10 +85,10 @@ async def test_a_new_secret_signs_the_rest_of_a_run(office: Office, *, compromis
 
 
 async def test_the_rest_of_a_run_goes_to_the_new_address(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         moved_at = asyncio.get_running_loop().time()
         await owners.until(unit, made, status="active")
         await owners.idle()
@@ -98,16 +98,16 @@ async def test_the_rest_of_a_run_goes_to_the_new_address(office: Office) -> None
 
 
 async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with slow_run(office, unit) as (owners, made):
-        await owners.of(unit).ask("DELETE", path_of(made), expect=204)
+        await owners.of(unit).request("DELETE", path_of(made), expect=204)
         deleted_at = asyncio.get_running_loop().time()
         other = await owners.endpoint(unit, "other")
         for _ in range(CIRCULARS):
             await owners.test_event(unit, other)
 
         async def has_arrived() -> bool:
-            return len(owners.told("other")) == CIRCULARS
+            return len(owners.received_types("other")) == CIRCULARS
 
         await eventually(has_arrived)
         assert len(since(owners, deleted_at)) <= 1
@@ -115,7 +115,7 @@ async def test_a_deleted_endpoint_does_not_get_the_rest_of_a_run(office: Office)
 
 async def test_a_stopping_deliverer_sends_no_further_requests(office: Office) -> None:
     """The deliverer releases its lease at once, so that another deliverer can send the remaining webhooks."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
     async with running_receiver(slow) as receiver:

@@ -38,7 +38,7 @@ async def test_the_list_of_event_types_is_public(office: Office) -> None:
 
 async def test_webhooks_match_the_published_schema_of_their_type(office: Office) -> None:
     """The test sends one webhook of every type."""
-    unit = await office.member()
+    unit = await office.add_member()
     register, on = office.register, office.register.now.date()
     ending = {"member_id": unit, "ending": "withdrawn", "effective_on": on}
     async with owners_of(office) as owners:
@@ -48,7 +48,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
         mandate = register.appoint(unit, Subject("https://issuer.test", "li.min"))
         register.remove(unit, mandate)
         register.reinstate(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.announce(
             _bulletin(office),
             MemberEndingAnnounced.model_validate(ending),
@@ -62,7 +62,7 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
             example_event(DaysAnnounced, role=None),
         )
         register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
         sent = {
             webhook_body(request)["type"]: webhook_body(request)
@@ -75,11 +75,11 @@ async def test_webhooks_match_the_published_schema_of_their_type(office: Office)
 
 
 async def test_rebuilding_the_roster_sends_no_webhook_again(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
         office.register.change_particulars(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
         sent = len(owners.receiver.received)
         assert sent > 1

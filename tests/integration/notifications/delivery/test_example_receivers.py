@@ -67,7 +67,7 @@ async def test_an_example_receiver_gets_webhooks_and_rejects_forged_ones(
     office: Office, name: str
 ) -> None:
     command, port = program(name), free_port()
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         target = {"target_url": f"http://127.0.0.1:{port}/"}
         async with running(command, port, "whsec_" + "A" * 44):

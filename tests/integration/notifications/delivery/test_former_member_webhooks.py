@@ -14,76 +14,76 @@ ENDED = "membership.member.ended.v1"
 
 async def test_the_last_webhook_to_a_member_is_the_end_of_its_membership(office: Office) -> None:
     """The endpoint stays retired when the unit becomes a member again."""
-    unit, stays = await office.member(), await office.member()
+    unit, stays = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "leaves")
         await owners.endpoint(stays, "stays")
         await office.issue()
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await office.issue()
         await owners.idle()
-        assert owners.told("leaves") == [CIRCULAR, ENDED]
-        assert owners.told("stays") == [CIRCULAR, CIRCULAR]
+        assert owners.received_types("leaves") == [CIRCULAR, ENDED]
+        assert owners.received_types("stays") == [CIRCULAR, CIRCULAR]
         api = owners.of(unit)
         assert len(await office.inbox(unit)) == 1
         for path in ("/v1/webhook-endpoints", path_of(made)):
-            assert status_and_code(await api.ask("GET", path)) == (404, "not_found")
-        await office.member(former=unit)
-        seen = await owners.see(unit, made)
+            assert status_and_code(await api.request("GET", path)) == (404, "not_found")
+        await office.add_member(former=unit)
+        seen = await owners.get_endpoint(unit, made)
         assert (seen["status"], seen["allowed_actions"]) == ("retired", [])
-        refused = await api.ask("POST", f"{path_of(made)}/enabling")
+        refused = await api.request("POST", f"{path_of(made)}/enabling")
         assert status_and_code(refused) == (409, "not_allowed_now")
         await office.issue()
         await owners.idle()
-        assert owners.told("leaves") == [CIRCULAR, ENDED]
-        await api.ask("DELETE", path_of(made), expect=204)
+        assert owners.received_types("leaves") == [CIRCULAR, ENDED]
+        await api.request("DELETE", path_of(made), expect=204)
 
 
 async def test_endpoints_stay_retired_if_exit_and_readmission_arrive_in_one_batch(
     office: Office,
 ) -> None:
     """This happens after an outage of notifications."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
         office.register.change_particulars(unit)
         office.register.end(unit)
         office.register.accede(unit)
         office.register.change_particulars(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
-        assert owners.told() == ["membership.member.particulars_changed.v1", ENDED]
+        assert owners.received_types() == ["membership.member.particulars_changed.v1", ENDED]
 
 
 async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_membership(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "earlier")
         office.register.end(unit)
-        await owners.register_says()
-        await office.member(former=unit)
+        await owners.publish_register_changes()
+        await office.add_member(former=unit)
         await owners.endpoint(unit, "present")
         office.register.end(unit)
         office.register.reinstate(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await office.issue()
         await owners.idle()
-        assert owners.told("present") == [ENDED, "membership.member.acceded.v1", CIRCULAR]
-        assert owners.told("earlier") == [ENDED]
+        assert owners.received_types("present") == [ENDED, "membership.member.acceded.v1", CIRCULAR]
+        assert owners.received_types("earlier") == [ENDED]
 
 
 async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
         await office.issue()
         await owners.idle()
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
         owners.receiver.behave = echo_challenge
         await owners.make_due()
@@ -93,7 +93,7 @@ async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> 
 
 async def test_an_unverified_url_gets_no_webhooks_after_the_exit(office: Office) -> None:
     """The pending delivery was meant for the former URL, and the new one has not confirmed its ownership check."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
         owners.receiver.behave = answering(503)
@@ -101,16 +101,16 @@ async def test_an_unverified_url_gets_no_webhooks_after_the_exit(office: Office)
         await owners.idle()
         owners.receiver.behave = lambda _: Reply(500)
         change = {"target_url": owners.receiver.url("somebody")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         await owners.idle()
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.make_due()
-        assert owners.told("somebody") == []
+        assert owners.received_types("somebody") == []
 
 
 async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
@@ -121,21 +121,21 @@ async def test_a_disabled_endpoint_gets_no_webhooks_after_the_exit(office: Offic
         await owners.until(unit, made, status="disabled")
         owners.receiver.behave = echo_challenge
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.make_due()
-        assert owners.told() == [CIRCULAR, CIRCULAR]
+        assert owners.received_types() == [CIRCULAR, CIRCULAR]
 
 
 @pytest.mark.parametrize("status", [410, 500])
 async def test_an_exit_retires_disabled_and_failing_endpoints(office: Office, status: int) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(status)
         await office.issue()
         await owners.until(unit, made, status="disabled" if status == 410 else "active")
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         known = await office.scalar("SELECT watermark FROM roster_state")
         assert known == office.register.version
         assert await office.scalar("SELECT status FROM webhook_endpoints") == "retired"

@@ -18,7 +18,7 @@ WHERE id = (SELECT notice_id FROM webhook_messages WHERE NOT is_expanded)
 
 async def test_an_internal_error_counts_as_a_failed_attempt(office: Office) -> None:
     """The stored ownership check has lost its challenge, so processing the response fails."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with running_receiver(echo_challenge) as receiver:
         owners = Owners(office, receiver)
         made = await owners.register(unit)

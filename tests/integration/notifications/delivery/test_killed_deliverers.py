@@ -211,7 +211,7 @@ async def mail_while_killed(
     """Send a circular to ``count`` contact addresses. Returns the number of e-mails by address."""
     await office.go_to_office_hours()
     units = [office.register.accede() for _ in range(count)]
-    await office.tell()
+    await office.sync_roster()
     async with office.database.begin() as tx:
         await save_contacts(tx, {unit: f"{unit}@unit.example" for unit in units})
     async with mailbox(seconds=0.3) as box:

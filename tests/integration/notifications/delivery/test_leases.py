@@ -78,7 +78,7 @@ async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
     office: Office, is_killed: bool
 ) -> None:
     """The same applies to the lease of a killed deliverer."""
-    await endpoint_with_pending_deliveries(office, await office.member())
+    await endpoint_with_pending_deliveries(office, await office.add_member())
     if is_killed:
         await lease(office)
     await shift_timestamps(office.database)
@@ -92,7 +92,7 @@ async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
 async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     first, second = (
@@ -120,7 +120,7 @@ async def test_after_an_expired_lease_only_the_started_delivery_is_interrupted(
 
 async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
     """A deliverer repeats a report if the connection breaks during the commit."""
-    unit = await office.member()
+    unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     refused = attempt(office, run, run.deliveries[0], AttemptResponse.of(500))
@@ -132,7 +132,7 @@ async def test_a_repeated_report_is_recorded_once(office: Office) -> None:
 
 
 async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
     lost = await lease(office)
     await expire_leases(office.database)
@@ -146,16 +146,16 @@ async def test_a_report_for_a_lost_lease_is_discarded(office: Office) -> None:
 
 async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(office: Office) -> None:
     """The delivery goes to the new URL, like all pending ones."""
-    unit = await office.member()
+    unit = await office.add_member()
     made = await endpoint_with_pending_deliveries(office, unit)
     run = await lease(office)
     async with owners_of(office) as owners:
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         gone = attempt(office, run, run.deliveries[0], AttemptResponse.of(410))
         await report(office, RunReport(run, [gone], is_over=True))
         seen = await owners.until(unit, made, status="active")
         assert (seen["target_url"], seen["disabled_reason"]) == (change["target_url"], None)
         await owners.idle()
-        assert owners.told("new") == [CIRCULAR] * CIRCULARS
+        assert owners.received_types("new") == [CIRCULAR] * CIRCULARS
     assert (await attempts(office, unit, made))[0] == [(1, "gone"), (2, "delivered")]

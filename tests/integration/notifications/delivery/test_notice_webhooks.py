@@ -9,7 +9,7 @@ from tests.support.events import a_numbered_event
 
 
 async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     promulgated = example_event(amendments.ConventionPromulgated)
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
@@ -33,7 +33,7 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> 
 
 
 async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     edition = a_numbered_event(new_id("bul"), 3).model_copy(
         update={"register_version": office.register.version}
     )
@@ -57,12 +57,12 @@ async def test_a_bulletin_reaches_every_members_endpoint_once(office: Office) ->
                 "last_day": None,
                 "url": f"http://suite.test/v1/inbox/{notice['id']}",
             }
-        assert owners.told("circulars") == []
+        assert owners.received_types("circulars") == []
 
 
 async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) -> None:
     """The webhook payload does not reveal which units the event names."""
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "one")
         await owners.endpoint(other, "two")
@@ -71,11 +71,11 @@ async def test_events_about_one_unit_reach_only_its_endpoints(office: Office) ->
             example_event(amendments.ProposalVotesCast, unit),
         )
         await owners.idle()
-        assert sorted(owners.told("one")) == [
+        assert sorted(owners.received_types("one")) == [
             "amendments.proposal.reminder_due.v1",
             "amendments.proposal.votes_cast.v1",
         ]
-        assert owners.told("two") == []
+        assert owners.received_types("two") == []
         for request in owners.requests("one"):
             assert webhook_body(request)["data"]["number"] is None
             assert unit not in str(webhook_body(request)["data"])

@@ -33,7 +33,7 @@ AFTER_A_WEEKEND = (
 
 
 async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         await office.issue()
@@ -43,7 +43,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
         await owners.idle()
         first, second = [r for r in owners.requests() if r.webhook_id == delivery["webhook_id"]]
         assert first.body == second.body
-        other = await office.member()
+        other = await office.add_member()
         path = f"/v1/deliveries/{delivery['id']}/redelivery"
         await owners.of(other).post(path, expect=404)
 
@@ -52,7 +52,7 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
     office: Office,
 ) -> None:
     """A missed webhook appears once in the log and at the receiver, although delivered webhooks are sent again."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         since = await office.scalar("SELECT clock_timestamp()")
@@ -88,7 +88,7 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
 async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
     office: Office, way: str
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made, owner = await owners.endpoint(unit), owners.of(unit)
         since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
@@ -105,7 +105,7 @@ async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
             await owner.post(f"{path_of(waiting)}/redelivery", expect=202)
         else:
             body = {"target_url": owners.receiver.url("other")}
-            await owner.ask("PATCH", path_of(made), body, headers={"If-Match": "*"}, expect=200)
+            await owner.request("PATCH", path_of(made), body, headers={"If-Match": "*"}, expect=200)
 
         async def has_arrived() -> bool:
             return bool((await owner.get(path_of(waiting)))["status"] == "delivered")
@@ -115,7 +115,7 @@ async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
 
 
 async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, lambda _: Reply(500)) as owners:
         made = await owners.register(unit)
         await owners.idle()
@@ -127,7 +127,7 @@ async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office
 
 
 async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     circulars = [await office.issue() for _ in range(3)]
     caller = office.as_member(unit)
     page = await caller.get("/v1/events?limit=2")
@@ -141,7 +141,7 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -
 
 async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office: Office) -> None:
     """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
-    units = [await office.member() for _ in range(2)]
+    units = [await office.add_member() for _ in range(2)]
     async with owners_of(office) as owners:
         made = [await owners.endpoint(unit) for unit in units]
     async with owners_of(
@@ -149,7 +149,10 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office
     ) as owners:  # This receiver has a new address, so the existing endpoints are unreachable.
 
         async def statuses() -> set[str]:
-            return {(await owners.see(*each))["status"] for each in zip(units, made, strict=True)}
+            return {
+                (await owners.get_endpoint(*each))["status"]
+                for each in zip(units, made, strict=True)
+            }
 
         await office.scalar(FAILING_SINCE, since=timedelta(days=6))
         await office.issue()
@@ -157,14 +160,14 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office
         assert await statuses() == {"active"}
         async with office.database.read() as db:
             assert await db.value(GAUGES["receivers_failing_share"][1]) == 1
-        await owners.endpoint(await office.member())
+        await owners.endpoint(await office.add_member())
         await owners.make_due()
         assert await statuses() == {"disabled"}
 
 
 async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Office) -> None:
     """A single success resets the period. Disabling publishes an event, which notifies the owner."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
 
@@ -174,13 +177,13 @@ async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Offic
             owners.receiver.behave = answering(status)
             await office.issue()
             await owners.idle()
-            return str((await owners.see(unit, made))["status"])
+            return str((await owners.get_endpoint(unit, made))["status"])
 
         assert await sent(500, 4.9) == "active"
         assert await sent(204, 5.1) == "active"
         assert await office.scalar("SELECT failing_since FROM webhook_queues") is None
         assert await sent(500, 5.1) == "disabled"
-        assert (await owners.see(unit, made))["disabled_reason"] == "failing"
+        assert (await owners.get_endpoint(unit, made))["disabled_reason"] == "failing"
         event = await office.scalar(
             "SELECT body FROM outgoing_events WHERE type = :type", type=DISABLED
         )
@@ -191,7 +194,7 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office)
     """The redelivery locks the queue and waits for the delivery row. The recovery then locks the endpoint and waits for
     the queue.
     """
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made, owner = await owners.endpoint(unit), owners.of(unit)
         since = await office.scalar("SELECT clock_timestamp()") - timedelta(seconds=1)
@@ -202,9 +205,9 @@ async def test_a_redelivery_during_a_recovery_causes_no_deadlock(office: Office)
     async with asyncio.TaskGroup() as both, office.database.begin() as tx:
         await tx.run("SELECT FROM webhook_deliveries FOR UPDATE")
         both.create_task(owner.post(f"{path_of(delivery)}/redelivery", expect=202))
-        await office.waits_for_lock()
+        await office.wait_until_blocked()
         both.create_task(recover(office))
-        await office.waits_for_lock(2)
+        await office.wait_until_blocked(2)
     assert not (await owner.get(path_of(made)))["is_recovering"]
 
 

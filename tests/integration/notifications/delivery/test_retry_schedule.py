@@ -46,7 +46,7 @@ async def end_of_last_attempt(owners: Owners, unit: str, entry: dict[str, Any]) 
 
 
 async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(500)
@@ -70,7 +70,7 @@ async def test_each_failure_schedules_the_next_attempt(office: Office) -> None:
 async def test_retry_after_delays_all_deliveries_to_the_endpoint(
     office: Office, status: int
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit)
         owners.receiver.behave = answering(500)
@@ -84,14 +84,14 @@ async def test_retry_after_delays_all_deliveries_to_the_endpoint(
         for _ in range(2):
             await office.issue()
             await owners.idle()
-        assert owners.told() == [CIRCULAR] * 4
+        assert owners.received_types() == [CIRCULAR] * 4
         assert await instant(office, DUE) >= asked + HOUR
         await owners.make_due()
-        assert owners.told() == [CIRCULAR] * 9
+        assert owners.received_types() == [CIRCULAR] * 9
 
 
 async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
 
     def behave(request: Received) -> Reply:
         return asking_to_wait(503) if request.path == "old" else echo_challenge(request)
@@ -102,17 +102,17 @@ async def test_retry_after_from_the_former_url_does_not_delay_the_new_one(office
         await office.issue()
         await owners.idle()
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         await owners.until(unit, made, status="active")
         await office.issue()
         await owners.idle()
-        assert owners.told("new") == [CIRCULAR] * 2, "also the one that waited"
-        assert owners.told("old") == [CIRCULAR]
+        assert owners.received_types("new") == [CIRCULAR] * 2, "also the one that waited"
+        assert owners.received_types("old") == [CIRCULAR]
 
 
 async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office) -> None:
     """The response arrives after the endpoint's URL was changed."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
     await office.issue()
@@ -121,7 +121,7 @@ async def test_a_late_retry_after_from_the_former_url_is_ignored(office: Office)
         await expand_messages(tx)
         (run,) = await lease_runs(tx, keyring, limit=10, slow=False)
     change = {"target_url": owners.receiver.url("new")}
-    await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+    await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
     attempted = evaluate_attempt(
         run.deliveries[0],
         AttemptResponse.of(503, "3600"),

@@ -36,7 +36,7 @@ class MixedReceivers:
     def __call__(self, request: Received) -> Reply:
         return self.bad.get(request.path, HEALTHY)
 
-    def spoil(self, units: list[str], share: int, *replies: Reply) -> set[str]:
+    def make_unhealthy(self, units: list[str], share: int, *replies: Reply) -> set[str]:
         """In every group of ``share`` units, assign the bad ``replies`` to the first ones. Returns the healthy
         units.
         """
@@ -88,7 +88,7 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
         delivering(office, deadline_seconds=HANG_SECONDS),
     ):
         units = list(await members_with_endpoints(office, 1_000, receiver))
-        healthy = systems.spoil(units, share, *bad)
+        healthy = systems.make_unhealthy(units, share, *bad)
         await issue_and_wait(office, receiver, units, healthy, within=HANG_SECONDS - 5)
         assert systems.did_all_hang_on(receiver)
         assert max(receiver.most_open.values()) == 1
@@ -101,7 +101,7 @@ async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: 
     one_lane = {"fast_places": SLOTS, "slow_places": 0, "deadline_seconds": 5}
     async with running_receiver(systems) as receiver, delivering(office, **one_lane):
         units = list(await members_with_endpoints(office, 1_000, receiver))
-        await issue_and_wait(office, receiver, units, systems.spoil(units, 5, HANGS))
+        await issue_and_wait(office, receiver, units, systems.make_unhealthy(units, 5, HANGS))
         assert not systems.did_all_hang_on(receiver)
 
 
@@ -114,7 +114,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}
     async with running_receiver(systems) as receiver, delivering(office, **options):
         silent = list(await members_with_endpoints(office, 5, receiver))
-        systems.spoil(silent, 1, HANGS)
+        systems.make_unhealthy(silent, 1, HANGS)
         await office.issue(audience=to_members(*silent))
 
         async def are_all_asked() -> bool:
@@ -132,7 +132,9 @@ async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(offic
 
         async def p99(count: int, share: int, *bad: Reply) -> float:
             units = list(await members_with_endpoints(office, count, receiver))
-            took = await issue_and_wait(office, receiver, units, systems.spoil(units, share, *bad))
+            took = await issue_and_wait(
+                office, receiver, units, systems.make_unhealthy(units, share, *bad)
+            )
             return quantiles(took, n=100)[98]
 
         await p99(50, 1)  # warm-up

@@ -24,10 +24,10 @@ CHANGED = "membership.member.particulars_changed.v1"
 
 
 async def test_only_the_create_response_contains_the_secret(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     api = office.as_member(unit)
     body = {"target_url": "HTTP://Hooks.Unit.Example:80?a=1", "description": "生产环境"}
-    answer = await api.ask("POST", "/v1/webhook-endpoints", body, expect=201)
+    answer = await api.request("POST", "/v1/webhook-endpoints", body, expect=201)
     made = answer.json()
     assert answer.headers["cache-control"] == "no-store"
     assert answer.headers["location"] == made["url"]
@@ -35,7 +35,7 @@ async def test_only_the_create_response_contains_the_secret(office: Office) -> N
     assert made["target_url"] == "http://hooks.unit.example/?a=1"
     assert (made["description"], made["event_types"]) == ("生产环境", [])
     assert made["allowed_actions"] == ["change", "secret-rotation", "enabling"]
-    seen = await api.ask("GET", path_of(made), expect=200)
+    seen = await api.request("GET", path_of(made), expect=200)
     assert seen.headers["etag"].startswith('"1-')
     shown_once = {"secret", "former_secrets_until"}
     assert seen.json() == {k: v for k, v in made.items() if k not in shown_once}
@@ -44,11 +44,11 @@ async def test_only_the_create_response_contains_the_secret(office: Office) -> N
 
 async def test_repeating_an_idempotency_key_creates_another_endpoint(office: Office) -> None:
     """The first response is not stored for replay, because it contains the secret."""
-    unit = await office.member()
+    unit = await office.add_member()
     api, key = office.as_member(unit), {"Idempotency-Key": "once"}
     body = {"target_url": "http://hooks.unit.example/"}
     first, second = [
-        await api.ask("POST", "/v1/webhook-endpoints", body, expect=201, headers=key)
+        await api.request("POST", "/v1/webhook-endpoints", body, expect=201, headers=key)
         for _ in range(2)
     ]
     assert "idempotency-replayed" not in second.headers
@@ -71,15 +71,15 @@ async def test_repeating_an_idempotency_key_creates_another_endpoint(office: Off
 async def test_a_forbidden_url_is_refused_with_the_reason(
     office: Office, url: str, reason: str
 ) -> None:
-    api = office.as_member(await office.member())
-    answer = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": url})
+    api = office.as_member(await office.add_member())
+    answer = await api.request("POST", "/v1/webhook-endpoints", {"target_url": url})
     assert status_and_code(answer) == (422, "target_refused")
     assert answer.json()["reason"] == reason
     assert url not in answer.text
 
 
 async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> None:
-    api = office.as_member(await office.member())
+    api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
@@ -88,7 +88,7 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> 
         ("POST", "/v1/webhook-endpoints", {"target_url": made["target_url"], **wanted}),
         ("PATCH", path_of(made), wanted),
     ):
-        answer = await api.ask(method, path, body)
+        answer = await api.request(method, path, body)
         assert status_and_code(answer) == (422, "event_type_unknown")
         assert [error["pointer"] for error in answer.json()["errors"]] == [
             "/event_types/1",
@@ -111,47 +111,50 @@ async def test_unknown_event_types_are_refused_with_pointers(office: Office) -> 
     ],
 )
 async def test_an_invalid_change_is_refused(office: Office, body: dict[str, Any]) -> None:
-    api = office.as_member(await office.member())
+    api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
-    assert status_and_code(await api.ask("PATCH", path_of(made), body)) == (422, "invalid_request")
+    assert status_and_code(await api.request("PATCH", path_of(made), body)) == (
+        422,
+        "invalid_request",
+    )
 
 
 async def test_a_change_keeps_omitted_fields_and_null_clears_the_description(
     office: Office,
 ) -> None:
-    api = office.as_member(await office.member())
+    api = office.as_member(await office.add_member())
     body = {
         "target_url": "http://hooks.unit.example/",
         "description": "生产环境",
         "event_types": ["membership.*"],
     }
     made = await api.post("/v1/webhook-endpoints", body, expect=201)
-    nothing = (await api.ask("PATCH", path_of(made), {}, expect=200)).json()
+    nothing = (await api.request("PATCH", path_of(made), {}, expect=200)).json()
     assert nothing["version"] == made["version"]
-    changed = (await api.ask("PATCH", path_of(made), {"event_types": []}, expect=200)).json()
+    changed = (await api.request("PATCH", path_of(made), {"event_types": []}, expect=200)).json()
     assert (changed["description"], changed["event_types"]) == ("生产环境", [])
-    changed = (await api.ask("PATCH", path_of(made), {"description": None}, expect=200)).json()
+    changed = (await api.request("PATCH", path_of(made), {"description": None}, expect=200)).json()
     assert (changed["description"], changed["version"]) == (None, 3)
 
 
 async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     api, body = office.as_member(unit), {"target_url": "http://hooks.unit.example/"}
     for count in range(MAX_ENDPOINTS_PER_MEMBER):
-        await office.advance(HOUR * (count // 4))
+        await office.set_clock_offset(HOUR * (count // 4))
         made = await api.post("/v1/webhook-endpoints", body, expect=201)
-    await office.advance(HOUR * 5)
-    answer = await api.ask("POST", "/v1/webhook-endpoints", body)
+    await office.set_clock_offset(HOUR * 5)
+    answer = await api.request("POST", "/v1/webhook-endpoints", body)
     assert status_and_code(answer) == (409, "too_many_endpoints")
     assert answer.json()["most"] == MAX_ENDPOINTS_PER_MEMBER
-    await api.ask("DELETE", path_of(made), expect=204)
+    await api.request("DELETE", path_of(made), expect=204)
     await api.post("/v1/webhook-endpoints", body, expect=201)
 
 
 async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "everything")
         await owners.endpoint(unit, "circulars", "notifications.circular.*")
@@ -159,39 +162,39 @@ async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Off
         bulletins = await owners.endpoint(unit, "bulletins", "membership.bulletin.*")
         await office.issue()
         office.register.change_particulars(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
-        assert owners.told("everything") == [CIRCULAR, CHANGED]
-        assert owners.told("circulars") == [CIRCULAR]
-        assert owners.told("exactly") == [CHANGED]
-        assert owners.told("bulletins") == []
+        assert owners.received_types("everything") == [CIRCULAR, CHANGED]
+        assert owners.received_types("circulars") == [CIRCULAR]
+        assert owners.received_types("exactly") == [CHANGED]
+        assert owners.received_types("bulletins") == []
         change = {"event_types": ["notifications.*"]}
-        await owners.of(unit).ask("PATCH", path_of(bulletins), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(bulletins), change, expect=200)
         await office.issue()
         await owners.idle()
-        assert owners.told("bulletins") == [CIRCULAR]
+        assert owners.received_types("bulletins") == [CIRCULAR]
 
 
 async def test_a_member_gets_only_its_own_changes_and_notices_addressed_to_it(
     office: Office,
 ) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         await owners.endpoint(unit, "own")
         await owners.endpoint(other, "other")
         await office.issue(audience=to_members(other))
         office.register.change_particulars(other)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
-        assert owners.told("own") == []
-        assert owners.told("other") == [CIRCULAR, CHANGED]
+        assert owners.received_types("own") == []
+        assert owners.received_types("other") == [CIRCULAR, CHANGED]
         (notice,) = await office.inbox(other)
         assert webhook_body(owners.requests("other")[0])["data"]["url"] == notice["url"]
 
 
 async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Office) -> None:
     """The inbox still gets all notices."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
@@ -217,7 +220,7 @@ async def test_a_410_disables_the_endpoint_until_it_is_enabled_again(office: Off
 
 
 async def test_a_410_stops_the_other_pending_deliveries(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
@@ -231,7 +234,7 @@ async def test_a_410_stops_the_other_pending_deliveries(office: Office) -> None:
 
 
 async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "hook", "membership.bulletin.*")
         sent = await owners.test_event(unit, made)
@@ -246,23 +249,23 @@ async def test_a_test_event_is_marked_and_contains_no_real_data(office: Office) 
         (entry, _) = await owners.log(unit, made)
         assert (entry["test"], entry["status"], entry["webhook_id"]) == (True, "delivered", sent)
         check = {"type": "notifications.endpoint.verification_requested.v1"}
-        refused = await owners.of(unit).ask("POST", f"{path_of(made)}/test-event", check)
+        refused = await owners.of(unit).request("POST", f"{path_of(made)}/test-event", check)
         assert status_and_code(refused) == (422, "event_type_unknown")
 
 
 async def test_a_test_event_to_an_inactive_endpoint_is_refused(office: Office) -> None:
-    api = office.as_member(await office.member())
+    api = office.as_member(await office.add_member())
     made = await api.post(
         "/v1/webhook-endpoints", {"target_url": "http://hooks.unit.example/"}, expect=201
     )
-    answer = await api.ask("POST", f"{path_of(made)}/test-event", {"type": CIRCULAR})
+    answer = await api.request("POST", f"{path_of(made)}/test-event", {"type": CIRCULAR})
     assert status_and_code(answer) == (409, "not_allowed_now")
 
 
 async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_deliveries(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         owners.receiver.behave = answering(503)
@@ -270,21 +273,21 @@ async def test_deleting_an_endpoint_deletes_its_secrets_and_log_and_stops_delive
         await owners.idle()
         (entry, _) = await owners.log(unit, made)
         stale = {"If-Match": '"1-owner"'}
-        answer = await owners.of(unit).ask("DELETE", path_of(made), headers=stale)
+        answer = await owners.of(unit).request("DELETE", path_of(made), headers=stale)
         assert status_and_code(answer) == (412, "outdated")
-        await owners.of(unit).ask("DELETE", path_of(made), expect=204)
+        await owners.of(unit).request("DELETE", path_of(made), expect=204)
         await office.issue()
         await owners.make_due()
         assert len(owners.requests()) == 1
         for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):
-            assert status_and_code(await owners.of(unit).ask("GET", path)) == (404, "not_found")
+            assert status_and_code(await owners.of(unit).request("GET", path)) == (404, "not_found")
         for table in ("secrets", "deliveries", "attempts", "queues"):
             assert await office.scalar(f"SELECT count(*) FROM webhook_{table}") == 0
 
 
 async def test_another_members_endpoint_is_not_found(office: Office) -> None:
-    unit = await office.member()
-    others = [await office.member(), await office.member(scope=Scope.VOTE)]
+    unit = await office.add_member()
+    others = [await office.add_member(), await office.add_member(scope=Scope.VOTE)]
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         (entry,) = await owners.log(unit, made)
@@ -300,7 +303,7 @@ async def test_another_members_endpoint_is_not_found(office: Office) -> None:
                 ("GET", f"{path}/deliveries", None),
                 ("GET", path_of(entry), None),
             ):
-                answer = await caller.ask(method, there, body)
+                answer = await caller.request(method, there, body)
                 assert status_and_code(answer) == (404, "not_found"), (method, there)
         assert (await owners.of(others[0]).get("/v1/webhook-endpoints"))["items"] == []
-        assert (await owners.see(unit, made))["version"] == 2
+        assert (await owners.get_endpoint(unit, made))["version"] == 2

@@ -16,7 +16,7 @@ NEW = "1a" * 32
 async def test_all_secrets_are_reencrypted_so_that_the_old_key_can_be_removed(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         await owners.of(unit).post(f"{path_of(made)}/secret-rotation", {"compromised": False})

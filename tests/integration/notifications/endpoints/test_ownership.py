@@ -39,7 +39,7 @@ def echoing(request: Received) -> Reply:
 async def test_returning_the_challenge_activates_the_endpoint(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, behave) as owners:
         made = await owners.register(unit)
         assert (made["status"], made["ownership_check"]) == ("unverified", "running")
@@ -56,7 +56,7 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
     """The URL may belong to a third party, which must not get further requests."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, behave) as owners:
         made = await owners.register(unit)
         for _ in range(4):
@@ -75,25 +75,25 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
 
 
 async def test_an_endpoint_never_gets_messages_from_before_its_verification(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
         await office.issue()
         await owners.idle()
         await owners.make_due()
-        assert owners.told() == []
+        assert owners.received_types() == []
         owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.idle()
-        assert owners.told() == [], "messages from before the verification are not sent"
+        assert owners.received_types() == [], "messages from before the verification are not sent"
         await office.issue()
         await owners.idle()
-        assert owners.told() == [CIRCULAR]
+        assert owners.received_types() == [CIRCULAR]
 
 
 async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
         for _ in range(3):
@@ -109,65 +109,71 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Offi
 
 
 async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
         owners.receiver.behave = lambda request: Reply(500) if request.path == "old" else Reply(204)
         await office.issue()
         await owners.idle()
         change = {"target_url": owners.receiver.url("new")}
-        moved = (await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)).json()
+        moved = (await owners.of(unit).request("PATCH", path_of(made), change, expect=200)).json()
         assert (moved["status"], moved["verified_at"]) == ("unverified", None)
         await owners.make_due()
-        assert owners.told("new") == []
+        assert owners.received_types("new") == []
         owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.make_due()
-        assert (owners.told("old"), owners.told("new")) == ([CIRCULAR], [CIRCULAR])
+        assert (owners.received_types("old"), owners.received_types("new")) == (
+            [CIRCULAR],
+            [CIRCULAR],
+        )
         (old,), (new,) = owners.requests("old"), owners.requests("new")
         assert (old.webhook_id, old.body) == (new.webhook_id, new.body)
 
 
 async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(office: Office) -> None:
     """This applies to notices and to changes of the unit itself."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit, "old")
         owners.receiver.behave = silent
         change = {"target_url": owners.receiver.url("new")}
-        await owners.of(unit).ask("PATCH", path_of(made), change, expect=200)
+        await owners.of(unit).request("PATCH", path_of(made), change, expect=200)
         await office.issue()
         office.register.change_particulars(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         await owners.idle()
-        assert (owners.told("old"), owners.told("new")) == ([], [])
+        assert (owners.received_types("old"), owners.received_types("new")) == ([], [])
         owners.receiver.behave = echo_challenge
         await owners.make_due()
         await owners.until(unit, made, status="active")
         await owners.idle()
-        assert (owners.told("old"), owners.told("new")) == ([], [CIRCULAR, CHANGED])
+        assert (owners.received_types("old"), owners.received_types("new")) == (
+            [],
+            [CIRCULAR, CHANGED],
+        )
 
 
 async def test_an_equivalent_url_is_not_checked_again(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         same = {"target_url": made["target_url"].replace("http://", "HTTP://")}
-        seen = (await owners.of(unit).ask("PATCH", path_of(made), same, expect=200)).json()
+        seen = (await owners.of(unit).request("PATCH", path_of(made), same, expect=200)).json()
         assert (seen["status"], seen["version"]) == ("active", 2)
 
 
 async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
     office: Office,
 ) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     async with owners_of(office, silent) as owners:
         path = path_of(await owners.register(unit))
-        await owners.of(unit).ask("DELETE", path, expect=204)
+        await owners.of(unit).request("DELETE", path, expect=204)
         path = path_of(await owners.register(unit))
         change = {"target_url": owners.receiver.url("elsewhere")}
-        await owners.of(unit).ask("PATCH", path, change, expect=200)
+        await owners.of(unit).request("PATCH", path, change, expect=200)
         await owners.of(unit).post(f"{path}/enabling")
         await owners.register(unit)
         before = await office.scalar(CHECKED)
@@ -177,29 +183,29 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
             ("PATCH", path, {"target_url": url}),
             ("POST", f"{path}/enabling", None),
         ):
-            answer = await owners.of(unit).ask(method, there, body)
+            answer = await owners.of(unit).request(method, there, body)
             assert status_and_code(answer) == (429, "checks_too_often")
             assert 3500 < int(answer.headers["retry-after"]) <= 3600
         assert await office.scalar(CHECKED) == before == 5
         assert len((await owners.of(unit).get("/v1/webhook-endpoints"))["items"]) == 2
         await owners.register(other)
-        await office.advance(HOUR)
+        await office.set_clock_offset(HOUR)
         await owners.of(unit).post(f"{path}/enabling")
 
 
 async def test_twenty_concurrent_requests_start_only_five_checks(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         body = {"target_url": owners.receiver.url("hook")}
         answers = await asyncio.gather(
-            *(owners.of(unit).ask("POST", "/v1/webhook-endpoints", body) for _ in range(20))
+            *(owners.of(unit).request("POST", "/v1/webhook-endpoints", body) for _ in range(20))
         )
         assert sorted(answer.status_code for answer in answers) == [201] * 5 + [429] * 15
         assert await office.scalar(CHECKED) == 5
 
 
 async def test_the_api_does_not_show_the_challenge(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office, silent) as owners:
         made = await owners.register(unit)
         await owners.idle()
@@ -207,6 +213,6 @@ async def test_the_api_does_not_show_the_challenge(office: Office) -> None:
         (entry,) = await owners.log(unit, made)
         api = owners.of(unit)
         for path in (path_of(made), f"{path_of(made)}/deliveries", path_of(entry)):
-            assert challenge not in (await api.ask("GET", path, expect=200)).text
+            assert challenge not in (await api.request("GET", path, expect=200)).text
         shown = await api.get(path_of(entry))
         assert VERIFICATION in shown["request"]["body"]

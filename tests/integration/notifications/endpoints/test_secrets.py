@@ -82,7 +82,7 @@ async def end_overlaps(office: Office) -> None:
 
 
 async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         old = made["secret"]
@@ -102,7 +102,7 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office)
 @pytest.mark.slow
 async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office: Office) -> None:
     """A receiver may switch to a new secret as late as the next rotation."""
-    unit = await office.member()
+    unit = await office.add_member()
     clock = asyncio.get_running_loop()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
@@ -128,7 +128,7 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office:
 
 
 async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         rotated = await rotate(owners, unit, made)
@@ -142,7 +142,7 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
 
 
 async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         second = await rotate(owners, unit, made)
@@ -155,7 +155,7 @@ async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> Non
 
 
 async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         rotations = [await rotate(owners, unit, made) for _ in range(ROTATIONS)]
@@ -166,24 +166,25 @@ async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
 
 
 async def test_repeating_an_idempotency_key_rotates_the_secret_again(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         path, key = f"{path_of(made)}/secret-rotation", {"Idempotency-Key": "rotate"}
         first, second = [
-            await owners.of(unit).ask("POST", path, {}, expect=200, headers=key) for _ in range(2)
+            await owners.of(unit).request("POST", path, {}, expect=200, headers=key)
+            for _ in range(2)
         ]
         for answer in (first, second):
             assert answer.headers["cache-control"] == "no-store"
             assert "idempotency-replayed" not in answer.headers
         assert first.json()["secret"] != second.json()["secret"]
-        stale = await owners.of(unit).ask("POST", path, {}, headers={"If-Match": '"1-owner"'})
+        stale = await owners.of(unit).request("POST", path, {}, headers={"If-Match": '"1-owner"'})
         assert status_and_code(stale) == (412, "outdated")
 
 
 async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Office) -> None:
     """This restores the endpoint if the deployment has lost its encryption keys."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         async with office.database.begin() as tx:
@@ -197,7 +198,7 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Off
 async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
     office: Office,
 ) -> None:
-    broken, unit = await office.member(), await office.member()
+    broken, unit = await office.add_member(), await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(broken, "broken")
         await owners.endpoint(unit)
@@ -211,7 +212,7 @@ async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
         await office.issue()
 
         async def has_arrived() -> bool:
-            return bool(owners.told())
+            return bool(owners.received_types())
 
         await eventually(has_arrived, within=5)
 
@@ -231,7 +232,7 @@ async def tables_with_plaintext(office: Office, secret: str) -> list[str]:
 
 
 async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         rotated = await rotate(owners, unit, made)
@@ -248,7 +249,7 @@ async def test_the_search_finds_plaintext_secrets(
     office: Office, kept: str, *, as_text: bool
 ) -> None:
     """Negative control: a table contains the key, or the secret as the API shows it."""
-    unit = await office.member()
+    unit = await office.add_member()
     async with owners_of(office) as owners:
         made = await owners.endpoint(unit)
         shown = made["secret"]
@@ -261,7 +262,7 @@ async def test_the_search_finds_plaintext_secrets(
 async def test_a_response_that_echoes_the_request_headers_is_stored_encrypted(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     api, keyring = office.as_member(unit), settings_of(office).keyring
     body = {"target_url": "http://hooks.unit.example/"}
     made = await api.post("/v1/webhook-endpoints", body, expect=201)

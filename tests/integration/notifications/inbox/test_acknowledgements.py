@@ -41,7 +41,7 @@ def _ids(listed: dict[str, Any]) -> list[str]:
 
 
 async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> None:
-    done, read, silent = [await office.member() for _ in range(3)]
+    done, read, silent = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     acknowledged = await _acknowledge(office, done)
     (notice,) = await office.inbox(read)
@@ -61,12 +61,12 @@ async def test_the_list_shows_the_status_of_every_addressee(office: Office) -> N
 async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmission(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     inbox = office.as_member(unit)
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 1
-    await office.end(unit)
-    await office.member(former=unit)
+    await office.end_membership(unit)
+    await office.add_member(former=unit)
     assert (await inbox.get("/v1/inbox/counts"))["unacknowledged"] == 0
     assert await office.inbox(unit, "?unacknowledged=true") == []
     (old,) = await office.inbox(unit)
@@ -77,19 +77,21 @@ async def test_leaving_cancels_outstanding_acknowledgements_even_after_readmissi
 
 
 async def test_the_secretary_can_set_the_acknowledgement_deadline(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     async with office.database.begin() as tx:
         today = tx.today
     day = today + timedelta(days=40)
     circular = await office.issue(acknowledge_by=f"{day}")
     assert (await _listed(office, circular))["acknowledge_by"]["on"] == f"{day}"
     late = await office.draft(acknowledge_by=f"{today}")
-    answer = await office.secretary.ask("POST", f"{path_of(late)}/issue", headers=if_match(late))
+    answer = await office.secretary.request(
+        "POST", f"{path_of(late)}/issue", headers=if_match(late)
+    )
     assert status_and_code(answer) == (422, "acknowledge_by_too_early")
 
 
 async def test_the_counts_cover_all_pages(office: Office) -> None:
-    units = [await office.member() for _ in range(3)]
+    units = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     page = await _listed(office, circular, "?limit=2")
     assert (page["addressed"], _ids(page)) == (3, units[:2])
@@ -98,19 +100,19 @@ async def test_the_counts_cover_all_pages(office: Office) -> None:
 
 
 async def test_addressees_and_their_names_are_fixed_at_issue(office: Office) -> None:
-    stays, leaves = await office.member(), await office.member()
+    stays, leaves = await office.add_member(), await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     before = await _listed(office, circular)
     office.register.change_particulars(stays, name="更名")
-    await office.end(leaves)
-    await office.member()
+    await office.end_membership(leaves)
+    await office.add_member()
     assert await _listed(office, circular) == {**before, "outstanding": 1}
     assert before["items"][0]["legal_name_zh"].startswith("示例")
 
 
 async def test_the_list_contains_only_the_addressed_members(office: Office) -> None:
-    maker = await office.member("product_maker")
-    venue = await office.member("venue_operator")
+    maker = await office.add_member("product_maker")
+    venue = await office.add_member("venue_operator")
     to_makers = await office.issue(audience=to_sector("product_maker"))
     to_venue = await office.issue(audience=to_members(venue))
     assert _ids(await _listed(office, to_makers)) == [maker]
@@ -120,7 +122,7 @@ async def test_the_list_contains_only_the_addressed_members(office: Office) -> N
 async def test_the_list_shows_read_status_when_no_acknowledgement_is_required(
     office: Office,
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     circular = await office.issue()
     (notice,) = await office.inbox(unit)
     await office.as_member(unit).post(f"/v1/inbox/{notice['id']}/read")
@@ -130,7 +132,7 @@ async def test_the_list_shows_read_status_when_no_acknowledgement_is_required(
 
 
 async def test_the_list_stays_complete_while_the_roster_is_rebuilt(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     office.register.accede()
     async with office.database.begin() as tx:
@@ -145,10 +147,10 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
     office: Office,
 ) -> None:
     """Only current members that have not acknowledged the circular are reminded."""
-    silent, done, left = [await office.member() for _ in range(3)]
+    silent, done, left = [await office.add_member() for _ in range(3)]
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)
-    await office.end(left)
+    await office.end_membership(left)
     async with office.database.begin() as tx:
         issued_on = tx.today
     last_day = date.fromisoformat((await _listed(office, circular))["acknowledge_by"]["on"])
@@ -165,12 +167,12 @@ async def test_members_are_reminded_three_days_before_and_one_day_after_the_dead
 
 
 async def test_manual_reminders_are_limited_to_one_per_day(office: Office) -> None:
-    silent, done = await office.member(), await office.member()
+    silent, done = await office.add_member(), await office.add_member()
     circular = await office.issue(acknowledgement_required=True)
     await _acknowledge(office, done)
     assert "reminder" in circular["allowed_actions"]
     reminded = await office.act(circular, "/reminder")
-    (listed,) = await office.secretary.pages("/v1/circulars")
+    (listed,) = await office.secretary.list_all("/v1/circulars")
     assert "reminder" not in reminded["allowed_actions"] + listed["allowed_actions"]
     (body,) = await office.scalar(
         "SELECT array_agg(body ORDER BY position) FROM outgoing_events WHERE type = :type", type=DUE
@@ -181,7 +183,7 @@ async def test_manual_reminders_are_limited_to_one_per_day(office: Office) -> No
         announcement = render_announcement(event, tx.zone)
         await give_notice_of_announcement(tx, announcement, new_id("evt"), "")
     path = f"{path_of(reminded)}/reminder"
-    again = await office.secretary.ask("POST", path, headers=if_match(reminded))
+    again = await office.secretary.request("POST", path, headers=if_match(reminded))
     assert (status_and_code(again), 0 < int(again.headers["Retry-After"]) <= 24 * 3600) == (
         (429, "reminded_today"),
         True,

@@ -10,62 +10,62 @@ from tests.support.suite import ISSUER, status_and_code
 
 
 async def test_every_member_gets_a_circular_exactly_once(office: Office) -> None:
-    units = [await office.member() for _ in range(3)]
+    units = [await office.add_member() for _ in range(3)]
     circular = await office.issue()
     for unit in units:
         assert await office.numbers_in(unit) == [circular["number"]]
 
 
 async def test_a_later_member_can_read_the_archive_but_gets_no_notice(office: Office) -> None:
-    await office.member()
+    await office.add_member()
     circular = await office.issue()
-    newcomer = await office.member()
+    newcomer = await office.add_member()
     assert await office.inbox(newcomer) == []
     archive = await office.as_member(newcomer).get("/v1/circulars")
     assert [item["number"] for item in archive["items"]] == [circular["number"]]
 
 
 async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(office: Office) -> None:
-    unit = await office.member()
-    await office.member()
+    unit = await office.add_member()
+    await office.add_member()
     before = await office.issue()
-    await office.end(unit)
+    await office.end_membership(unit)
     await office.issue()
     assert await office.numbers_in(unit) == [before["number"]]
 
 
 async def test_a_readmitted_unit_does_not_get_notices_from_its_absence(office: Office) -> None:
-    unit = await office.member()
-    await office.member()
+    unit = await office.add_member()
+    await office.add_member()
     before = await office.issue()
-    await office.end(unit)
+    await office.end_membership(unit)
     await office.issue()
-    await office.member(former=unit)
+    await office.add_member(former=unit)
     after = await office.issue()
     assert await office.numbers_in(unit) == [after["number"], before["number"]]
 
 
 async def test_a_reinstated_unit_does_not_get_notices_from_the_gap(office: Office) -> None:
-    unit = await office.member()
-    await office.member()
+    unit = await office.add_member()
+    await office.add_member()
     before = await office.issue()
     office.register.end(unit, Ending.CANCELLED)
-    await office.tell()
+    await office.sync_roster()
     await office.issue()
     office.register.reinstate(unit)
-    await office.tell()
+    await office.sync_roster()
     after = await office.issue()
     assert await office.numbers_in(unit) == [after["number"], before["number"]]
 
 
 async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(office: Office) -> None:
-    maker = await office.member("product_maker")
-    both = await office.member("venue_operator", "product_maker")
-    other = await office.member("venue_operator")
+    maker = await office.add_member("product_maker")
+    both = await office.add_member("venue_operator", "product_maker")
+    other = await office.add_member("venue_operator")
     circular = await office.issue(audience=to_sector("product_maker"))
     office.register.change_particulars(maker, "venue_operator")
     office.register.change_particulars(other, "product_maker")
-    await office.tell()
+    await office.sync_roster()
     assert await office.numbers_in(maker) == [circular["number"]]
     assert await office.numbers_in(both) == [circular["number"]]
     assert await office.numbers_in(other) == []
@@ -75,25 +75,25 @@ async def test_a_sector_circular_reaches_the_members_in_the_sector_at_issue(offi
 
 
 async def test_a_circular_to_named_members_reaches_only_them(office: Office) -> None:
-    named, other = await office.member(), await office.member()
+    named, other = await office.add_member(), await office.add_member()
     circular = await office.issue(audience=to_members(named))
     assert await office.numbers_in(named) == [circular["number"]]
     assert await office.inbox(other) == []
 
 
 async def test_another_units_notice_is_not_found(office: Office) -> None:
-    named, other = await office.member(), await office.member()
+    named, other = await office.add_member(), await office.add_member()
     await office.issue(audience=to_members(named))
     (notice,) = await office.inbox(named)
     for path in ("", "/read", "/acknowledgement"):
-        answer = await office.as_member(other).ask(
+        answer = await office.as_member(other).request(
             "POST" if path else "GET", f"/v1/inbox/{notice['id']}{path}"
         )
         assert status_and_code(answer) == (404, "not_found")
 
 
 async def test_a_notice_shows_its_circular_and_the_register_version(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     circular = await office.issue(
         acknowledgement_required=True, body={"zh": "请执行。", "en": "Please comply."}
     )
@@ -114,7 +114,7 @@ async def test_a_notice_shows_its_circular_and_the_register_version(office: Offi
 
 
 async def test_reading_and_acknowledging_are_recorded_separately(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await office.issue(acknowledgement_required=True)
     caller = office.as_member(unit)
     (item,) = await office.inbox(unit)
@@ -129,14 +129,14 @@ async def test_reading_and_acknowledging_are_recorded_separately(office: Office)
 
 
 async def test_only_the_first_acknowledgement_is_recorded(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     office.register.appoint(unit, Subject(ISSUER, "colleague"), Scope.CIRCULARS)
-    await office.tell()
+    await office.sync_roster()
     await office.issue(acknowledgement_required=True)
     (item,) = await office.inbox(unit)
     path = f"/v1/inbox/{item['id']}"
     first = await office.as_member(unit).post(f"{path}/acknowledgement")
-    await office.advance(timedelta(days=30))
+    await office.set_clock_offset(timedelta(days=30))
     colleague = office.app.as_("colleague", member=unit)
     assert await colleague.post(f"{path}/acknowledgement") == first
     assert await colleague.post(f"{path}/read") == first
@@ -146,16 +146,16 @@ async def test_only_the_first_acknowledgement_is_recorded(office: Office) -> Non
 
 
 async def test_acknowledging_a_notice_that_does_not_need_it_is_refused(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await office.issue()
     (item,) = await office.inbox(unit)
-    answer = await office.as_member(unit).ask("POST", f"/v1/inbox/{item['id']}/acknowledgement")
+    answer = await office.as_member(unit).request("POST", f"/v1/inbox/{item['id']}/acknowledgement")
     assert status_and_code(answer) == (409, "no_acknowledgement_asked")
     assert await office.scalar("SELECT count(*) FROM notice_readings") == 0
 
 
 async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     caller = office.as_member(unit)
     asking = await office.issue(acknowledgement_required=True)
     plain = await office.issue()
@@ -171,7 +171,7 @@ async def test_the_inbox_can_be_filtered_by_unread_and_unacknowledged(office: Of
 
 
 async def test_notices_can_be_found_by_category_and_title(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     found = await office.issue(category="policy", title={"zh": "关于节日安排", "en": "Holidays"})
     await office.issue()
     for query in ("category=policy", "q=节日", "q=HOLI", "q=HOLI&category=policy"):
@@ -182,11 +182,11 @@ async def test_notices_can_be_found_by_category_and_title(office: Office) -> Non
 
 
 async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: Office) -> None:
-    unit = await office.member()
-    await office.member()
+    unit = await office.add_member()
+    await office.add_member()
     await office.issue(acknowledgement_required=True)
     assert [notice["is_overdue"] for notice in await office.inbox(unit)] == [False]
-    await office.advance(timedelta(days=30))
+    await office.set_clock_offset(timedelta(days=30))
     (notice,) = await office.inbox(unit)
     assert notice["is_overdue"]
     await office.as_member(unit).post(f"/v1/inbox/{notice['id']}/acknowledgement")
@@ -196,7 +196,7 @@ async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: 
 
 
 async def test_paging_the_inbox_returns_every_notice_once_latest_first(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     issued = [(await office.issue())["number"] for _ in range(5)]
     seen: list[str] = []
     query: str | None = "?limit=2"
@@ -209,18 +209,18 @@ async def test_paging_the_inbox_returns_every_notice_once_latest_first(office: O
 
 async def test_a_unit_that_left_can_read_its_inbox_for_two_years(office: Office) -> None:
     """The rule ``inbox.after_exit_term`` sets this period. The unit can no longer acknowledge notices."""
-    unit = await office.member()
+    unit = await office.add_member()
     await office.issue(acknowledgement_required=True)
-    await office.end(unit)
+    await office.end_membership(unit)
     caller = office.as_member(unit)
-    await office.advance(timedelta(days=728))
+    await office.set_clock_offset(timedelta(days=728))
     (item,) = await office.inbox(unit)
     assert item["allowed_actions"] == ["read"]
-    refused = await caller.ask("POST", f"/v1/inbox/{item['id']}/acknowledgement")
+    refused = await caller.request("POST", f"/v1/inbox/{item['id']}/acknowledgement")
     assert status_and_code(refused) == (403, "no_mandate")
     assert (await caller.post(f"/v1/inbox/{item['id']}/read"))["allowed_actions"] == []
-    await office.advance(timedelta(days=733))
-    assert status_and_code(await caller.ask("GET", "/v1/inbox")) == (404, "not_found")
+    await office.set_clock_offset(timedelta(days=733))
+    assert status_and_code(await caller.request("GET", "/v1/inbox")) == (404, "not_found")
 
 
 async def test_a_former_representative_reads_only_notices_of_the_earlier_membership(
@@ -229,12 +229,12 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
     """The unit rejoins with a new representative. The former representative cannot read notices issued after the
     exit.
     """
-    unit = await office.member()
+    unit = await office.add_member()
     await office.issue()
-    await office.end(unit)
+    await office.end_membership(unit)
     office.register.accede(unit)
     office.register.appoint(unit, Subject(ISSUER, "new rep"), Scope.CIRCULARS)
-    await office.tell()
+    await office.sync_roster()
     later = await office.issue()
     former, new = office.as_member(unit), office.app.as_("new rep", member=unit)
     assert [one["number"] for one in (await former.get("/v1/inbox"))["items"]] == ["C-2026-001"]
@@ -243,11 +243,11 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
     (notice, _) = (await new.get("/v1/inbox"))["items"]
     assert notice["number"] == later["number"]
     for path in (f"/v1/inbox/{notice['id']}", "/v1/circulars", "/v1/petitions"):
-        assert (await former.ask("GET", path)).status_code == 404, path
+        assert (await former.request("GET", path)).status_code == 404, path
 
 
 async def test_all_notices_are_marked_as_read_by_one_call(office: Office) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     await office.issue(acknowledgement_required=True)
     await office.issue()
     inbox = office.as_member(unit)
@@ -258,11 +258,11 @@ async def test_all_notices_are_marked_as_read_by_one_call(office: Office) -> Non
 
 
 async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(office: Office) -> None:
-    stays = await office.member()
+    stays = await office.add_member()
     before = await office.issue()
-    unit = await office.member()
+    unit = await office.add_member()
     own = await office.issue()
-    await office.end(unit)
+    await office.end_membership(unit)
     after = await office.issue()
     former = office.as_member(unit)
     assert [one["id"] for one in (await former.get("/v1/circulars"))["items"]] == [own["id"]]
@@ -271,7 +271,7 @@ async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(office: Off
             await former.get(f"/v1/circulars/{circular['id']}{part}", expect=status)
 
     office.register.appoint(stays, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
-    await office.tell()
+    await office.sync_roster()
     of_both = office.app.as_(f"rep of {unit}")
     assert len((await of_both.get("/v1/circulars"))["items"]) == 3, "needs no header"
 
@@ -279,21 +279,21 @@ async def test_a_unit_that_left_reads_only_the_circulars_that_it_got(office: Off
 async def test_a_removed_representative_has_no_access_after_the_unit_left(office: Office) -> None:
     unit = office.register.accede()
     mandate = office.register.appoint(unit, Subject(ISSUER, f"rep of {unit}"), Scope.CIRCULARS)
-    await office.tell()
+    await office.sync_roster()
     await office.issue()
     office.register.remove(unit, mandate)
-    await office.end(unit)
-    assert (await office.as_member(unit).ask("GET", "/v1/inbox")).status_code == 404
+    await office.end_membership(unit)
+    assert (await office.as_member(unit).request("GET", "/v1/inbox")).status_code == 404
 
 
 async def test_a_mandate_for_cases_grants_access_to_the_inbox_but_not_to_circulars(
     office: Office,
 ) -> None:
-    with_all = await office.member(scope=Scope.ALL)
-    unit = await office.member(scope=Scope.CASES)
+    with_all = await office.add_member(scope=Scope.ALL)
+    unit = await office.add_member(scope=Scope.CASES)
     await office.issue()
     assert (len(await office.inbox(with_all)), await office.inbox(unit)) == (1, [])
 
 
 async def test_the_inbox_needs_a_token(office: Office) -> None:
-    assert (await office.app.public.ask("GET", "/v1/inbox")).status_code == 401
+    assert (await office.app.public.request("GET", "/v1/inbox")).status_code == 401

@@ -20,7 +20,7 @@ _MANY_NOTICES = """
 
 
 async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     async with office.database.begin() as tx:
         await tx.run(text(_MANY_NOTICES), version=office.register.version, count=LONG)
         await tx.run(text("ANALYZE notices"))

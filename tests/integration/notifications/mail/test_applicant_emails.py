@@ -162,7 +162,7 @@ async def test_old_emails_are_deleted(office: Office) -> None:
     await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
     assert await office.run_timer("delete_old_letters") == 0
-    await office.advance(timedelta(days=100))
+    await office.set_clock_offset(timedelta(days=100))
     assert await office.run_timer("delete_old_letters") == 1
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
@@ -178,7 +178,7 @@ async def test_an_old_event_sends_no_email(office: Office) -> None:
 
 
 async def test_members_get_no_notice_of_an_application(office: Office) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await deliver_application_event(office, stage="refused")
     assert await office.inbox(unit) == []
 
@@ -187,7 +187,7 @@ async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
     office: Office, mail_server: Mailbox
 ) -> None:
     await office.go_to_office_hours()
-    unit = await office.member()
+    unit = await office.add_member()
     for number, address in enumerate(("old@unit.example", "new@unit.example", "new@unit.example")):
         contact = Contact(member_id=unit, email=address)
         event = ContactsAnnounced(contacts_id="con_1", contacts=[contact])

@@ -59,7 +59,7 @@ async def handle_own_events(office: Office) -> None:
 
 async def leave(owners: Owners, unit: str) -> None:
     owners.office.register.end(unit)
-    await owners.register_says()
+    await owners.publish_register_changes()
 
 
 async def correct(office: Office, wrong: dict[str, Any]) -> None:
@@ -76,7 +76,7 @@ async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(offic
         wrong = await office.issue(body={"zh": "工资表"})
         await owners.idle()
         waits = await office.act(wrong, "/blocking", {"reasons": "误发。"}, expect=202)
-        await office.app.as_("registrar", Role.REGISTRAR).agree(waits)
+        await office.app.as_("registrar", Role.REGISTRAR).approve(waits)
         box.refusals.clear()
         await owners.make_due()
         (email,) = box.received
@@ -91,7 +91,7 @@ async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
         stays, moves, leaves = [office.register.accede(None, SECTORS[0]) for _ in range(3)]
         other = office.register.accede(None, SECTORS[1])
         office.register.appoint(moves, Subject(ISSUER, f"rep of {moves}"))
-        await owners.register_says()
+        await owners.publish_register_changes()
         for unit in (stays, moves, leaves, other):
             await set_contact_address(owners, f"{unit}@unit.example", unit)
         wrong = await office.issue(audience=to_sector(SECTORS[0]))

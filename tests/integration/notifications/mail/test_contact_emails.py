@@ -54,7 +54,7 @@ async def mailing(office: Office) -> AsyncIterator[tuple[Owners, Mailbox]]:
 
 async def set_contact_address(owners: Owners, address: str, unit: str | None = None) -> str:
     """Publish the contact address of ``unit``, by default a new member. Return the member's id."""
-    unit = unit or await owners.office.member()
+    unit = unit or await owners.office.add_member()
     contact = Contact(member_id=unit, email=address)
     await owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=[contact]))
     return unit
@@ -69,7 +69,7 @@ async def test_at_night_email_is_deferred_until_morning_but_webhooks_are_not(
         async with office.database.begin() as tx:
             two = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
             span = two - await machine_now(tx)
-        await office.advance(span)
+        await office.set_clock_offset(span)
         await office.issue()
         await owners.idle()
         assert [webhook_body(request)["type"] for request in owners.receiver.received][
@@ -96,7 +96,9 @@ async def test_a_notice_arrives_once_as_text_and_html(office: Office) -> None:
         path = f"/v1/notices/{notice['id']}/addressees"
         (addressee,) = (await office.secretary.get(path))["items"]
         assert (addressee["email_at"] is None, addressee["webhook_at"]) == (False, None)
-        file = await office.secretary.ask("GET", path, headers={"Accept": "text/csv"}, expect=200)
+        file = await office.secretary.request(
+            "GET", path, headers={"Accept": "text/csv"}, expect=200
+        )
         assert file.text.splitlines()[1].split(",")[0] == addressee["member_id"]
         async with office.database.begin() as tx:
             issued = f"Issued on: {tx.today}"
@@ -155,7 +157,7 @@ async def test_a_refused_address_is_disabled_until_it_is_enabled_or_replaced(
             ("PATCH", path, {"description": "x"}),
             ("DELETE", path, None),
         ):
-            refused = await owners.of(unit).ask(method, route, body, headers={"If-Match": "*"})
+            refused = await owners.of(unit).request(method, route, body, headers={"If-Match": "*"})
             assert refused.json()["code"] == "not_allowed_now"
         event = await office.scalar(
             "SELECT CAST(body AS json) -> 'data' ->> 'is_mail' FROM outgoing_events"
@@ -199,11 +201,11 @@ async def test_a_member_mutes_optional_categories_by_channel(office: Office) -> 
         await owners.idle()
         assert len(box.received) == 1
         assert len((await member.get("/v1/inbox"))["items"]) == 2
-        await member.ask("PUT", "/v1/inbox/muted", {"inbox": ["register"], "email": []})
+        await member.request("PUT", "/v1/inbox/muted", {"inbox": ["register"], "email": []})
         assert (await member.get("/v1/inbox"))["items"] == []
         assert (await member.get("/v1/inbox/counts"))["unread"] == 0
         assert len((await member.get("/v1/inbox?category=register"))["items"]) == 2
-        await member.ask(
+        await member.request(
             "PUT", "/v1/inbox/muted", {"inbox": ["regulation"], "email": []}, expect=422
         )
 
@@ -228,7 +230,7 @@ async def test_the_unsubscribe_link_opens_a_confirmation_page(
             assert "You have unsubscribed" in (await http.post(button)).text
         assert (await owners.of(unit).get(muted))["email"] == ["register"]
         office.register.end(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         for answer in (await http.get(link), await http.post(button)):
             assert answer.status_code == 200
         cut = await http.get(link[:-9])
@@ -273,7 +275,7 @@ async def test_a_bounce_disables_an_address_only_if_it_does_not_exist(
     async with mailing(office) as (owners, _):
         units = [await set_contact_address(owners, f"{name}@unit.example") for name in "abc"]
         operator = office.app.as_("operator", Role.OPERATOR)
-        await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
+        await operator.request("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
         found = [(await owners.of(unit).get("/v1/webhook-endpoints"))["items"] for unit in units]
         assert [endpoint["status"] for (endpoint,) in found] == ["disabled", "active", "active"]
         assert await refused_by_unit(office) == {

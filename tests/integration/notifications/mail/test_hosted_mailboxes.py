@@ -62,7 +62,7 @@ class Sending:
 
     async def circular_to(self, count: int) -> None:
         units = [self.office.register.accede() for _ in range(count)]
-        await self.office.tell()
+        await self.office.sync_roster()
         contacts = [Contact(member_id=u, email=f"{n}@unit.example") for n, u in enumerate(units)]
         await self.owners.announce(ContactsAnnounced(contacts_id="con_1", contacts=contacts))
         await self.office.issue()
@@ -70,7 +70,7 @@ class Sending:
     async def alarm(self) -> dict:
         return await self.office.secretary.get("/v1/mailbox")
 
-    async def rests(self) -> None:
+    async def wait_for_open_breaker(self) -> None:
         """Wait until the circuit breaker is open, its next probe is not due, and no e-mail is being sent."""
         await eventually(
             lambda: self.office.scalar(
@@ -141,7 +141,7 @@ async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
     async with sending(office, Provider()) as mail:
         mail.box.refusals["DATA"] = reply
         await mail.circular_to(30)
-        await mail.rests()
+        await mail.wait_for_open_breaker()
         alarm = await mail.alarm()
         assert (alarm["fault"], alarm["refuses_content"], alarm["emails_waiting"]) == (
             "sender",
@@ -150,7 +150,7 @@ async def test_rejections_after_smtp_data_raise_an_alert_and_lose_no_email(
         )
         for _ in range(12):
             await mail.next_probe()
-            await mail.rests()
+            await mail.wait_for_open_breaker()
         assert len(mail.provider.recipients) == len(set(mail.provider.recipients)) <= 6 + 12
         assert await office.scalar(FAILURES) == 1
         await watch_mailbox(office.database, Mailer(mail.settings.mail_pool(SUITE)), SENDER)
@@ -183,9 +183,12 @@ async def test_the_first_535_means_a_wrong_password(trusted_ca: Authority, reply
         Provider(hangs_up_after_535=True),
         AuthResult(success=False, handled=False, message=reply),
     )
-    tls = {"tls_context": trusted_ca.serving("localhost"), "authenticator": lambda *_: refused}
+    tls = {
+        "tls_context": trusted_ca.server_context("localhost"),
+        "authenticator": lambda *_: refused,
+    }
     async with mailbox(protocol=provider, **tls) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.client_context()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
     assert (answer.mailbox_fault, provider.logins) == (MailboxFault.PASSWORD, 1)
 
@@ -195,7 +198,7 @@ async def test_connections_are_throttled_while_the_server_blocks_the_sender(
 ) -> None:
     async with sending(office, Provider(greeting=BARRED)) as mail:
         await mail.circular_to(150)
-        await mail.rests()
+        await mail.wait_for_open_breaker()
         async with office.database.begin() as tx:
             await queue_urgent_email(tx, "letter", "person@unit.example", [("a", "b")], HOME_LINK)
         service = notifications(mail.settings, SUITE)
@@ -205,7 +208,7 @@ async def test_connections_are_throttled_while_the_server_blocks_the_sender(
         pauses = []
         while sum(pauses, timedelta()) < timedelta(minutes=1):
             pauses.append(await mail.next_probe())
-            await mail.rests()
+            await mail.wait_for_open_breaker()
         assert mail.provider.connections <= 10
         assert pauses == sorted(pauses)
         assert await office.scalar("SELECT max(attempts) FROM webhook_deliveries") == 1
@@ -259,7 +262,7 @@ async def test_rejected_sign_in_emails_do_not_open_the_circuit_breaker(
         visitors = [f"visitor{number}@unit.example" for number in range(8)]
         mail.box.refusals = dict.fromkeys(visitors, "550 Sender frequency limited")
         assert await mail.ask_for_code(tmp_path, *visitors, RECIPIENT) == [503] * 8 + [200]
-        await office.app.as_("sign-in", Role.OPERATOR).ask(
+        await office.app.as_("sign-in", Role.OPERATOR).request(
             "POST", "/v1/mailbox/reports", {"fault": "limit"}, expect=204
         )
         assert await office.scalar("SELECT next_probe_at IS NULL FROM mailbox_faults")

@@ -85,7 +85,7 @@ async def report_bounce(office: Office, address: str, answer: str = NOT_FOUND) -
     """Post a bounce report for ``address``, with ``answer`` as the remote server's SMTP reply."""
     report = RETURNED.format(address=address, answer=answer)
     operator = office.app.as_("operator", Role.OPERATOR)
-    await operator.ask("POST", "/v1/receivers/bounces", content=report.encode(), expect=204)
+    await operator.request("POST", "/v1/receivers/bounces", content=report.encode(), expect=204)
 
 
 async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: Office) -> None:

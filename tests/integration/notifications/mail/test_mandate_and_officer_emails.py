@@ -61,7 +61,7 @@ def subject_for(address: str) -> Subject:
 
 async def send(office: Office) -> int:
     """Deliver all register changes, including those already handled, and send the e-mails that are due."""
-    changes = office.register.announced(office.register.changes)
+    changes = office.register.to_envelopes(office.register.changes)
     await consume_events(office.database, office.service.handlers, changes)
     return await office.run_timer("send_letters")
 
@@ -121,7 +121,7 @@ async def test_an_email_is_tried_again_unless_the_address_does_not_exist(
     office.register.appoint(unit, subject_for("gone@unit.example"))
     assert await send(office) == 2
     mail_server.refusals.clear()
-    await office.advance(timedelta(minutes=1))
+    await office.set_clock_offset(timedelta(minutes=1))
     assert await office.run_timer("send_letters") == 1
     assert [email["To"] for email in mail_server.received] == ["full@unit.example"]
     assert await failures(office) == 1
@@ -134,7 +134,7 @@ async def test_registrars_are_notified_if_an_address_is_rejected_for_three_days(
     office.register.appoint(office.register.accede(), subject_for("a@unit.example"))
     assert (await send(office), await failures(office)) == (1, 0)
     await office.scalar("UPDATE letters SET attempts = 9 RETURNING 1")
-    await office.advance(timedelta(days=1))
+    await office.set_clock_offset(timedelta(days=1))
     assert (await office.run_timer("send_letters"), await failures(office)) == (1, 1)
 
 
@@ -162,7 +162,7 @@ async def test_registrars_are_notified_once_if_an_appointment_email_bounces(
     await send(office)
     operator = office.app.as_("operator", Role.OPERATOR)
     for _ in range(2):
-        await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
+        await operator.request("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
     assert (len(mail_server.received), await failures(office)) == (1, 1)
 
 
@@ -188,7 +188,7 @@ async def morning_email_recipients(office: Office, box: Mailbox, days: int) -> l
         day = civil_day(now, tx.zone) + timedelta(days=days)
         half_past = morning_of(day, tx.zone) + timedelta(minutes=30)
     box.received.clear()
-    await office.advance(half_past - now)
+    await office.set_clock_offset(half_past - now)
     for _ in range(2):
         await office.run_timer("write_to_officers")
         await office.run_timer("send_letters")
@@ -201,8 +201,8 @@ async def test_officers_get_a_morning_email_about_unread_notices(
     li = office.app.as_("li", Role.CASE_OFFICER)
     wang = office.app.as_("wang", Role.MEDIATOR, Role.REGISTRAR)
     address = "li@association.example"
-    await li.ask("PUT", "/v1/inbox/email", {"email": address}, expect=200)
-    await wang.ask("PUT", "/v1/inbox/email", {"email": "wang@association.example"}, expect=200)
+    await li.request("PUT", "/v1/inbox/email", {"email": address}, expect=200)
+    await wang.request("PUT", "/v1/inbox/email", {"email": "wang@association.example"}, expect=200)
     assert await morning_email_recipients(office, mail_server, 1) == []
     await notify_officers(office, Role.CASE_OFFICER)
     assert await morning_email_recipients(office, mail_server, 1) == [], "at most one look a day"
@@ -226,7 +226,7 @@ async def test_officers_get_a_morning_email_about_unread_notices(
 
     link = urlsplit(str(mail_server.received[0]["List-Unsubscribe"]).strip("<>")).path
     assert all(link in part.get_content() for part in mail_server.received[0].iter_parts())
-    await office.app.public.ask("POST", link, expect=204)
+    await office.app.public.request("POST", link, expect=204)
     assert (await li.get("/v1/inbox/email"))["email"] is None
     await notify_officers(office, Role.CASE_OFFICER)
     assert await morning_email_recipients(office, mail_server, 7) == []
@@ -242,7 +242,7 @@ async def test_a_representative_gets_an_email_when_the_mandate_is_revoked(
     mandate = office.register.appoint(unit, subject_for("zhang@unit.example"))
     assert await send(office) == 1
     office.register.remove(unit, mandate)
-    changes = office.register.announced(office.register.changes[-1:])
+    changes = office.register.to_envelopes(office.register.changes[-1:])
     await consume_events(office.database, office.service.handlers, changes)
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
@@ -262,7 +262,7 @@ async def test_promotion_to_legal_representative_sends_no_revocation_email(
     assert await send(office) == 1
     office.register.remove(unit, mandate)
     office.register.appoint(unit, subject_for("zhang@unit.example"))
-    for change in office.register.announced(office.register.changes[-2:]):
+    for change in office.register.to_envelopes(office.register.changes[-2:]):
         await consume_events(office.database, office.service.handlers, [change])
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
@@ -281,7 +281,7 @@ async def test_emails_queued_before_the_upgrade_are_sent_once(
         name: office.register.appoint(unit, subject_for(f"{name}@unit.example"))
         for name in ("a", "waits", "leased", "died")
     }
-    await office.tell()
+    await office.sync_roster()
     ids["early"] = office.register.appoint(
         unit, subject_for("early@unit.example")
     )  # not on the roster
@@ -308,12 +308,12 @@ async def test_emails_queued_before_the_upgrade_are_sent_once(
     settle = "UPDATE mandate_emails SET due_at = NULL WHERE representative_id = :id"
     await office.execute(settle, id=ids["leased"])
     await send(office)
-    await office.advance(timedelta(minutes=6))
+    await office.set_clock_offset(timedelta(minutes=6))
     for _ in range(2):
         assert await reached() == ["applicant", "died", "early", "waits"]
     assert await office.scalar("SELECT count(due_at) FROM mandate_emails") == 0, "for the way back"
     operator = office.app.as_("operator", Role.OPERATOR)
-    await operator.ask("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
+    await operator.request("POST", "/v1/receivers/bounces", content=BOUNCE, expect=204)
     assert await failures(office) == 1
 
 
@@ -321,10 +321,10 @@ async def test_a_queued_email_is_not_sent_to_an_officer_who_has_unsubscribed(
     office: Office, mail_server: Mailbox
 ) -> None:
     li, address = office.app.as_("li", Role.CASE_OFFICER), "li@association.example"
-    await li.ask("PUT", "/v1/inbox/email", {"email": address}, expect=200)
+    await li.request("PUT", "/v1/inbox/email", {"email": address}, expect=200)
     await notify_officers(office, Role.CASE_OFFICER)
     mail_server.refusals[address] = "450 4.2.0 Greylisted"
     assert await morning_email_recipients(office, mail_server, 1) == []
     mail_server.refusals.clear()
-    await li.ask("DELETE", "/v1/inbox/email", expect=204)
+    await li.request("DELETE", "/v1/inbox/email", expect=204)
     assert await morning_email_recipients(office, mail_server, 2) == []

@@ -45,12 +45,12 @@ async def test_a_units_muted_categories_last_as_long_as_its_membership(office: O
         await set_contact_address(owners, "next@unit.example", unit)
         office.register.end(unit)
         office.register.reinstate(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         query = "SELECT count(*) FROM muted_categories"
         assert await office.scalar(query) == 2, "a new address, and an ending that was reversed"
         office.register.end(unit)
         office.register.accede(unit)
-        await owners.register_says()
+        await owners.publish_register_changes()
         assert await office.scalar(query) == 0
 
 
@@ -59,7 +59,7 @@ async def test_text_and_html_parts_state_the_acknowledgement_deadline(office: Of
         unit = await set_contact_address(owners, "a@unit.example")
         await office.issue(acknowledgement_required=True)
         await owners.idle()
-        (notice,) = await owners.of(unit).pages("/v1/inbox")
+        (notice,) = await owners.of(unit).list_all("/v1/inbox")
         day = date.fromisoformat(notice["acknowledge_by"]["on"])
         for part in ("plain", "html"):
             text = box.received[0].get_body((part,)).get_content()

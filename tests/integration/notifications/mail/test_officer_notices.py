@@ -23,7 +23,7 @@ LI, WANG, ZHAO, NEW = (f"{name}@association.example" for name in ("li", "wang", 
 
 
 async def unread(caller: Caller) -> int:
-    listed = len(await caller.pages("/v1/inbox?unread=true"))
+    listed = len(await caller.list_all("/v1/inbox?unread=true"))
     assert (await caller.get("/v1/inbox/counts"))["unread"] == listed
     return listed
 
@@ -39,14 +39,14 @@ async def test_marking_all_as_read_does_not_affect_colleagues(
         "INSERT INTO notice_readings (notice_id, member_id, read_at)"
         " SELECT id, role, issued_at FROM notices"
     )  # The first releases store the read status per role.
-    (old,) = await li.pages("/v1/inbox")
+    (old,) = await li.list_all("/v1/inbox")
     assert (await li.post(f"/v1/inbox/{old['id']}/read"))["read_at"] == old["issued_at"]
     for _ in range(2):
         await notify_officers(office, Role.CASE_OFFICER)
     await li.post("/v1/inbox/read")
     assert (await unread(li), await unread(wang)) == (0, 2)
     assert await morning_email_recipients(office, mail_server, 1) == [WANG]
-    await wang.post(f"/v1/inbox/{(await wang.pages('/v1/inbox'))[0]['id']}/read")
+    await wang.post(f"/v1/inbox/{(await wang.list_all('/v1/inbox'))[0]['id']}/read")
     assert await unread(wang) == 1
 
 
@@ -66,7 +66,7 @@ async def test_morning_email_follows_role_and_address_changes_and_respects_opt_o
         "three letters had waited"
     )
 
-    await office.app.as_(ZHAO, Role.CASE_OFFICER).ask("DELETE", "/v1/inbox/email", expect=204)
+    await office.app.as_(ZHAO, Role.CASE_OFFICER).request("DELETE", "/v1/inbox/email", expect=204)
     await set_officer(office, ZHAO, Role.CASE_OFFICER, Role.MEDIATOR, account=NEW)
     for role in (Role.CASE_OFFICER, Role.MEDIATOR):
         await notify_officers(office, role)

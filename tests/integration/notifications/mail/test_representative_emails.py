@@ -80,7 +80,7 @@ class Unit:
         self.register.appoint(self.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
         self._told, self._sequences = 0, dict[str, int]()
 
-    async def hears(self, *events: Event) -> None:
+    async def deliver_events(self, *events: Event) -> None:
         """Deliver ``events`` to the service, followed by the new register changes."""
         changes, self._told = self.register.changes[self._told :], self.register.version
         for event in (*events, *changes):
@@ -90,13 +90,13 @@ class Unit:
             made = envelope(event, id=new_id("evt"), sequence=sequence, time=self.register.now)
             await consume_events(self.office.database, self.office.service.handlers, [made])
 
-    async def has_contact(self, address: str) -> None:
+    async def set_contact(self, address: str) -> None:
         contacts = [Contact(member_id=self.id, email=address)]
-        await self.hears(ContactsAnnounced(contacts_id="con_1", contacts=contacts))
+        await self.deliver_events(ContactsAnnounced(contacts_id="con_1", contacts=contacts))
 
-    async def gets_all_kinds(self) -> None:
+    async def issue_all_kinds(self) -> None:
         await self.office.issue()
-        await self.hears(
+        await self.deliver_events(
             *(
                 example_event(t, self.id)
                 for t in (MatterUpdated, ProposalOpened, MemberRecordChanged)
@@ -108,13 +108,13 @@ class Unit:
         page = await self.office.app.as_(f"{name}@unit.example").get("/v1/inbox")
         return {item["id"]: item["kind"] for item in page["items"]}
 
-    async def waits(self) -> None:
+    async def wait_until_idle(self) -> None:
         """Wait until no delivery is due or in progress."""
         await eventually(lambda: self.office.scalar(IDLE))
 
     async def mail(self) -> dict[str, list[str]]:
         """Send the e-mails that are due. Return the kinds of all notices received by e-mail, by recipient."""
-        await self.waits()
+        await self.wait_until_idle()
         await self.office.run_timer("send_letters")
         kinds, found = await self.inbox("system"), dict[str, list[str]]()
         for email in self.box.received:
@@ -123,11 +123,11 @@ class Unit:
                 found.setdefault(str(email["To"]).partition("@")[0].lower(), []).append(kind)
         return {name: sorted(some) for name, some in found.items()}
 
-    async def goes_to_the_night(self) -> None:
+    async def advance_to_night(self) -> None:
         async with self.office.database.begin() as tx:
             two = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
             span = two - await machine_now(tx)
-        await self.office.advance(span)
+        await self.office.set_clock_offset(span)
 
 
 @pytest.fixture
@@ -141,7 +141,7 @@ async def unit(office: Office, mail_server: Mailbox) -> AsyncIterator[Unit]:
     """A member during office hours, with the service's workers running. The appointment e-mails are already sent."""
     await office.go_to_office_hours()
     unit = Unit(office, mail_server)
-    await unit.hears()
+    await unit.deliver_events()
     await office.run_timer("send_letters")
     mail_server.received.clear()
     async with supervised(*(partial(w.run, office.database) for w in office.service.workers)):
@@ -160,8 +160,8 @@ def service(service: Service, mail_server: Mailbox) -> Service:
 
 
 async def test_inbox_and_emails_are_limited_to_the_scopes_of_the_mandate(unit: Unit) -> None:
-    await unit.has_contact("office@unit.example")
-    await unit.gets_all_kinds()
+    await unit.set_contact("office@unit.example")
+    await unit.issue_all_kinds()
     everything = await unit.inbox("system")
     assert set(everything.values()) == COVERED["boss"], "its webhooks lead to all of them"
     for name, kinds in READABLE.items():
@@ -170,7 +170,7 @@ async def test_inbox_and_emails_are_limited_to_the_scopes_of_the_mandate(unit: U
         assert (await person.get("/v1/inbox/counts"))["unread"] == len(kinds)
         for id, kind in everything.items():
             for path in (f"/v1/inbox/{id}", f"/v1/inbox/{id}/original"):
-                await person.ask("GET", path, expect=200 if kind in kinds else 404)
+                await person.request("GET", path, expect=200 if kind in kinds else 404)
     expected = {**COVERED, "office": COVERED["boss"]}
     assert await unit.mail() == {name: sorted(kinds) for name, kinds in expected.items()}
     (email,) = unit.box.to("lawyer@unit.example")
@@ -191,7 +191,7 @@ async def test_the_event_list_is_limited_to_the_scopes_of_the_mandate(unit: Unit
     async def has_all() -> bool:
         return await types("system") >= {*COVERED["boss"], RepresentativeAppointed.type}
 
-    await unit.gets_all_kinds()
+    await unit.issue_all_kinds()
     await eventually(has_all)
     assert await events("boss") == await events("system")
     assert await types("clerk") == {CIRCULAR, BALLOT, MemberAcceded.type}
@@ -205,8 +205,8 @@ async def test_the_event_list_is_limited_to_the_scopes_of_the_mandate(unit: Unit
 async def test_a_representative_who_is_also_the_contact_gets_no_extra_emails(
     unit: Unit, contact: str
 ) -> None:
-    await unit.has_contact(f"{contact}@unit.example")
-    await unit.gets_all_kinds()
+    await unit.set_contact(f"{contact}@unit.example")
+    await unit.issue_all_kinds()
     assert await unit.mail() == {name: sorted(kinds) for name, kinds in COVERED.items()}
     (notice,) = (await unit.office.secretary.get(f"/v1/notices?kind={CIRCULAR}"))["items"]
     (reached,) = (await unit.office.secretary.get(f"/v1/notices/{notice['id']}/addressees"))[
@@ -218,8 +218,8 @@ async def test_a_representative_who_is_also_the_contact_gets_no_extra_emails(
 async def test_the_contact_address_gets_notices_that_no_mandate_covers(unit: Unit) -> None:
     for name in ("boss", "lawyer", "both"):
         unit.register.remove(unit.id, unit.mandates[name])
-    await unit.has_contact("clerk@unit.example")
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.set_contact("clerk@unit.example")
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     assert await unit.mail() == {"clerk": [CASE]}
 
 
@@ -227,21 +227,21 @@ async def test_the_legal_representative_is_emailed_about_a_withdrawal_even_at_ni
     unit: Unit,
 ) -> None:
     unit.register.appoint(unit.id, subject_for("colleague@unit.example"))
-    await unit.has_contact("colleague@unit.example")
-    await unit.goes_to_the_night()
+    await unit.set_contact("colleague@unit.example")
+    await unit.advance_to_night()
     unit.register.end(unit.id)
-    await unit.hears(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
     assert await unit.mail() == {"boss": [RECORD], "colleague": [RECORD]}
     (email,) = unit.box.to("boss@unit.example")
     assert "the withdrawal from the convention" in next(email.iter_parts()).get_content()
 
 
 async def test_deferred_email_is_not_sent_if_the_mandate_is_revoked_overnight(unit: Unit) -> None:
-    await unit.goes_to_the_night()
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.advance_to_night()
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     assert await unit.mail() == {}
     unit.register.remove(unit.id, unit.mandates["lawyer"])
-    await unit.hears()
+    await unit.deliver_events()
     await unit.office.go_to_office_hours(4)
     assert await unit.mail() == {"boss": [CASE], "both": [CASE]}
 
@@ -252,8 +252,8 @@ async def test_a_mandate_of_an_earlier_membership_covers_nothing_in_the_next(uni
     unit.register.appoint(unit.id, subject_for("boss@unit.example"), Scope.VOTE)
     system = subject_for("system@unit.example")
     unit.register.appoint(unit.id, system, Scope.CIRCULARS, kind=MandateKind.MACHINE)
-    await unit.hears()
-    await unit.gets_all_kinds()
+    await unit.deliver_events()
+    await unit.issue_all_kinds()
     assert set((await unit.inbox("boss")).values()) == {BALLOT}
     assert await unit.inbox("lawyer") == {}
     assert await unit.mail() == {"boss": [BALLOT]}
@@ -261,27 +261,27 @@ async def test_a_mandate_of_an_earlier_membership_covers_nothing_in_the_next(uni
 
 async def test_unsubscribing_affects_one_person_and_the_unit_can_undo_it(unit: Unit) -> None:
     async def counts() -> dict[str, int]:
-        await unit.hears(example_event(ProposalSubmitted, unit.id))
+        await unit.deliver_events(example_event(ProposalSubmitted, unit.id))
         return {name: len(kinds) for name, kinds in (await unit.mail()).items()}
 
     await counts()
     (email,) = unit.box.to("voter@unit.example")
     link = urlsplit(str(email["List-Unsubscribe"]).strip("<>")).path
     assert all(link in part.get_content() for part in email.iter_parts())
-    await unit.office.app.public.ask("POST", link, expect=204)
+    await unit.office.app.public.request("POST", link, expect=204)
     assert await counts() == {"boss": 2, "both": 2, "voter": 1}
     boss = unit.office.app.as_("boss@unit.example")
-    await boss.ask("PUT", "/v1/inbox/muted", {"inbox": [], "email": []}, expect=200)
+    await boss.request("PUT", "/v1/inbox/muted", {"inbox": [], "email": []}, expect=200)
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
-    await boss.ask("PUT", "/v1/inbox/muted", {"inbox": [], "email": ["proposal"]}, expect=200)
+    await boss.request("PUT", "/v1/inbox/muted", {"inbox": [], "email": ["proposal"]}, expect=200)
     assert await counts() == {"boss": 3, "both": 3, "voter": 2}
 
 
 async def test_full_mandates_see_notices_of_the_legal_representatives_actions(unit: Unit) -> None:
     kinds = (LegalRepresentativeActed, OfficeHandedOver)
-    await unit.hears(*(example_event(kind, unit.id) for kind in kinds))
+    await unit.deliver_events(*(example_event(kind, unit.id) for kind in kinds))
     unit.register.appoint(unit.id, subject_for("heir@unit.example"), Scope.ALL)
-    await unit.hears()
+    await unit.deliver_events()
     for name in ("boss", "heir"):
         assert set((await unit.inbox(name)).values()) >= {kind.type for kind in kinds}
     assert await unit.inbox("voter") == {}
@@ -290,12 +290,12 @@ async def test_full_mandates_see_notices_of_the_legal_representatives_actions(un
 async def test_holder_unit_and_registrars_are_notified_of_an_expiring_mandate(unit: Unit) -> None:
     office, until = unit.office, unit.register.now + timedelta(days=14)
     id = unit.register.appoint(unit.id, subject_for("agent@unit.example"), Scope.VOTE, until=until)
-    await unit.hears()
+    await unit.deliver_events()
     await office.run_timer("send_letters")
 
     async def announce(*, is_over: bool) -> None:
         about = {"representative_id": id, "valid_until": until, "is_over": is_over}
-        await unit.hears(
+        await unit.deliver_events(
             *(example_event(t, unit.id, **about) for t in (MandateExpiring, MandateExpiryReported))
         )
 
@@ -308,7 +308,7 @@ async def test_holder_unit_and_registrars_are_notified_of_an_expiring_mandate(un
     assert await unit.mail() == {"agent": [kind], "boss": [kind]}
     await office.go_to_office_hours(15)
     await announce(is_over=True)
-    await unit.waits()
+    await unit.wait_until_idle()
     await office.go_to_office_hours(25)
     assert await unit.mail() == {"agent": [kind], "boss": [kind, kind]}
     given, _, ended = unit.box.to("agent@unit.example")
@@ -332,8 +332,8 @@ async def test_machine_mandates_from_an_earlier_release_keep_inbox_access(
     office: Office, mail_server: Mailbox, way: str
 ) -> None:
     unit = Unit(office, mail_server)
-    await unit.hears()
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.deliver_events()
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     if way == "upgrade":
         url = office.service.settings.database_url.get_secret_value()
         await asyncio.to_thread(downgrade, url, office.service.migrations, "0018")
@@ -350,11 +350,11 @@ async def test_a_unit_that_left_years_ago_is_emailed_about_an_update_to_its_case
     unit: Unit,
 ) -> None:
     unit.register.end(unit.id)
-    await unit.hears()
+    await unit.deliver_events()
     await unit.office.go_to_office_hours(800)
     unit.register.now += timedelta(days=800)
     await unit.office.app.as_("lawyer@unit.example").get("/v1/inbox", expect=404)
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(804)
     assert await unit.mail() == {"boss": [CASE], "lawyer": [CASE], "both": [CASE]}
 
@@ -363,12 +363,12 @@ async def test_a_unit_that_left_years_ago_is_emailed_about_an_update_to_its_case
 async def test_former_contact_gets_one_case_email_unless_its_mandate_excludes_cases(
     unit: Unit, contact: str, letters: int
 ) -> None:
-    await unit.has_contact(f"{contact}@unit.example")
+    await unit.set_contact(f"{contact}@unit.example")
     unit.register.end(unit.id)
-    await unit.hears()
+    await unit.deliver_events()
     await unit.mail()
     unit.box.received.clear()
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert len(unit.box.to(f"{contact}@unit.example")) == letters
@@ -376,7 +376,7 @@ async def test_former_contact_gets_one_case_email_unless_its_mandate_excludes_ca
 
 async def test_changes_after_a_withdrawal_alert_are_merged_into_one_email(unit: Unit) -> None:
     async def emails_after(*changes: str) -> int:
-        await unit.hears(
+        await unit.deliver_events(
             *(example_event(MemberRecordChanged, unit.id, changes=[c]) for c in changes)
         )
         return len((await unit.mail())["boss"])
@@ -396,12 +396,12 @@ async def test_registrars_are_notified_if_a_former_member_is_unreachable(
     unit: Unit, contact: str | None, notices: int
 ) -> None:
     if contact:
-        await unit.has_contact(f"{contact}@unit.example")
+        await unit.set_contact(f"{contact}@unit.example")
     unit.register.end(unit.id)
-    await unit.hears()
+    await unit.deliver_events()
     await unit.mail()
     unit.box.refusals["gone@unit.example"] = "550 5.1.1 Unknown"
-    await unit.hears(example_event(MatterUpdated, unit.id))
+    await unit.deliver_events(example_event(MatterUpdated, unit.id))
     await unit.office.go_to_office_hours(4)
     await unit.mail()
     assert notices == await unit.office.scalar(
@@ -412,9 +412,9 @@ async def test_registrars_are_notified_if_a_former_member_is_unreachable(
 
 
 async def test_a_replayed_old_event_is_not_emailed_to_a_former_members_contact(unit: Unit) -> None:
-    await unit.has_contact("office@unit.example")
+    await unit.set_contact("office@unit.example")
     unit.register.end(unit.id)
-    await unit.hears()
+    await unit.deliver_events()
     await unit.mail()
     unit.box.received.clear()
     long_ago = unit.register.now - timedelta(days=200)

@@ -81,8 +81,10 @@ async def test_sign_in_emails_do_not_send_the_smtp_password_in_plaintext(tmp_pat
 
 async def test_the_password_is_sent_after_starttls(trusted_ca: Authority) -> None:
     recorder = PasswordRecorder()
-    async with mailbox(auth_callback=recorder, tls_context=trusted_ca.serving("localhost")) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
+    async with mailbox(
+        auth_callback=recorder, tls_context=trusted_ca.server_context("localhost")
+    ) as box:
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.client_context()))
         answer = await mailer.send(SENDER, RECIPIENT, EMAIL)
         mailer.close()
     assert (answer.outcome, recorder.passwords) == (AttemptOutcome.DELIVERED, [b"hunter2"])
@@ -91,8 +93,8 @@ async def test_the_password_is_sent_after_starttls(trusted_ca: Authority) -> Non
 async def test_a_wrong_password_and_an_unavailable_server_are_mailbox_errors(
     trusted_ca: Authority,
 ) -> None:
-    tls = trusted_ca.serving("localhost")
+    tls = trusted_ca.server_context("localhost")
     async with mailbox(auth_callback=lambda *_: False, tls_context=tls) as box:
-        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.trusting()))
+        mailer = Mailer(MailPool(with_password(box.url), trusted_ca.client_context()))
         assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "password"
     assert (await mailer.send(SENDER, RECIPIENT, EMAIL)).mailbox_fault == "away"

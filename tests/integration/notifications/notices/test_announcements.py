@@ -92,13 +92,13 @@ async def status_of_events(office: Office) -> Any:
 async def test_the_atom_feed_contains_only_public_notices(
     office: Office, publisher: EventPublisher
 ) -> None:
-    await office.member()
-    empty = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
+    await office.add_member()
+    empty = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
     assert ElementTree.fromstring(empty.content).findall(f"{ATOM}entry") == []
     await publisher.announce(
         example_event(ProposalCalled), example_event(BulletinPublished, number=7)
     )
-    answer = await office.app.public.ask("GET", "/v1/feed.atom", expect=200)
+    answer = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
     assert answer.headers["content-type"] == "application/atom+xml; charset=utf-8"
     feed = ElementTree.fromstring(answer.content)
     (entry,) = feed.findall(f"{ATOM}entry")
@@ -117,7 +117,7 @@ async def test_the_atom_feed_contains_only_public_notices(
 async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_status(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await publisher.announce(example_event(ProposalPromulgationDue))
     secretary = office.app.as_("secretary", Role.SECRETARY)
     (item,) = (await secretary.get("/v1/inbox"))["items"]
@@ -136,10 +136,10 @@ async def test_notices_to_a_role_reach_only_its_officers_with_separate_read_stat
 async def test_events_for_all_create_notices_for_present_members_only(
     office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
-    units = [await office.member() for _ in range(2)]
+    units = [await office.add_member() for _ in range(2)]
     event = example_event(type_, units[0])
     await publisher.announce(event)
-    newcomer = await office.member()
+    newcomer = await office.add_member()
     for unit in units:
         (item,) = await office.inbox(unit)
         whole = await office.as_member(unit).get(f"/v1/inbox/{item['id']}")
@@ -158,7 +158,7 @@ async def test_events_for_all_create_notices_for_present_members_only(
 async def test_events_about_one_unit_create_a_notice_for_that_unit_only(
     office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
-    unit, other = await office.member(), await office.member()
+    unit, other = await office.add_member(), await office.add_member()
     await publisher.announce(example_event(type_, unit))
     (item,) = await office.inbox(unit)
     assert (item["number"], item["mandatory"]) == (None, True)
@@ -172,7 +172,7 @@ async def test_officers_cannot_see_voting_reminders(
     office: Office, publisher: EventPublisher
 ) -> None:
     """A reminder reveals that the unit has not voted."""
-    unit = await office.member()
+    unit = await office.add_member()
     reminder = example_event(ProposalReminderDue, unit)
     await publisher.announce(reminder)
     (item,) = await office.inbox(unit)
@@ -180,14 +180,14 @@ async def test_officers_cannot_see_voting_reminders(
     for role in officers:
         officer: Caller = office.app.as_(f"rep of {unit}", role, member=unit)
         for path in ("/v1/inbox", f"/v1/inbox/{item['id']}"):
-            answer = await officer.ask("GET", path)
+            answer = await officer.request("GET", path)
             assert answer.status_code == 404 or answer.json()["items"] == [], role
 
 
 async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
     office: Office, publisher: EventPublisher
 ) -> None:
-    units = sorted([await office.member() for _ in range(4)])
+    units = sorted([await office.add_member() for _ in range(4)])
     first = example_event(ProposalReminderDue, non_voters=_named(units[:2]))
     second = example_event(
         ProposalReminderDue, proposal_id=first.proposal_id, non_voters=_named(units[2:])
@@ -202,7 +202,7 @@ async def test_a_reminder_split_over_several_events_reaches_each_unit_once(
 async def test_each_event_creates_exactly_one_notice_even_with_identical_payloads(
     office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     event = example_event(type_, unit)
     first, second = publisher.next(event), publisher.next(event)
     await publisher.deliver(first, first)
@@ -219,7 +219,7 @@ async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
     office: Office, publisher: EventPublisher
 ) -> None:
     """The first release stored a digest of the event with the notice."""
-    unit = await office.member()
+    unit = await office.add_member()
     event = example_event(MemberClaimCodeIssued, unit)
     before, after = publisher.next(event), publisher.next(event)
     await publisher.deliver(before)
@@ -236,7 +236,7 @@ async def test_events_handled_by_the_first_release_create_no_duplicate_notices(
 async def test_each_extension_of_a_ballot_creates_a_notice(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     first = example_event(ProposalExtended)
     second = first.model_copy(update={"closes_at": first.closes_at + timedelta(days=7)})
     await publisher.announce(first, second)
@@ -246,7 +246,7 @@ async def test_each_extension_of_a_ballot_creates_a_notice(
 async def test_events_delivered_in_reverse_create_notices_in_order(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     in_order: list[type[Event]] = [
         ProposalCalled,
         ProposalOpened,
@@ -264,7 +264,7 @@ async def test_events_delivered_in_reverse_create_notices_in_order(
 async def test_a_vote_only_mandate_sees_only_ballot_notices(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member(scope=Scope.VOTE)
+    unit = await office.add_member(scope=Scope.VOTE)
     voter = office.as_member(unit)
     circular = await office.issue()
     await publisher.announce(example_event(ProposalOpened, unit))
@@ -275,13 +275,13 @@ async def test_a_vote_only_mandate_sees_only_ballot_notices(
     assert (await voter.get("/v1/inbox/counts"))["unread"] == 0
     (other,) = (await office.secretary.get(f"/v1/notices?about_id={circular['id']}"))["items"]
     for path in (f"/v1/inbox/{other['id']}", "/v1/inbox/muted"):
-        assert (await voter.ask("GET", path)).status_code == 404
+        assert (await voter.request("GET", path)).status_code == 404
 
 
 async def test_results_and_promulgations_are_numbered_without_gaps(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     year = office.register.now.year
     decided, promulgated = example_event(ProposalDecided), example_event(ConventionPromulgated)
     await publisher.announce(decided, example_event(ProposalVotesCast, unit), promulgated)
@@ -307,7 +307,7 @@ async def test_an_event_that_waits_for_the_roster_uses_no_number(
     await publisher.announce(example_event(ConventionPromulgated, occasion="founding", version=1))
     assert await status_of_events(office) == "pending roster_behind"
     assert await office.scalar("SELECT count(*) FROM numbers") == 0
-    unit = await office.member()
+    unit = await office.add_member()
     await publisher.try_again()
     assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
 
@@ -317,12 +317,12 @@ async def test_events_ahead_of_the_roster_wait_for_it(
     office: Office, publisher: EventPublisher, type_: type[Event]
 ) -> None:
     """Otherwise a member on the roll could miss the notice that the ballot is open."""
-    unit = await office.member()
+    unit = await office.add_member()
     office.register.accede()
     await publisher.announce(example_event(type_, register_version=office.register.version))
     assert await office.inbox(unit) == []
     assert await status_of_events(office) == "pending roster_behind"
-    await office.tell()
+    await office.sync_roster()
     await publisher.try_again()
     (item,) = await office.inbox(unit)
     assert item["register_version"] == office.register.version
@@ -334,7 +334,7 @@ async def test_importing_the_convention_needs_no_members_and_uses_no_number(
     imported = example_event(ConventionPromulgated, occasion="import", version=1)
     await publisher.announce(imported)
     assert await status_of_events(office) == "done "
-    unit = await office.member()
+    unit = await office.add_member()
     await publisher.announce(
         example_event(ConventionPromulgated, convention_id=imported.convention_id)
     )
@@ -344,9 +344,9 @@ async def test_importing_the_convention_needs_no_members_and_uses_no_number(
 async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
     office: Office, publisher: EventPublisher
 ) -> None:
-    unit = await office.member()
+    unit = await office.add_member()
     await publisher.announce(example_event(ProposalOpened))
-    await office.end(unit)
+    await office.end_membership(unit)
     await publisher.announce(example_event(ProposalDecided))
     assert await kinds_in(office, unit) == [ProposalOpened.type]
 

@@ -23,7 +23,7 @@ __all__ = ["mail_server", "service", "unit"]
 
 async def emails_after_flush(unit: Unit, name: str) -> list[str]:
     """Send all deferred e-mails, and return the bodies of all e-mails that ``name`` has received."""
-    await unit.waits()
+    await unit.wait_until_idle()
     await unit.office.go_to_office_hours(2)
     async with unit.office.database.begin() as tx:
         for statement in DUE_NOW:
@@ -44,19 +44,23 @@ async def test_an_earlier_retracted_withdrawal_does_not_delay_a_withdrawal_alert
     unit: Unit,
 ) -> None:
     slip = ("withdrawal", "withdrawal_retraction")
-    await unit.hears(*(example_event(LegalRepresentativeActed, unit.id, changes=[c]) for c in slip))
-    await unit.hears(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    await unit.deliver_events(
+        *(example_event(LegalRepresentativeActed, unit.id, changes=[c]) for c in slip)
+    )
+    await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
     assert await unit.mail() == {"boss": [RECORD]}
 
 
 async def test_a_deferred_email_is_dropped_when_a_later_notice_supersedes_it(unit: Unit) -> None:
-    await unit.has_contact("office@unit.example")
+    await unit.set_contact("office@unit.example")
     names = ("boss", "office")
     unit.box.refusals |= {f"{name}@unit.example": "451 4.7.1 Greylisted" for name in names}
-    await unit.hears(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
+    await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
     assert await unit.mail() == {}
     unit.box.refusals.clear()
-    await unit.hears(example_event(MemberRecordChanged, unit.id, changes=["withdrawal_retraction"]))
+    await unit.deliver_events(
+        example_event(MemberRecordChanged, unit.id, changes=["withdrawal_retraction"])
+    )
     for name in names:
         (only,) = await emails_after_flush(unit, name)
         assert "the withdrawal was taken back" in only
@@ -66,8 +70,8 @@ async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_othe
     unit: Unit,
 ) -> None:
     other, *ids = (new_id("pnd") for _ in range(4))
-    await unit.hears(approval_event(other, other, "waiting"))
-    await unit.hears(
+    await unit.deliver_events(approval_event(other, other, "waiting"))
+    await unit.deliver_events(
         *(approval_event(id, ids[0], stage) for id in ids for stage in ("waiting", "retracted"))
     )
     announcement, last = await emails_after_flush(unit, "boss")
@@ -79,7 +83,7 @@ async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_req
     unit: Unit,
 ) -> None:
     first, second = new_id("pnd"), new_id("pnd")
-    await unit.hears(
+    await unit.deliver_events(
         approval_event(second, first, "waiting"), approval_event(first, first, "retracted")
     )
     assert any("Announced: " in text for text in await emails_after_flush(unit, "boss"))

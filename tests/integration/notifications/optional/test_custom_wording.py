@@ -21,7 +21,7 @@ def wording_request(zh: str = VALID_TEMPLATE, title: str = "延期") -> dict[str
 
 async def test_notices_use_the_operators_custom_template(office: Office) -> None:
     """A preview changes nothing, and the built-in template can be restored."""
-    operator, unit = office.app.as_("operator", Role.OPERATOR), await office.member()
+    operator, unit = office.app.as_("operator", Role.OPERATOR), await office.add_member()
 
     async def title_of_notice() -> str:
         await owners.announce(example_event(ProposalExtended))
@@ -29,10 +29,12 @@ async def test_notices_use_the_operators_custom_template(office: Office) -> None
 
     async with owners_of(office) as owners:
         builtin = await title_of_notice()
-        preview = await operator.ask("PUT", f"{PATH}?dry_run=true", wording_request(), expect=200)
+        preview = await operator.request(
+            "PUT", f"{PATH}?dry_run=true", wording_request(), expect=200
+        )
         assert preview.json()["body"]["zh"].startswith("截止：20")
         assert await title_of_notice() == builtin
-        await operator.ask("PUT", PATH, wording_request(), expect=200)
+        await operator.request("PUT", PATH, wording_request(), expect=200)
         assert await title_of_notice() == "延期"
         listed = (await operator.get("/v1/wordings"))["items"]
         (own,) = [item for item in listed if item["own"]]
@@ -41,7 +43,7 @@ async def test_notices_use_the_operators_custom_template(office: Office) -> None
         assert await title_of_notice() == "｛延期｝"
         await office.scalar(BREAK)
         assert await title_of_notice() == builtin
-        await operator.ask("DELETE", PATH, expect=204)
+        await operator.request("DELETE", PATH, expect=204)
         assert not [item for item in (await operator.get("/v1/wordings"))["items"] if item["own"]]
 
 
@@ -75,5 +77,5 @@ async def test_an_invalid_template_is_rejected_with_an_error_code(
     office: Office, zh: str, code: str
 ) -> None:
     operator = office.app.as_("operator", Role.OPERATOR)
-    refused = (await operator.ask("PUT", PATH, wording_request(zh), expect=422)).json()
+    refused = (await operator.request("PUT", PATH, wording_request(zh), expect=422)).json()
     assert [error["code"] for error in refused["errors"]] == [code]

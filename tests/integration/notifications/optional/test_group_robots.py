@@ -55,10 +55,10 @@ async def posting(office: Office, trusted: Authority, group: GroupChat) -> Async
     """Deliver until the block ends. All requests go to ``group``, through a proxy on this machine."""
     await office.go_to_office_hours()
     async with (
-        running_receiver(group, trusted.serving(group.host)) as receiver,
+        running_receiver(group, trusted.server_context(group.host)) as receiver,
         proxy(int(receiver.address.rpartition(":")[2])) as (port, asked),
     ):
-        sender = Sender(Resolver(), tls=trusted.trusting(), proxy=("127.0.0.1", port))
+        sender = Sender(Resolver(), tls=trusted.client_context(), proxy=("127.0.0.1", port))
         settings = settings_of(office)
         channel = WebhooksAndRobots(
             office.database, sender, settings.target_rules(SUITE), SUITE.public_url
@@ -98,7 +98,7 @@ async def confirm(
 async def test_a_group_gets_only_the_last_of_repeated_withdrawals_and_retractions(
     office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), GroupChat(WECOM)
+    unit, group = await office.add_member(), GroupChat(WECOM)
     async with posting(office, trusted_ca, group) as owners:
         await confirm(owners, unit, await add(owners, unit, group), group)
         for sequence, change in enumerate(["withdrawal", "withdrawal_retraction"] * 3, 1):
@@ -115,7 +115,7 @@ async def test_a_group_gets_only_the_last_of_repeated_withdrawals_and_retraction
 async def test_a_group_gets_notices_only_after_its_verification_code_is_entered(
     office: Office, trusted_ca: Authority, robot: str
 ) -> None:
-    unit, group = await office.member(), GroupChat(robot)
+    unit, group = await office.add_member(), GroupChat(robot)
     async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         assert (made["status"], made["target_url"], made["secret"]) == ("unverified", robot, "")
@@ -123,7 +123,7 @@ async def test_a_group_gets_notices_only_after_its_verification_code_is_entered(
         await owners.idle()
         assert len(group.texts) == 1, "only the code"
         confirmation = f"{path_of(made)}/confirmation"
-        refused = await owners.of(unit).ask("POST", confirmation, {"group_code": "1"})
+        refused = await owners.of(unit).request("POST", confirmation, {"group_code": "1"})
         assert status_and_code(refused) == (422, "group_code_wrong")
         seen = await confirm(owners, unit, made, group)
         assert (seen["status"], seen["ownership_check"]) == ("active", None)
@@ -140,7 +140,7 @@ async def test_a_group_gets_notices_only_after_its_verification_code_is_entered(
 async def test_a_notice_to_named_members_has_title_and_link_only(
     office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), GroupChat(WECOM)
+    unit, group = await office.add_member(), GroupChat(WECOM)
     async with posting(office, trusted_ca, group) as owners:
         await confirm(owners, unit, await add(owners, unit, group), group)
         circular = await office.issue(audience=to_members(unit))
@@ -153,13 +153,13 @@ async def test_a_notice_to_named_members_has_title_and_link_only(
 async def test_a_bot_token_appears_in_no_response_table_or_log(
     office: Office, trusted_ca: Authority, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    unit, group = await office.member(), GroupChat(DINGTALK)
+    unit, group = await office.add_member(), GroupChat(DINGTALK)
     async with posting(office, trusted_ca, group) as owners:
         api, made = owners.of(unit), await add(owners, unit, group)
         code = code_in(group)
         (check,) = await owners.log(unit, made)
         for path in (path_of(made), "/v1/webhook-endpoints", path_of(check)):
-            shown = (await api.ask("GET", path, expect=200)).text
+            shown = (await api.request("GET", path, expect=200)).text
             assert TOKEN not in shown
             assert code not in shown
             assert code.replace(" ", "") not in shown
@@ -175,7 +175,7 @@ async def test_a_bot_token_appears_in_no_response_table_or_log(
 async def test_rate_limited_messages_are_retried_and_a_deleted_bot_is_disabled(
     office: Office, trusted_ca: Authority, robot: str
 ) -> None:
-    unit, group = await office.member(), GroupChat(robot, most=2)
+    unit, group = await office.add_member(), GroupChat(robot, most=2)
     async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         await confirm(owners, unit, made, group)
@@ -203,7 +203,7 @@ async def test_rate_limited_messages_are_retried_and_a_deleted_bot_is_disabled(
 async def test_a_bot_with_the_wrong_keyword_works_once_the_keyword_is_fixed(
     office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), GroupChat(FEISHU, keyword="另一个词")
+    unit, group = await office.add_member(), GroupChat(FEISHU, keyword="另一个词")
     async with posting(office, trusted_ca, group) as owners:
         made = await add(owners, unit, group)
         assert group.texts == []
@@ -217,12 +217,12 @@ async def test_a_bot_with_the_wrong_keyword_works_once_the_keyword_is_fixed(
 async def test_at_night_notices_are_deferred_but_verification_codes_are_not(
     office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), GroupChat(WECOM)
+    unit, group = await office.add_member(), GroupChat(WECOM)
     async with posting(office, trusted_ca, group) as owners:
         async with office.database.begin() as tx:
             night = morning_of(tx.today + timedelta(days=1), tx.zone) - timedelta(hours=7)
             span = night - await machine_now(tx)
-        await office.advance(span)
+        await office.set_clock_offset(span)
         made = await add(owners, unit, group)
         await confirm(owners, unit, made, group)
         await owners.test_event(unit, made)
@@ -236,20 +236,24 @@ async def test_at_night_notices_are_deferred_but_verification_codes_are_not(
 
 async def test_a_bot_url_must_be_valid_and_cannot_be_changed(office: Office) -> None:
     """No worker runs here, so nothing is sent."""
-    api = office.as_member(await office.member())
+    api = office.as_member(await office.add_member())
     made = await api.post("/v1/webhook-endpoints", {"target_url": FEISHU + TOKEN}, expect=201)
     path, other = path_of(made), {"target_url": "http://127.0.0.1:9/"}
     same = {"target_url": made["target_url"], "description": "群"}
-    changed = (await api.ask("PATCH", path, same, expect=200)).json()
+    changed = (await api.request("PATCH", path, same, expect=200)).json()
     assert (changed["description"], changed["status"]) == ("群", "unverified")
-    assert status_and_code(await api.ask("PATCH", path, other)) == (409, "not_allowed_now")
+    assert status_and_code(await api.request("PATCH", path, other)) == (409, "not_allowed_now")
     system = await api.post("/v1/webhook-endpoints", other, expect=201)
     for url in (FEISHU, WECOM + TOKEN):
-        assert status_and_code(await api.ask("PATCH", path_of(system), {"target_url": url})) == (
+        assert status_and_code(
+            await api.request("PATCH", path_of(system), {"target_url": url})
+        ) == (
             422,
             "target_refused",
         )
-    refused = await api.ask("POST", "/v1/webhook-endpoints", {"target_url": f"{WECOM}a b{TOKEN}"})
+    refused = await api.request(
+        "POST", "/v1/webhook-endpoints", {"target_url": f"{WECOM}a b{TOKEN}"}
+    )
     assert status_and_code(refused) == (422, "target_refused")
     assert TOKEN not in refused.text
     await api.post(f"{path_of(system)}/confirmation", {"group_code": "12345678"}, expect=409)
@@ -258,7 +262,7 @@ async def test_a_bot_url_must_be_valid_and_cannot_be_changed(office: Office) -> 
 async def test_a_representative_can_add_a_bot_in_the_portal(
     office: Office, trusted_ca: Authority
 ) -> None:
-    unit, group = await office.member(), GroupChat(WECOM)
+    unit, group = await office.add_member(), GroupChat(WECOM)
     api = office.app.http
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"

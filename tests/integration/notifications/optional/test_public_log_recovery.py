@@ -39,11 +39,11 @@ async def test_each_entry_is_logged_once_although_signing_processes_are_killed(
     rng = random.Random(31)
     async with office_with_log(service) as office:
         person, issued = monitor(office), list[str]()
-        unit = await office.member()
+        unit = await office.add_member()
         await sign_checkpoint_now(office)
 
         async def has_all() -> bool:
-            entries = [e.decode() for e in await person.look()]
+            entries = [e.decode() for e in await person.fetch_and_verify()]
             names = [entry.split()[0] for entry in entries]
             assert len(set(names)) == len(names)
             return {hashed_name(f"notice/{id}") for id in issued} <= set(names)
@@ -67,7 +67,7 @@ async def test_old_and_new_keys_both_sign_until_the_old_key_is_removed(service: 
         async with office_with_log(service, *seeds) as office:
             await sign_checkpoint_now(office)
             for seed in seeds:
-                await monitor(office, seed=seed).look()
+                await monitor(office, seed=seed).fetch_and_verify()
             known = {key["verifier"] for key in (await office.public.get("/v1/log"))["keys"]}
     assert known == {monitor(office, seed=seed).verifier for seed in (SEED, OTHER_SEED)}
 
@@ -77,22 +77,22 @@ async def test_a_restored_log_starts_a_new_series_that_refers_to_the_old_one(
 ) -> None:
     """Entries logged after the backup are lost. The first entry of the new series refers to the restored checkpoint."""
     async with office_with_log(service) as office:
-        await office.member()
+        await office.add_member()
         await office.issue()
         await sign_checkpoint_now(office)
-        saved = await monitor(office).look()
-        signed = (await office.public.ask("GET", "/v1/log/1/checkpoint", expect=200)).content
+        saved = await monitor(office).fetch_and_verify()
+        signed = (await office.public.request("GET", "/v1/log/1/checkpoint", expect=200)).content
         await backup(tmp_path / "saved.zip", [service])
         await office.issue()
         await sign_checkpoint_now(office)
     (moved,) = on_empty_databases(postgres, [service])
     await asyncio.to_thread(restore, tmp_path / "saved.zip", [moved])
     async with office_with_log(moved) as office:
-        await office.public.ask("GET", "/v1/log/1/checkpoint", expect=404)
+        await office.public.request("GET", "/v1/log/1/checkpoint", expect=404)
         await sign_checkpoint_now(office)
         log = await office.public.get("/v1/log")
         assert log["url"].endswith("/v1/log/2")
-        entries = await monitor(office, series=2).look()
+        entries = await monitor(office, series=2).fetch_and_verify()
     assert entries[: len(saved) + 1] == [
         *saved,
         f"log/1 {hashlib.sha256(signed).hexdigest()}".encode(),

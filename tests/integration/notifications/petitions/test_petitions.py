@@ -18,11 +18,11 @@ async def submit(office: Office, unit: str, title: str) -> None:
 
 
 async def titles_for(office: Office, unit: str) -> list[str]:
-    return [one["title"] for one in await office.as_member(unit).pages("/v1/petitions")]
+    return [one["title"] for one in await office.as_member(unit).list_all("/v1/petitions")]
 
 
 async def merge(office: Office, unit: str, successor: str) -> None:
-    await office.advance(timedelta(days=1))
+    await office.set_clock_offset(timedelta(days=1))
     office.register.now = await office.scalar("SELECT procedure_now()")
     office.register.end(unit, Ending.MERGED, into=successor)
     ended = envelope(
@@ -33,7 +33,7 @@ async def merge(office: Office, unit: str, successor: str) -> None:
 
 async def test_petitions_are_forwarded_together_and_answered(office: Office) -> None:
     """Each member sees only the steps of its own petition."""
-    units = [await office.member() for _ in range(2)]
+    units = [await office.add_member() for _ in range(2)]
     body = {"title": "请统一备案接口", "text": "各地接口不一。"}
     first, second = [
         await office.as_member(unit).post("/v1/petitions", body, expect=201) for unit in units
@@ -61,7 +61,7 @@ async def test_petitions_are_forwarded_together_and_answered(office: Office) -> 
 
 
 async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(office: Office) -> None:
-    first, second, third = [await office.member() for _ in range(3)]
+    first, second, third = [await office.add_member() for _ in range(3)]
     await submit(office, first, "甲")
     await submit(office, second, "乙")
     await merge(office, first, second)
@@ -69,24 +69,24 @@ async def test_each_successor_reads_a_petition_until_the_merger_is_reversed(offi
     assert await titles_for(office, first) == ["甲"]
     assert await titles_for(office, third) == ["乙", "甲"]
     office.register.reinstate(first)
-    await office.tell()
+    await office.sync_roster()
     assert await titles_for(office, third) == ["乙"]
 
 
 async def test_successor_cannot_read_petitions_submitted_after_the_unit_rejoins(
     office: Office,
 ) -> None:
-    unit, successor = [await office.member() for _ in range(2)]
+    unit, successor = [await office.add_member() for _ in range(2)]
     await submit(office, unit, "合并前")
     await merge(office, unit, successor)
-    await office.advance(timedelta(days=1))
-    await office.member(former=unit)
+    await office.set_clock_offset(timedelta(days=1))
+    await office.add_member(former=unit)
     await submit(office, unit, "重新加入后")
     assert await titles_for(office, successor) == ["合并前"]
 
 
 async def test_migration_backfills_earlier_mergers(office: Office) -> None:
-    unit, successor = [await office.member() for _ in range(2)]
+    unit, successor = [await office.add_member() for _ in range(2)]
     await submit(office, unit, "甲")
     await merge(office, unit, successor)
     url = office.service.settings.database_url.get_secret_value()

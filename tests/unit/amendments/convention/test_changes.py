@@ -72,12 +72,12 @@ def test_inserted_provision_is_renumbered_if_its_number_is_taken() -> None:
         InsertProvision("anx_1", NEW),
         RepealProvision("art_4"),
     )
-    text, _ = base.with_changes(base.numbered(draft))
+    text, _ = base.with_changes(base.renumber(draft))
     assert changed_provisions(base.text, text) == [
         *("art_1-2", "art_1-2_1", "art_1-3", "art_2_5", "art_4", "ch_4", "art_6", "anx_1"),
     ]
     assert text.get("art_6").parent == "ch_4"
-    assert base.numbered(a_draft(InsertProvision("art_6", NEW))).inserted == {"art_6"}
+    assert base.renumber(a_draft(InsertProvision("art_6", NEW))).inserted == {"art_6"}
 
 
 def test_a_repealed_article_and_its_items_stay_in_the_text_without_wording() -> None:

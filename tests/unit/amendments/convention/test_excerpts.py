@@ -20,4 +20,4 @@ def test_the_excerpt_of_a_long_article_shows_the_difference() -> None:
 
 def test_an_older_translation_is_not_quoted_as_the_new_wording() -> None:
     old = article("旧。", "Old.")
-    assert excerpt(old, old.reworded({"zh": "新。"}), "en") == Excerpt("旧。", "新。")
+    assert excerpt(old, old.with_texts({"zh": "新。"}), "en") == Excerpt("旧。", "新。")

@@ -33,7 +33,7 @@ def test_a_draft_belongs_to_its_unit_or_to_the_secretary_who_wrote_it(
     member_id: str | None, actor: Actor, is_author: bool
 ) -> None:
     draft = ProposalDraft("pdr_1", WRITER, member_id, 2, ANNEX, NOW)
-    assert ("submission" in draft.open_to(actor, is_outdated=False)) == is_author
+    assert ("submission" in draft.allowed_actions(actor, is_outdated=False)) == is_author
 
 
 def test_draft_is_stripped_of_blank_lines_and_gets_an_unused_number() -> None:

@@ -33,8 +33,8 @@ def test_allowed_actions_depend_on_role_status_and_earlier_involvement(
 ) -> None:
     standing = Standing(**dict.fromkeys(before, True))
     proposal = a_proposal(member_id=None)
-    assert standing.open_to(actor, proposal, ProposalStatus(status)) == allowed
+    assert standing.allowed_actions(actor, proposal, ProposalStatus(status)) == allowed
 
 
 def test_secretary_cannot_withdraw_a_members_proposal() -> None:
-    assert Standing().open_to(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []
+    assert Standing().allowed_actions(SECRETARY, a_proposal(), ProposalStatus.NOTICE) == []

@@ -129,13 +129,13 @@ def test_misprint_correction_may_change_at_most_ten_characters() -> None:
 def test_meeting_needs_a_valid_date_and_the_majority_of_all_members(
     meeting: Meeting, members: int, refusal: type[Exception]
 ) -> None:
-    assert MEETING.counted(30, TWO_THIRDS, TODAY) == Tally(30, 20, 3, 1, 20, reached=True)
+    assert MEETING.to_tally(30, TWO_THIRDS, TODAY) == Tally(30, 20, 3, 1, 20, reached=True)
     with pytest.raises(refusal):
-        meeting.counted(members, TWO_THIRDS, TODAY)
+        meeting.to_tally(members, TWO_THIRDS, TODAY)
 
 
 def test_new_members_do_not_raise_the_objection_threshold() -> None:
-    entry = Entry(MEETING, MEETING.counted(30, TWO_THIRDS, TODAY), 2, Ratio(1, 10), 3)
+    entry = Entry(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 2, Ratio(1, 10), 3)
     assert [entry.needed_of(members) for members in (300, 30, 20, 0)] == [3, 3, 2, 1]
 
 
@@ -145,7 +145,7 @@ def test_verifier_reports_no_votes_to_recount_and_detects_tampering() -> None:
     proposal = Proposal.submit(
         "prp_1", by, None, draft, base, REFERENCE_RULEBOOK, now=now, zone=ZoneInfo("UTC")
     )
-    proposal.settle(Entry(MEETING, MEETING.counted(30, TWO_THIRDS, TODAY), 1, ONE_MEMBER, 1), now)
+    proposal.settle(Entry(MEETING, MEETING.to_tally(30, TWO_THIRDS, TODAY), 1, ONE_MEMBER, 1), now)
     proposal.seal = seal_of_entry(proposal)
     record = entry_record(proposal)
     holds, lines = verify_entry.run(json.dumps(json.loads(record)).encode(), proposal.seal)

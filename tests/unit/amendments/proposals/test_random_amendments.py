@@ -171,7 +171,7 @@ def promulgate_all(wishes: list[IntendedChange], random: Random, seed: int) -> N
         day = max([wanted, *stands_behind])
         assert promulgation.first_day(wanted) == day, seed
         head = VersionHead(number=latest.number + 1, rulebook_version=1, in_force_on=day)
-        versions += promulgation.made(head)[0]
+        versions += promulgation.build_versions(head)[0]
         law.append((wish, day))
         for on in DAYS:
             text = versions[version_in_force_on(versions, on).number - 1].text

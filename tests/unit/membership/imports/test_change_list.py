@@ -30,7 +30,7 @@ def test_read_only_and_unknown_columns_are_ignored() -> None:
     row = ("mem_1", date(2005, 3, 9), "'+86 10 1234 5678", "接入服务", NotText.NUMBER)
     (values,) = read(header, row)
     assert values == {"contact_phone": "+86 10 1234 5678", "sectors": ("access_service",)}
-    assert find_table([(1, header), (2, row)]).left_out(CHANGE_LIST_COLUMNS) == [
+    assert find_table([(1, header), (2, row)]).ignored_columns(CHANGE_LIST_COLUMNS) == [
         "备注",
     ]
 

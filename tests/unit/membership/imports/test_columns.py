@@ -44,8 +44,8 @@ def test_title_rows_are_skipped_and_unknown_columns_are_reported() -> None:
     ]
     table = find_table(rows)
     assert (table.line, table.problems) == (4, ())
-    assert table.named() == {"legal_name_zh": "单位名称", "identifier": "信用代码"}
-    assert table.left_out(COLUMNS) == ["备注"]
+    assert table.column_names_by_key() == {"legal_name_zh": "单位名称", "identifier": "信用代码"}
+    assert table.ignored_columns(COLUMNS) == ["备注"]
     assert table.cells_of(["甲公司", IDENTIFIER, "x", ""]) == {
         "legal_name_zh": "甲公司",
         "identifier": IDENTIFIER,
@@ -54,8 +54,10 @@ def test_title_rows_are_skipped_and_unknown_columns_are_reported() -> None:
 
 def test_unnamed_column_with_values_is_reported_by_position() -> None:
     table = find_table([(1, ["名称", "", "代码", "邮箱"]), (2, ["甲", "x", "", ""])])
-    assert table.left_out(COLUMNS) == ["#2", "代码"]
-    assert find_table([(1, ["名称", "", "邮箱"]), (2, ["甲", "", ""])]).left_out(COLUMNS) == []
+    assert table.ignored_columns(COLUMNS) == ["#2", "代码"]
+    assert (
+        find_table([(1, ["名称", "", "邮箱"]), (2, ["甲", "", ""])]).ignored_columns(COLUMNS) == []
+    )
 
 
 def test_member_row_above_the_header_is_reported() -> None:

@@ -30,7 +30,7 @@ def test_duplicate_columns_become_extras_but_a_duplicate_identifier_is_rejected(
         ["单位名称", "电话", "手机", "联系人", "联络员", "微信", "微信", "=1", "信用代码"]
     )
     assert found.extras == ["手机", "contact_person", "联络员", "微信", "微信 2"]
-    assert (found.problems, found.left_out(set(found.meanings) - {""})) == ((), ["=1"])
+    assert (found.problems, found.ignored_columns(set(found.meanings) - {""})) == ((), ["=1"])
     assert table(["单位名称", "信用代码", "税号"]).problems
 
 

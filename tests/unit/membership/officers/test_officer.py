@@ -23,7 +23,7 @@ NO_ROLES = frozenset[Role]()
 
 def officer(address: str) -> Officer:
     new = Officer(id=address, subject=Subject("i", address), name=address, account=address)
-    return new.following(SET)
+    return new.with_settings(SET)
 
 
 LI, WANG, GOV = map(officer, SET)
@@ -33,32 +33,33 @@ MOVED = replace(LI, account="min@a.cn", roles=frozenset({Role.REGISTRAR}))
 @pytest.mark.parametrize("decided", [MOVED, replace(LI, roles=NO_ROLES)])
 def test_approved_change_overrides_the_settings_until_their_entry_changes(decided: Officer) -> None:
     assert (
-        decided.following(parse_officers("x@a.cn mediator, LI@a.cn operator secretary")) == decided
+        decided.with_settings(parse_officers("x@a.cn mediator, LI@a.cn operator secretary"))
+        == decided
     )
-    changed = decided.following(parse_officers("li@a.cn mediator"))
+    changed = decided.with_settings(parse_officers("li@a.cn mediator"))
     assert (changed.account, changed.roles) == ("li@a.cn", {Role.MEDIATOR})
 
 
 def test_removal_from_settings_deactivates_only_officers_configured_there() -> None:
-    assert not MOVED.following({}).is_in_office
+    assert not MOVED.with_settings({}).is_in_office
     appointed = replace(MOVED, set_as=None)
-    assert appointed.following({}) == appointed
+    assert appointed.with_settings({}) == appointed
 
 
 def test_officer_keeps_identity_when_settings_list_their_new_address() -> None:
     for text in ("min@a.cn secretary", "li@a.cn mediator, min@a.cn secretary"):
-        moved = MOVED.following(parse_officers(text))
+        moved = MOVED.with_settings(parse_officers(text))
         assert (moved.subject, moved.account, moved.roles) == (
             LI.subject,
             "min@a.cn",
             {"secretary"},
         )
         again = replace(moved, account="third@a.cn")
-        assert again.following(parse_officers(text)) == again
+        assert again.with_settings(parse_officers(text)) == again
 
 
 def test_trial_accounts_are_deactivated_once_email_sign_in_is_used() -> None:
-    assert not replace(officer("dev:secretary"), roles=None).following(SET).is_in_office
+    assert not replace(officer("dev:secretary"), roles=None).with_settings(SET).is_in_office
 
 
 @pytest.mark.parametrize(

@@ -60,7 +60,7 @@ class MemberLife(RuleBasedStateMachine):
         self.opened: Counter[str] = Counter()
         self.ended: Counter[str] = Counter()
 
-    def fresh(self, prefix: str) -> str:
+    def new_id(self, prefix: str) -> str:
         """Return a new unique id."""
         return f"{prefix}_{next(self.numbers)}"
 
@@ -96,19 +96,26 @@ class MemberLife(RuleBasedStateMachine):
     def accede(self, days_ago: int | None) -> None:
         day = None if days_ago is None else self.at.today - timedelta(days=days_ago)
         basis = AccessionBasis.APPLICATION
-        self.attempt(lambda: self.unit.accede(self.fresh("per"), basis, self.at, from_day=day))
+        self.attempt(lambda: self.unit.accede(self.new_id("per"), basis, self.at, from_day=day))
 
     @rule(days=st.none() | st.integers(-1, 3))
     def withdraw(self, days: int | None) -> None:
         day = None if days is None else self.at.today + timedelta(days=days)
         self.attempt(
-            lambda: self.unit.announce_withdrawal(self.fresh("end"), day, AT_ONCE, self.at)
+            lambda: self.unit.announce_withdrawal(self.new_id("end"), day, AT_ONCE, self.at)
         )
 
     @rule(days=st.none() | st.integers(-1, 3))
     def merge_into_another(self, days: int | None) -> None:
         self.attempt(
-            lambda: merge(self.unit, self.successor, self.fresh("end"), self.act(days), [], self.at)
+            lambda: merge(
+                self.unit,
+                self.successor,
+                self.new_id("end"),
+                self.registered_act(days),
+                [],
+                self.at,
+            )
         )
 
     @rule(days=st.none() | st.integers(-1, 3), days_ago=st.none() | st.integers(-2, 9))
@@ -116,19 +123,19 @@ class MemberLife(RuleBasedStateMachine):
         dissolved_on = None if days_ago is None else self.at.today - timedelta(days=days_ago)
         self.attempt(
             lambda: dissolve(
-                self.unit, self.fresh("end"), self.act(days), dissolved_on, [], self.at
+                self.unit, self.new_id("end"), self.registered_act(days), dissolved_on, [], self.at
             )
         )
 
-    def act(self, days: int | None) -> RegisteredAct:
+    def registered_act(self, days: int | None) -> RegisteredAct:
         """Return the official record of a merger or dissolution that takes effect in ``days`` days."""
         day = None if days is None else self.at.today + timedelta(days=days)
         return RegisteredAct("2026-118", day)
 
     @rule()
-    def let_the_successor_cease(self) -> None:
+    def lapse_pending_merger(self) -> None:
         self.attempt(lambda: self.unit.let_merger_lapse(self.successor.id, self.now))
-        assert self.unit.waiting(Ending.MERGED) == []
+        assert self.unit.pending_endings(Ending.MERGED) == []
 
     @rule(kind=st.sampled_from([Ending.WITHDRAWN, Ending.MERGED, Ending.DISSOLVED]))
     def retract_an_ending(self, kind: Ending) -> None:
@@ -145,12 +152,12 @@ class MemberLife(RuleBasedStateMachine):
     @rule(case_id=CASES, hours=st.integers(-12, 72))
     def cancel(self, case_id: str, hours: int) -> None:
         decided = cancellation(case_id, self.now + hours * HOUR)
-        self.attempt(lambda: self.unit.decide_cancellation(self.fresh("end"), decided, self.at))
+        self.attempt(lambda: self.unit.decide_cancellation(self.new_id("end"), decided, self.at))
 
     @rule(case_id=CASES, outcome=st.sampled_from(AnnulmentOutcome), days_ago=st.integers(-1, 3))
     def annul_a_cancellation(self, case_id: str, outcome: AnnulmentOutcome, days_ago: int) -> None:
         annulment = Annulment(case_id, outcome, self.at.today - timedelta(days=days_ago))
-        self.attempt(lambda: self.unit.annul_cancellation(annulment, self.fresh("per"), self.at))
+        self.attempt(lambda: self.unit.annul_cancellation(annulment, self.new_id("per"), self.at))
 
     @rule(
         subject=PEOPLE,
@@ -167,7 +174,7 @@ class MemberLife(RuleBasedStateMachine):
         appointment = entrusting(
             subject, scope, kind=kind, valid_from=valid_from, valid_until=valid_until
         )
-        self.attempt(lambda: self.unit.appoint(self.fresh("rep"), appointment, self.now))
+        self.attempt(lambda: self.unit.appoint(self.new_id("rep"), appointment, self.now))
 
     @rule(data=st.data())
     def remove_a_representative(self, data: st.DataObject) -> None:
@@ -183,7 +190,7 @@ class MemberLife(RuleBasedStateMachine):
             assert later.opened_at >= earlier.ended.effective_at >= earlier.opened_at
 
     @invariant()
-    def no_reversal_saves_a_unit_from_its_expulsion(self) -> None:
+    def reversals_never_bypass_a_cancellation(self) -> None:
         settled = self.unit.settled
         moot = (s for s in settled if s.outcome is EndingOutcome.MOOT and s.ending.case_id)
         spared_at = [s.settled_at for s in moot if s.ended_by is not Ending.CANCELLED]
@@ -204,10 +211,10 @@ class MemberLife(RuleBasedStateMachine):
     def only_a_running_period_has_pending_endings(self) -> None:
         assert self.unit.is_member or not self.unit.pending
         for kind in (Ending.WITHDRAWN, Ending.MERGED, Ending.DISSOLVED):
-            assert len(self.unit.waiting(kind)) <= 1
+            assert len(self.unit.pending_endings(kind)) <= 1
 
     @invariant()
-    def only_mergers_have_a_successor_and_only_dissolutions_a_day(self) -> None:
+    def only_mergers_have_a_successor_and_only_dissolutions_a_dissolution_date(self) -> None:
         endings = [
             *(period.ended for period in self.unit.periods if period.ended),
             *self.unit.pending,

@@ -110,7 +110,7 @@ def test_refused_action_changes_nothing(
         except Refusal:
             assert circular == before
         else:
-            assert action.value in before.open_to({"secretary"})
+            assert action.value in before.allowed_actions({"secretary"})
             assert circular.version == before.version + 1
 
 
@@ -245,7 +245,7 @@ def test_blocking_the_text_of_a_scheduled_circular_reverts_it_to_a_draft() -> No
 def test_second_open_correction_is_refused() -> None:
     circular = issued()
     circular.open_correction("cir_2", NOW, ZONE)
-    assert circular.open_to({"secretary"}) == ["reminder", "blocking"]
+    assert circular.allowed_actions({"secretary"}) == ["reminder", "blocking"]
     with pytest.raises(CorrectionOpen) as refused:
         circular.open_correction("cir_3", NOW, ZONE)
     assert refused.value.facts == {"correction_id": "cir_2"}
@@ -254,7 +254,7 @@ def test_second_open_correction_is_refused() -> None:
 def test_another_correction_is_possible_after_discarding_one() -> None:
     circular = issued()
     circular.open_correction("cir_2", NOW, ZONE)
-    circular.note_correction_discarded(NOW)
+    circular.record_correction_discarded(NOW)
     assert circular.open_correction("cir_3", NOW, ZONE).corrects == "cir_1"
 
 
@@ -262,7 +262,7 @@ def test_corrected_circular_cannot_be_corrected_again() -> None:
     circular = issued()
     circular.open_correction("cir_2", NOW, ZONE)
     successors = [circular.corrected_by]
-    circular.note_correction_issued(NOW)
+    circular.record_correction_issued(NOW)
     successors.append(circular.corrected_by)
     assert successors == [None, "cir_2"]
     with pytest.raises(AlreadyCorrected):

@@ -26,7 +26,7 @@ def is_dead(contact: MissingContact, *, others: int = 2, reached: int = 1) -> bo
 def test_an_address_is_dead_after_bounces_on_two_different_days(
     after: timedelta, dead: bool
 ) -> None:
-    assert is_dead(FIRST.said_again(URL, NINE + after, None)) is dead
+    assert is_dead(FIRST.with_rejection(URL, NINE + after, None)) is dead
 
 
 @pytest.mark.parametrize(
@@ -35,19 +35,19 @@ def test_an_address_is_dead_after_bounces_on_two_different_days(
 def test_an_address_is_not_dead_if_its_provider_rejects_all_our_email(
     others: int, reached: int, dead: bool
 ) -> None:
-    again = FIRST.said_again(URL, NINE + DAY, None)
+    again = FIRST.with_rejection(URL, NINE + DAY, None)
     assert is_dead(again, others=others, reached=reached) is dead
 
 
 def test_an_address_is_not_dead_while_email_to_others_may_still_bounce() -> None:
-    again = FIRST.said_again(URL, NINE + DAY, None)
+    again = FIRST.with_rejection(URL, NINE + DAY, None)
     soon = again.latest_at + MAX_BOUNCE_DELAY / 2
     assert not again.is_dead(soon, ZONE, others=1, reached=1)
 
 
 def test_bounce_tracking_restarts_after_a_delivery_or_an_address_change() -> None:
-    contact = FIRST.said_again(URL, NINE + DAY, arrived_at=NINE - HOUR)
+    contact = FIRST.with_rejection(URL, NINE + DAY, arrived_at=NINE - HOUR)
     assert contact.since == NINE
     later = NINE + 9 * DAY
-    assert contact.said_again(URL, later, arrived_at=NINE + 2 * DAY).since == later
-    assert contact.said_again("mailto:new@qq.example", later, arrived_at=None).since == later
+    assert contact.with_rejection(URL, later, arrived_at=NINE + 2 * DAY).since == later
+    assert contact.with_rejection("mailto:new@qq.example", later, arrived_at=None).since == later

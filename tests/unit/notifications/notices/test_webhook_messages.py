@@ -86,11 +86,11 @@ def test_body_is_compact_and_the_same_in_every_attempt() -> None:
 
 
 def test_delivery_log_hides_the_challenge() -> None:
-    shown = CHECK.shown_body(HOST, MEMBER)
+    shown = CHECK.redacted_body(HOST, MEMBER)
     assert "the-challenge" not in shown
     assert json.loads(shown)["data"]["challenge"] == "…"
     member_change = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
-    assert member_change.shown_body(HOST, MEMBER).encode() == member_change.body(HOST, MEMBER)
+    assert member_change.redacted_body(HOST, MEMBER).encode() == member_change.body(HOST, MEMBER)
 
 
 @pytest.mark.parametrize(
@@ -117,16 +117,18 @@ def test_challenge_is_accepted_as_text_or_json_field(body: bytes, *, is_echo: bo
 
 
 def test_ownership_check_without_returned_challenge_is_unconfirmed() -> None:
-    assert CHECK.judged(AttemptResponse.of(204)).outcome is AttemptOutcome.UNCONFIRMED
+    assert CHECK.check_challenge(AttemptResponse.of(204)).outcome is AttemptOutcome.UNCONFIRMED
     echoed = AttemptResponse.of(200, body=b"the-challenge")
-    assert CHECK.judged(echoed) is echoed
+    assert CHECK.check_challenge(echoed) is echoed
     failed = AttemptResponse.of(500, body=b"the-challenge")
-    assert CHECK.judged(failed) is failed
+    assert CHECK.check_challenge(failed) is failed
 
 
 def test_other_messages_are_delivered_with_any_2xx() -> None:
     member_change = message_of_member_change("whm_1", ENDED, {"member_id": "mem_1"}, "/v1/x", NOW)
-    assert member_change.judged(AttemptResponse.of(204)).outcome is AttemptOutcome.DELIVERED
+    assert (
+        member_change.check_challenge(AttemptResponse.of(204)).outcome is AttemptOutcome.DELIVERED
+    )
 
 
 def test_unverified_url_gets_at_most_three_requests() -> None:

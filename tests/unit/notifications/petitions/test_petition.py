@@ -17,7 +17,7 @@ def test_petition_can_be_forwarded_repeatedly_until_it_is_answered() -> None:
         Step(kind=kind, at=NOW, by=Subject("i", "s"), text=None) for kind in StepKind
     )
     for step in (forwarding, forwarding, answer):
-        petition.take(step)
+        petition.add_step(step)
     assert (petition.status, len(petition.steps)) == (PetitionStatus.ANSWERED, 3)
     with pytest.raises(NotAllowedNow):
-        petition.take(forwarding)
+        petition.add_step(forwarding)

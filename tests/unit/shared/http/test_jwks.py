@@ -64,14 +64,14 @@ HOSTILE: dict[str, KeyServer] = {
 async def test_no_key_is_accepted_from_an_invalid_response(server: KeyServer) -> None:
     bench = VerifierHarness(server)
     for key in (ED, EC, RSA, SHORT_RSA):
-        assert await bench.cannot_tell(token(key))
+        assert await bench.has_no_keys_for(token(key))
 
 
 @pytest.mark.parametrize("server", HOSTILE.values(), ids=list(HOSTILE))
 async def test_an_invalid_response_does_not_remove_cached_keys(server: KeyServer) -> None:
     bench = VerifierHarness()
     await bench.verify(bench.token())
-    bench.server.become(server)
+    bench.server.respond_like(server)
     bench.clock.now += 11 * MINUTE
     assert await bench.verify(bench.token())
 
@@ -80,8 +80,8 @@ async def test_unusable_keys_in_a_key_set_are_ignored() -> None:
     keys = [EC.private_jwk(), OCT | {"kid": "oct"}, SHORT_RSA.jwk(), None, ED.jwk()]
     bench = VerifierHarness(KeyServer({"keys": keys}))
     assert await bench.verify(token(ED))
-    assert await bench.refuses(token(EC))
-    assert await bench.refuses(token(SHORT_RSA))
+    assert await bench.rejects(token(EC))
+    assert await bench.rejects(token(SHORT_RSA))
 
 
 async def test_keys_of_different_kinds_can_have_the_same_id() -> None:
@@ -93,13 +93,13 @@ async def test_keys_of_different_kinds_can_have_the_same_id() -> None:
 
 async def test_only_keys_with_duplicate_type_and_id_are_ignored() -> None:
     bench = VerifierHarness(KeyServer({"keys": [ED.jwk(), UNTRUSTED_KEY.jwk(), EC.jwk()]}))
-    assert await bench.refuses(token(ED))
-    assert await bench.refuses(token(UNTRUSTED_KEY))
+    assert await bench.rejects(token(ED))
+    assert await bench.rejects(token(UNTRUSTED_KEY))
     assert await bench.verify(token(EC))
 
 
 async def test_token_is_neither_accepted_nor_rejected_after_a_transport_error() -> None:
-    assert await VerifierHarness(KeyServer(answer=object())).cannot_tell(token())
+    assert await VerifierHarness(KeyServer(answer=object())).has_no_keys_for(token())
 
 
 async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -107,7 +107,7 @@ async def test_fetching_keys_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     server = KeyServer()
     server.is_stuck = True
     bench = VerifierHarness(server)
-    assert await bench.cannot_tell(token())
+    assert await bench.has_no_keys_for(token())
     server.is_stuck = False
     bench.clock.now += 5
     assert await bench.verify(token())
@@ -125,7 +125,7 @@ async def test_unknown_key_ids_cause_at_most_one_fetch_per_minute() -> None:
     flood = [with_header(kid=f"k{number}") for number in range(1000)]
     for minutes in range(3):
         bench.clock.now = NOW + minutes * MINUTE
-        assert all([await bench.refuses(each) for each in flood])
+        assert all([await bench.rejects(each) for each in flood])
         assert bench.server.fetches == 1 + minutes
 
 
@@ -133,7 +133,7 @@ async def test_without_any_keys_the_fetch_is_retried_every_five_seconds() -> Non
     bench = VerifierHarness(KeyServer(status=500))
     for second in range(10):
         bench.clock.now = NOW + second
-        assert await bench.cannot_tell(token(sub=f"u{second}"))
+        assert await bench.has_no_keys_for(token(sub=f"u{second}"))
     assert bench.server.fetches == 2
 
 
@@ -152,7 +152,7 @@ async def test_cached_keys_are_used_for_one_day_if_the_issuer_fails() -> None:
     bench.clock.now = NOW + DAY - 1
     assert await bench.verify(bench.token())
     bench.clock.now = NOW + DAY
-    assert await bench.cannot_tell(bench.token())
+    assert await bench.has_no_keys_for(bench.token())
     bench.server.status = 200
     bench.clock.now += MINUTE
     assert await bench.verify(bench.token())
@@ -165,7 +165,7 @@ async def test_after_a_key_rotation_only_the_new_key_is_accepted() -> None:
     bench.server.answer = {"keys": [new.jwk()]}
     bench.clock.now += MINUTE
     assert await bench.verify(bench.token(new))
-    assert await bench.refuses(bench.token(ED))
+    assert await bench.rejects(bench.token(ED))
 
 
 async def test_the_next_request_succeeds_after_a_fetch_was_cancelled() -> None:

@@ -190,19 +190,19 @@ FORGERIES: dict[str, Callable[[], str]] = {
 async def test_invalid_token_raises_bad_token(forge: Callable[[], str]) -> None:
     bench = VerifierHarness()
     await bench.verify(token(sub="a valid token is accepted"))
-    assert await bench.refuses(forge())
+    assert await bench.rejects(forge())
 
 
 async def test_changing_any_character_makes_a_token_invalid() -> None:
     bench = VerifierHarness()
     for place, letter in enumerate(GOOD):
         changed = "A" if letter != "A" else "B"
-        assert await bench.refuses(GOOD[:place] + changed + GOOD[place + 1 :])
+        assert await bench.rejects(GOOD[:place] + changed + GOOD[place + 1 :])
 
 
 @pytest.mark.parametrize("shown", [None, 5, b"bytes", ["list"]])
 async def test_a_value_that_is_not_a_string_raises_bad_token(shown: Any) -> None:
-    assert await VerifierHarness().refuses(shown)
+    assert await VerifierHarness().rejects(shown)
 
 
 @settings(deadline=None)
@@ -211,7 +211,7 @@ def test_random_text_raises_bad_token(noise: str, header: str, claims: str) -> N
     async def refused() -> bool:
         bench = VerifierHarness()
         signed = ED.sign(header, claims) if (header + claims).isprintable() else noise
-        return await bench.refuses(noise) and await bench.refuses(signed)
+        return await bench.rejects(noise) and await bench.rejects(signed)
 
     assert asyncio.run(refused())
 
@@ -264,13 +264,13 @@ async def test_valid_token_identifies_the_caller(make: Callable[[], str], actor:
 
 async def test_only_configured_algorithms_are_accepted() -> None:
     bench = VerifierHarness(algorithms=("ES256",))
-    assert await bench.refuses(token(ED))
+    assert await bench.rejects(token(ED))
     assert await bench.verify(token(EC)) == Actor(U1)
 
 
 async def test_the_audience_can_be_configured() -> None:
     bench = VerifierHarness(audience="archive")
-    assert await bench.refuses(GOOD)
+    assert await bench.rejects(GOOD)
     assert await bench.verify(token(aud="archive")) == Actor(U1)
 
 
@@ -293,13 +293,13 @@ async def test_a_cached_token_expires() -> None:
     for bench.clock.now in (NOW, NOW + 900, NOW + 929):
         assert await bench.verify(GOOD) == Actor(U1)
     bench.clock.now = NOW + 930
-    assert await bench.refuses(GOOD)
+    assert await bench.rejects(GOOD)
 
 
 async def test_a_cached_token_does_not_affect_other_tokens() -> None:
     bench = VerifierHarness()
     await bench.verify(GOOD)
-    assert await bench.refuses(token(UNTRUSTED_KEY))
+    assert await bench.rejects(token(UNTRUSTED_KEY))
     assert await bench.verify(token(sub="u2")) == Actor(Subject(ISSUER, "u2"))
 
 
@@ -312,7 +312,7 @@ async def test_the_least_recently_used_token_is_removed_from_the_cache() -> None
     await bench.verify(shown[-1])
     bench.server.answer = {"keys": [EC.jwk()]}
     bench.clock.now = NOW + 601
-    assert await bench.refuses(shown[1])
+    assert await bench.rejects(shown[1])
     assert await bench.verify(shown[0]) == Actor(Subject(ISSUER, "u0"))
     assert await bench.verify(shown[2]) == Actor(Subject(ISSUER, "u2"))
 

@@ -12,7 +12,7 @@ from shared.kernel.errors import Refusal
 from shared.kernel.lifecycle import NotAllowedNow
 
 NAME = re.compile("``(.+?)``")
-ALL = {refusal for service in services() for refusal in service.all_refusals()}
+ALL = {refusal for service in services() for refusal in service.all_errors()}
 
 
 @pytest.mark.parametrize("refusal", sorted(ALL, key=str))

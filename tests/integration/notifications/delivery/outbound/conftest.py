@@ -31,7 +31,7 @@ class ConnectionLog:
         self.addresses: list[str] = []
 
     @property
-    def inside(self) -> list[str]:
+    def non_public(self) -> list[str]:
         """The recorded addresses, except the public one."""
         return [address for address in self.addresses if address != PUBLIC]
 

@@ -98,8 +98,8 @@ async def test_hostile_receivers_do_not_exhaust_time_memory_or_the_event_loop(
 ) -> None:
     """The attempts start a little apart, because the same event loop also runs the receivers."""
     resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({HOST: ["127.0.0.1"]}))
-    sender = Sender(resolver, tls=trusted_ca.trusting(), deadline_seconds=DEADLINE_SECONDS)
-    async with running_receivers(trusted_ca.serving(HOST) if is_tls else None) as servers:
+    sender = Sender(resolver, tls=trusted_ca.client_context(), deadline_seconds=DEADLINE_SECONDS)
+    async with running_receivers(trusted_ca.server_context(HOST) if is_tls else None) as servers:
         idle, pulse = LoopMonitor(), LoopMonitor()
         await idle.beat_for(1)
         beating = asyncio.create_task(pulse.beat())

@@ -110,7 +110,7 @@ async def test_without_the_address_check_the_corpus_reaches_this_machine(
         await play_corpus(sender, receivers, ANYTHING)
         assert receivers.connections > 10
         assert len(receivers.requests("ok")) > 10
-    assert len(connection_log.inside) > 20
+    assert len(connection_log.non_public) > 20
 
 
 @pytest.mark.parametrize("host", ["localhost", "ip6-localhost", socket.gethostname()])
@@ -136,7 +136,7 @@ async def test_dns_rebinding_does_not_lead_to_private_addresses(
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(flips)]
     assert ends == [UNREACHABLE, FORBIDDEN] * (flips // 2)
     assert asked == flips
-    assert connection_log.inside == []
+    assert connection_log.non_public == []
     assert set(connection_log.addresses) == {PUBLIC}
 
 
@@ -149,7 +149,7 @@ async def test_dns_rebinding_does_not_change_a_cached_answer(connection_log: Con
     sender = Sender(Resolver(lookup=rebinding, cache_seconds=3600))
     ends = [await post(sender, "https://rebinding.example.com/") for _ in range(10)]
     assert ends == [UNREACHABLE] * 10
-    assert connection_log.inside == []
+    assert connection_log.non_public == []
 
 
 @pytest.mark.parametrize(

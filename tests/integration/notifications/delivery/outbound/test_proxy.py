@@ -35,10 +35,10 @@ async def test_webhooks_go_through_the_proxy(
     trusted_ca: Authority, status: str, expected: AttemptOutcome
 ) -> None:
     async with (
-        running_receivers(trusted_ca.serving(HOST)) as receivers,
+        running_receivers(trusted_ca.server_context(HOST)) as receivers,
         proxy(receivers.port, status) as (port, asked),
     ):
-        sender = Sender(Resolver(), tls=trusted_ca.trusting(), proxy=("127.0.0.1", port))
+        sender = Sender(Resolver(), tls=trusted_ca.client_context(), proxy=("127.0.0.1", port))
         answer = await post(sender, receivers.url("ok", HOST))
         assert answer.outcome is expected
         assert asked == [f"{HOST}:{receivers.port}"]

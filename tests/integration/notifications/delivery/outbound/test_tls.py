@@ -34,7 +34,7 @@ def trusted_ca(tmp_path: Path) -> Authority:
 def sender(trusted: Authority) -> Sender:
     """A sender that resolves every name to this machine."""
     resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
-    return Sender(resolver, tls=trusted.trusting(), deadline_seconds=5)
+    return Sender(resolver, tls=trusted.client_context(), deadline_seconds=5)
 
 
 async def post_to(receivers: MockReceivers, trusted: Authority) -> AttemptResponse:
@@ -43,7 +43,7 @@ async def post_to(receivers: MockReceivers, trusted: Authority) -> AttemptRespon
 
 
 async def test_a_valid_certificate_is_accepted(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+    async with running_receivers(trusted_ca.server_context(HOST)) as receivers:
         answer = await post_to(receivers, trusted_ca)
         (request,) = receivers.requests("ok")
     assert answer.outcome is AttemptOutcome.DELIVERED
@@ -51,7 +51,7 @@ async def test_a_valid_certificate_is_accepted(trusted_ca: Authority) -> None:
 
 
 async def test_an_encrypted_connection_is_reused(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+    async with running_receivers(trusted_ca.server_context(HOST)) as receivers:
         connection = sender(trusted_ca).connection(target(receivers.url("ok", HOST)))
         answers = [await connection.post(HEADERS, BODY) for _ in range(3)]
         connection.close()
@@ -60,32 +60,32 @@ async def test_an_encrypted_connection_is_reused(trusted_ca: Authority) -> None:
 
 
 async def test_a_certificate_for_another_name_is_refused(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving("other.example.com")) as receivers:
+    async with running_receivers(trusted_ca.server_context("other.example.com")) as receivers:
         assert await post_to(receivers, trusted_ca) == TLS_FAILED
         assert receivers.received == []
 
 
 async def test_an_expired_certificate_is_refused(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving(HOST, expired=True)) as receivers:
+    async with running_receivers(trusted_ca.server_context(HOST, expired=True)) as receivers:
         assert await post_to(receivers, trusted_ca) == TLS_FAILED
         assert receivers.received == []
 
 
 async def test_a_self_signed_certificate_is_refused(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving(HOST, self_signed=True)) as receivers:
+    async with running_receivers(trusted_ca.server_context(HOST, self_signed=True)) as receivers:
         assert await post_to(receivers, trusted_ca) == TLS_FAILED
         assert receivers.received == []
 
 
 async def test_an_unknown_certificate_authority_is_refused(trusted_ca: Authority) -> None:
-    async with running_receivers(trusted_ca.serving(HOST)) as receivers:
+    async with running_receivers(trusted_ca.server_context(HOST)) as receivers:
         resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
         assert await post(Sender(resolver), receivers.url("ok", HOST)) == TLS_FAILED
 
 
 async def test_a_server_that_supports_only_tls_1_0_is_refused(trusted_ca: Authority) -> None:
-    async with running_receivers(only_tls_1_0(trusted_ca.serving(HOST))) as receivers:
-        if not await can_connect(only_tls_1_0(trusted_ca.trusting()), receivers.port):
+    async with running_receivers(only_tls_1_0(trusted_ca.server_context(HOST))) as receivers:
+        if not await can_connect(only_tls_1_0(trusted_ca.client_context()), receivers.port):
             pytest.skip("this OpenSSL does not support TLS 1.0")
         assert await post_to(receivers, trusted_ca) == TLS_FAILED
         assert receivers.received == []
