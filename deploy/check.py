@@ -8,11 +8,11 @@ from functools import partial
 import httpx
 from sqlalchemy import text
 
-from deploy.declared import usable_services
 from deploy.docker.broker_nodes import nodes_without_copies
 from deploy.docker.broker_users import users_lacking_rights, vhost_of
 from deploy.keys import WEBHOOK_KEYS, webhook_secrets_without_key
-from services.notifications.sealing import Keyring
+from deploy.service_definitions import usable_services
+from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
 from shared.db.database import Database

@@ -10,7 +10,7 @@ from functools import partial
 import sqlalchemy as sa
 
 from services.cases.settings import CasesSettings
-from services.notifications.sealing import Keyring
+from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.db.transaction import Reader
 from shared.service import Service

@@ -46,8 +46,8 @@ def migrate(administrator: Administrator = None) -> None:
     migration fails, run the command again: completed steps are skipped. A database that a later release has migrated is
     left unchanged, and this release can still use it.
     """
-    from deploy.declared import services
     from deploy.docker import databases
+    from deploy.service_definitions import services
     from shared.settings import exit_on_invalid_settings
 
     with exit_on_invalid_settings():
@@ -73,8 +73,8 @@ def migrate(administrator: Administrator = None) -> None:
 @commands.command(hidden=True)
 def require_data() -> None:
     """Fail if any database is empty or unreadable. ``deploy/docker/upgrade`` calls this before it replaces anything."""
-    from deploy.declared import services
     from deploy.docker.databases import why_empty
+    from deploy.service_definitions import services
     from shared.settings import exit_on_invalid_settings
 
     with exit_on_invalid_settings():
@@ -99,8 +99,8 @@ def topology(
     Run this once for each release, as a RabbitMQ user with the configure permission. A new release may need additional
     broker permissions.
     """
-    from deploy.declared import services
     from deploy.docker.broker_users import make_broker_users, vhost_of
+    from deploy.service_definitions import services
     from shared.messaging.rabbit import declare_topology
     from shared.settings import SuiteSettings, exit_on_invalid_settings
 

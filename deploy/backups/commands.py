@@ -200,7 +200,7 @@ def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: P
 def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
     """Yield the services configured in the environment, or those of the data folder ``data`` if it is given."""
     if data is None:
-        from deploy.declared import services
+        from deploy.service_definitions import services
         from shared.settings import settings_error_messages
 
         try:

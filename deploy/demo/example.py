@@ -5,10 +5,10 @@ import io
 from collections.abc import Mapping
 from typing import Any
 
-from deploy.demo.amending import AmendmentScenario
+from deploy.demo.amendment_steps import AmendmentScenario
 from deploy.demo.association import NO_CONFLICT, Association
 from deploy.demo.caller import Caller, path_of
-from deploy.demo.enforcing import EnforcementScenario
+from deploy.demo.case_steps import EnforcementScenario
 from deploy.demo.meeting import invite
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.scenario import Demo

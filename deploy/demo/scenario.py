@@ -12,10 +12,10 @@ import httpx
 from rich.console import Console
 from rich.progress import BarColumn, Progress, TaskProgressColumn, TextColumn, TimeElapsedColumn
 
-from deploy.demo.amending import AmendmentScenario
+from deploy.demo.amendment_steps import AmendmentScenario
 from deploy.demo.association import Association
 from deploy.demo.caller import Caller, UnexpectedResponse
-from deploy.demo.enforcing import EnforcementScenario
+from deploy.demo.case_steps import EnforcementScenario
 from deploy.demo.member_list import invented_identifier, invented_member_list
 from deploy.demo.systems import MembersSystems
 from deploy.issuer import DevelopmentIssuer

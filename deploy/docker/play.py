@@ -7,12 +7,12 @@ from pathlib import Path
 import httpx
 from rich.console import Console
 
-from deploy.declared import services
 from deploy.demo.caller import Caller, UnexpectedResponse
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
-from deploy.docker.advancing import advance_deployed
+from deploy.docker.advance_clock import advance_deployed
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services
 from shared.http.idempotency import HEADER
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
@@ -54,7 +54,7 @@ async def play(
 
     The member register must be empty. ``key_file`` is the signing key of the development token issuer. The demo
     advances the test clock by writing to the service databases configured in the environment. It also runs an HTTP
-    server on this machine that receives the members' webhooks. Raises ``Unexpected`` if a step or the final check
+    server on this machine that receives the members' webhooks. Raises ``UnexpectedResponse`` if a step or the final check
     fails.
     """
     suite = SuiteSettings()

@@ -19,7 +19,7 @@ from zoneinfo import ZoneInfo
 from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
 from deploy.backups.deletion_list import LIST, add, lines_in
 from deploy.small import deletions, settings
-from deploy.small.place import SftpFolder
+from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
 SETTINGS, SIGN_IN = "server/.env", "server/sign-in.tar"

@@ -10,7 +10,7 @@ from shutil import copyfile
 from tempfile import TemporaryDirectory
 
 from deploy.backups import deletion_list
-from deploy.small.place import SftpFolder
+from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import Stop
 
 NAME = re.compile(r"deletions-([0-9a-f]{6})-(\d+)\.jsonl")

@@ -7,10 +7,10 @@ from collections.abc import Callable, Mapping
 from urllib.parse import urlsplit
 
 from deploy.small import answers, mail
-from deploy.small.asking import ask, ask_secret
 from deploy.small.officers import load_officers
-from deploy.small.place import SftpFolder, fetch_host_key
+from deploy.small.prompts import ask, ask_secret
 from deploy.small.settings import OFFICERS
+from deploy.small.sftp_folder import SftpFolder, fetch_host_key
 from deploy.small.system import Stop, run, say, show
 from shared.settings import parse_officers
 

@@ -16,8 +16,8 @@ from rich.filesize import decimal
 from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.backups.deletion_list import LIST
 from deploy.small import answers, backups, deletions, releases, settings
-from deploy.small.asking import ask
-from deploy.small.place import SftpFolder
+from deploy.small.prompts import ask
+from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import (
     ADMINISTRATOR,
     BACKUPS,

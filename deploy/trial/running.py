@@ -10,8 +10,8 @@ from rich.console import Console
 
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
+from deploy.trial.demo_runner import fill_example, getting_started_text
 from deploy.trial.example_folder import ExampleFolder, is_unused
-from deploy.trial.playing import fill_example, getting_started_text
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, EmbeddedSuite, prepare, serving
 from shared.serve import freeze_gc
 from shared.settings import exit_on_invalid_settings

@@ -24,7 +24,7 @@ from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.clock_route import clock_routes
 from deploy.trial.provider import PEOPLE, DemonstrationProvider
-from deploy.trial.tries import try_routes
+from deploy.trial.try_links import try_routes
 from deploy.whole.assembly import SingleProcessSuite, Trial
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings

@@ -16,7 +16,7 @@ from starlette.datastructures import Headers
 from starlette.requests import ClientDisconnect
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from deploy.whole.refusals import rejection_response
+from deploy.whole.rejections import rejection_response
 from deploy.whole.slots import Busy, Slot, Slots
 from services.signin.protocol import PREFIX
 from shared.http.bodies import INITIAL_TIMEOUT_SECONDS, MIN_BYTES_PER_SECOND

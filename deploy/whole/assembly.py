@@ -13,8 +13,8 @@ from fastapi import FastAPI
 from starlette.routing import BaseRoute
 from starlette.types import ASGIApp, Receive, Scope, Send
 
-from deploy.declared import accepts_complaints
-from deploy.signing_in import create_sign_in
+from deploy.service_definitions import accepts_complaints
+from deploy.sign_in_provider import create_sign_in
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
 from services.notifications.settings import NotificationsSettings

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import aclosing
 from pathlib import Path
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from deploy.whole.assembly import SingleProcessSuite
 from services.signin.signer import Signer
 from shared import logs

@@ -6,7 +6,7 @@ from typing import Self
 from pydantic import Field, SecretStr, field_validator
 from pydantic_settings import SettingsConfigDict
 
-from services.cases.sealing import Sealer
+from services.cases.encryption import Sealer
 from shared.kernel.keys import parse_keys
 from shared.settings import Keys, ServiceSettings, SuiteSettings
 

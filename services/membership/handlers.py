@@ -3,7 +3,7 @@
 from functools import partial
 
 from services.membership.applications.store import save_version_copy
-from services.membership.applications.usecases.returning import register_founding_unit
+from services.membership.applications.usecases.rejoining import register_founding_unit
 from services.membership.bulletins.store import save_checkpoint_copy
 from services.membership.endings import usecases as endings
 from services.membership.members.usecases import note_refused_email

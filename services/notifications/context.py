@@ -4,7 +4,7 @@ from typing import Annotated
 
 from fastapi import Depends
 
-from services.notifications.sealing import Keyring
+from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.http.context import RequestContext
 from shared.kernel.actor import Role

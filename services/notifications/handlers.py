@@ -18,12 +18,12 @@ from services.notifications.mail.usecases.mandate_emails import (
     email_mandate_changes,
     email_mandate_ended,
 )
-from services.notifications.mail.usecases.officer_emails import follow_officer
-from services.notifications.mail.usecases.officer_news import (
+from services.notifications.mail.usecases.officer_alerts import (
     email_2fa_alert,
     email_authority,
     email_officer_change,
 )
+from services.notifications.mail.usecases.officer_emails import follow_officer
 from services.notifications.notices.domain.announcement import Announcement, TemplateTexts
 from services.notifications.notices.store.background import (
     explanation_of,

@@ -20,8 +20,8 @@ from services.portal.figures import read_figures, read_report
 from services.portal.file_names import with_ending
 from services.portal.lists import empty_list
 from services.portal.my_data import Place, workbook_of_places
+from services.portal.page_data import read
 from services.portal.pages import MY_DATA, REPLIES, UNIT_RECORD
-from services.portal.reading import read
 from services.portal.record import Record
 from services.portal.replies import workbook_of
 from services.portal.schema import Calls

@@ -8,8 +8,8 @@ from typing import Any
 from services.portal import duties, first_steps
 from services.portal.api import NO_MEMBER, Api, Visitor
 from services.portal.duties import MORE, Duty, Item, of_agenda, of_object, of_status
+from services.portal.page_data import read
 from services.portal.pages import DECIDERS, IN_BALLOTS, OFFICERS, Page
-from services.portal.reading import read
 
 MOST_UNITS = 10
 """The home page reads the agendas of so many members of one person, and says how many it leaves out."""

@@ -3,8 +3,8 @@
 from typing import Any
 
 from services.portal.api import Api
+from services.portal.page_data import read
 from services.portal.pages import DECIDERS, Page
-from services.portal.reading import read
 from services.portal.record_calls import IF_UP
 from shared.kernel.rulebook import RETENTION_PREFIX
 

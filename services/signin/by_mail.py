@@ -25,19 +25,19 @@ from starlette.routing import Route
 from services.portal.api import GATEWAY, Api, Refused, Visitor
 from services.portal.app import HERE
 from services.portal.association import KnownAssociation
-from services.signin.apps import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
+from services.signin.authenticators import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
 from services.signin.code_emails import CodeEmails, MailSettings
 from services.signin.codes import CodeExpired, Codes, TooManyCodes, WrongCode, digits_in
-from services.signin.codes_page import RecoveryCodesPage, report_2fa_action
 from services.signin.frame import HEADERS, PageLayout
 from services.signin.mailbox import MailboxStatusCache
-from services.signin.numbers import TooManyTotpFailures, WrongTotpCode
-from services.signin.offices import OfficerDirectory
+from services.signin.officer_directory import OfficerDirectory
 from services.signin.origins import Redirects
 from services.signin.protocol import DEVICE_SECONDS, REAUTH_PARAMS, Account, Provider
+from services.signin.recovery_codes_page import RecoveryCodesPage, report_2fa_action
 from services.signin.second_factor import SecondFactor
 from services.signin.signer import Signer
 from services.signin.systems import Systems
+from services.signin.totp import TooManyTotpFailures, WrongTotpCode
 from shared.http.head import HeadMiddleware
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.headers import network_of

@@ -6,9 +6,9 @@ from typing import NamedTuple
 import segno
 from pyotp import TOTP
 
-from services.signin.apps import AuthenticatorStore, Holder
+from services.signin.authenticators import AuthenticatorStore, Holder
 from services.signin.codes import CodeExpired
-from services.signin.numbers import Authenticator, TooManyTotpFailures, WrongTotpCode
+from services.signin.totp import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.logs import get_logger
 
 log = get_logger(__name__)

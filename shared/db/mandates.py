@@ -24,7 +24,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader
 from shared.kernel.actor import READS_ALL, Former, Grant, Scope, Subject
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 Represented = Callable[[Reader, Subject, Grant, Former, str | None], Awaitable[Sequence[str]]]
 """Callback that returns the ids of the members that a user may represent with a given scope.

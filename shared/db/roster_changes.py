@@ -29,7 +29,7 @@ from shared.db.roster import (
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.chain import EMPTY_HEAD
-from shared.kernel.terms import civil_day, end_of, start_of
+from shared.kernel.time_limits import civil_day, end_of, start_of
 from shared.logs import get_logger
 
 log = get_logger(__name__)

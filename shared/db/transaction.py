@@ -16,7 +16,7 @@ from shared.db.sql_time import TODAY
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, PendingAct
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from shared.logs import request_id, traceparent
 
 CACHED_STATEMENTS = 1_000

@@ -18,7 +18,7 @@ from shared.db.transaction import ApprovalRequest, Transaction
 from shared.http.bodies import BodyRule
 from shared.http.problems import problem
 from shared.http.views import SubjectOut, View, response_example
-from shared.http.withheld import SentenceOut, WithheldActions, WithheldOut
+from shared.http.withheld_actions import SentenceOut, WithheldActions, WithheldOut
 from shared.kernel.actor import Actor, subject_of
 from shared.kernel.ids import new_id
 from shared.kernel.lifecycle import NotAllowedNow
@@ -32,8 +32,8 @@ from shared.kernel.pending import (
     PendingStatus,
     SecondOfficerNeeded,
 )
-from shared.kernel.terms import end_of, working_days_after
 from shared.kernel.text import Text
+from shared.kernel.time_limits import end_of, working_days_after
 from shared.logs import request_id
 
 _STORED_HEADERS = ("content-type", "content-disposition")

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from deploy.trial.tries import TRY_LINKS
+from deploy.trial.try_links import TRY_LINKS
 from tests.architecture.generate_docs import DOCUMENTS, text_of
 from tests.architecture.source_code import ROOT
 

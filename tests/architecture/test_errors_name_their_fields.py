@@ -3,7 +3,7 @@
 import ast
 from pathlib import Path
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.http.route import ServiceRoute
 from shared.http.validation import fields_of
 from shared.kernel.errors import Invalid

@@ -49,7 +49,7 @@ VIOLATIONS = [
     ("core", f"{NOTIFICATIONS}.notices.domain.notice", "fastapi"),
     ("core", f"{NOTIFICATIONS}.circulars.errors", "pydantic"),
     ("core", f"{MEMBERSHIP}.register.domain.member", "shared.contracts.membership"),
-    ("core", "shared.kernel.terms", "pydantic"),
+    ("core", "shared.kernel.time_limits", "pydantic"),
     ("language", "shared.contracts.cases", "httpx"),
     ("foundation", "shared.messaging.bus", "shared.http.etags"),
     ("foundation", "shared.utils", "json"),

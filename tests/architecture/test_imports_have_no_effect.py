@@ -71,7 +71,7 @@ def test_api_client_commands_import_no_service_code_except_the_signer() -> None:
     fresh_python(
         "import sys, deploy.cli\n"
         "assert sys.modules.keys().isdisjoint({'structlog', 'uvloop'})\n"
-        "import deploy.issuer, deploy.oversight, deploy.verify, deploy.trial.advancing\n"
+        "import deploy.issuer, deploy.oversight, deploy.verify, deploy.trial.clock_client\n"
         "loaded = {name for name in sys.modules if name.startswith('services.')}\n"
         "assert loaded == {'services.signin', 'services.signin.signer'}, loaded"
     )

@@ -34,7 +34,7 @@ REQUIRED_AT_ROOT = {
     "settings",
     "timers",
 }
-ALLOWED_AT_ROOT = {"context", "optional", "sealing", "signed_notes", "templates", "workers"}
+ALLOWED_AT_ROOT = {"context", "optional", "encryption", "signed_notes", "templates", "workers"}
 LAYERS = {
     "errors",
     "domain",

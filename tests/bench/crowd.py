@@ -9,7 +9,7 @@ from statistics import median
 
 import httpx
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.http.bodies import LARGE_BODY_BYTES
 from shared.kernel.actor import Role
 from tests.bench.apps import issuer, load, running_app

@@ -13,7 +13,7 @@ from typing import Any
 from sqlalchemy import MetaData, text
 from sqlalchemy.ext.asyncio import create_async_engine
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Role
 from tests.bench import inbox, matters, textbook_models

@@ -18,7 +18,7 @@ from tests.bench import textbook
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.servers import Servers, open_database
 from tests.support.events import a_numbered_event
-from tests.support.standins import SOME_DAY
+from tests.support.fake_service import SOME_DAY
 
 LISTENER = "notifications"
 OURS, TEXTBOOK = size(8_000, 100), size(300, 8)

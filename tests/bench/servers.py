@@ -19,8 +19,8 @@ from shared.db.transaction import Reader
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
 from tests.bench.goal import Variant
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.topology import fresh_topology
 
 DRAINING_SECONDS = 30.0
 

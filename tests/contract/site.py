@@ -45,7 +45,7 @@ def service_app(name: str, *refusals: type[Refusal], summary: str = "Keeps one t
         title=name.title(),
         summary=summary,
         webhooks=WEBHOOKS if name == "membership" else {},
-        all_refusals=lambda: [*errors_in("shared"), *refusals],
+        all_errors=lambda: [*errors_in("shared"), *refusals],
     )
 
     @app.get(f"/v1/{name}-things")

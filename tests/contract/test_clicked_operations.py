@@ -2,7 +2,7 @@
 
 from services.portal.schema import Calls
 from tests.e2e.pages.operations import CLICKED, OTHERWISE
-from tests.support.documented import openapi_documents
+from tests.support.openapi_checks import openapi_documents
 
 
 def test_every_write_operation_is_covered_by_browser_tests_or_exempt() -> None:

@@ -3,8 +3,8 @@
 import pytest
 from axe_playwright_python.async_playwright import Axe
 
-from deploy.declared import services
 from deploy.gateway.hub import create_hub
+from deploy.service_definitions import services
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium
 

@@ -8,7 +8,7 @@ from importlib import import_module
 import httpx
 from starlette.requests import Request
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from deploy.whole.host import Host
 from shared.http.problems import problem
 from shared.kernel.errors import Refusal

@@ -7,7 +7,6 @@ import httpx
 import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
-from shared.http.docs.joined import merge_documents
 from shared.http.docs.json_schema import (
     NULL,
     SCHEMAS,
@@ -16,10 +15,11 @@ from shared.http.docs.json_schema import (
     ref_name,
     referenced_schemas,
 )
+from shared.http.docs.merged_openapi import merge_documents
 from shared.http.problems import MEDIA_TYPE
 from shared.kernel.errors import errors_in
 from tests.support.declared_responses import declaration_mismatch
-from tests.support.documented import openapi_documents
+from tests.support.openapi_checks import openapi_documents
 
 Documents = dict[str, Schema]
 

@@ -17,9 +17,9 @@ from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT
 from tests.support.browser import chromium
-from tests.support.documented import document_of
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.openapi_checks import document_of
 from tests.support.postgres import TestPostgres
 from tests.support.visitors import SignInCodes
 

@@ -4,7 +4,7 @@ import pytest
 
 from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from shared.db.transaction import Transaction
-from tests.support.deleting import DeletionOffice
+from tests.support.deletion_office import DeletionOffice
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres

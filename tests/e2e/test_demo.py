@@ -16,7 +16,7 @@ from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
-from tests.support.losses import Rows, delivery_summary, find_losses
+from tests.support.lost_events import Rows, delivery_summary, find_losses
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
 

@@ -17,12 +17,12 @@ from deploy.oversight import decrypt_report, encrypt_answer, read_key
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association, scenario_of
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.receiving import Receiver, echo_challenge, running_receiver
+from tests.support.scenario import Scenario, association, scenario_of
 from tests.support.topologies import ISSUER, Suite, separate
+from tests.support.webhook_receiver import Receiver, echo_challenge, running_receiver
 
 pytestmark = pytest.mark.rabbit
 

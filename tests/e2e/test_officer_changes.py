@@ -23,19 +23,19 @@ from services.portal.api import Visitor
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import NO_API, mail
-from tests.support.documented import document_of
+from tests.support.authenticator import AuthenticatorApp
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import (
+from tests.support.oauth_client import (
     CHALLENGE,
     PORTAL,
     authorization_url,
     code_exchange_form,
     refresh_form,
 )
-from tests.support.phone import AuthenticatorApp
+from tests.support.openapi_checks import document_of
+from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
-from tests.support.reader import PortalClient, page_of
 from tests.support.topologies import Suite
 
 LI, WANG, HE, HE_NEW, XU = (f"{n}@office.example" for n in ("li", "wang", "he", "he.ping", "xu"))

@@ -17,12 +17,12 @@ from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
 from tests.integration.membership.office import Unit, an_application
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.releases import RELEASED, extract_release
 from tests.support.suite import RunningApp, issuer, running, token
 from tests.support.topologies import ServiceProcess, configured_services, serving_jwks
-from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.rabbit
 

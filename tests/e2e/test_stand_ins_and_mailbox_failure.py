@@ -19,12 +19,12 @@ from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.e2e.test_officer_changes import LATEST, Office
 from tests.integration.signin.test_sign_in_by_mail import mail
-from tests.support.association import Scenario, association, ensure_convention
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
-from tests.support.other_page import CHALLENGE
+from tests.support.oauth_client import CHALLENGE
+from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
-from tests.support.reader import PortalClient, page_of
+from tests.support.scenario import Scenario, association, ensure_convention
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)]
 

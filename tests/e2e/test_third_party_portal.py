@@ -24,13 +24,13 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.test_sign_in_by_mail import guests
 from tests.e2e.test_ballot_during_outage import NOTICE_DAYS, PROPOSAL
 from tests.integration.http.sockets import listening
-from tests.support.association import association, ensure_convention
 from tests.support.browser import chromium
 from tests.support.credentials import create_client_credentials
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
-from tests.support.other_page import authorization_url, code_exchange_form, refresh_form
+from tests.support.oauth_client import authorization_url, code_exchange_form, refresh_form
 from tests.support.postgres import TestPostgres
+from tests.support.scenario import association, ensure_convention
 from tests.support.topologies import Suite, embedded
 
 HERE = Path(__file__).parent / "frontend"

@@ -8,8 +8,8 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.e2e.test_another_industry import ENGLISH, LI, SECTORS, TEXT, WANG, list_in
+from tests.support.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
-from tests.support.reader import PortalClient
 from tests.support.topologies import embedded
 
 FORM, NAME, SIGN = "/founding?do=new", "POST founding", "POST founding/signatures"

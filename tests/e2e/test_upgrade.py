@@ -19,20 +19,20 @@ from typing import Any
 import httpx
 import pytest
 
-from deploy.declared import services as declared
 from deploy.demo.member_list import invented_identifier
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services as declared
 from services.signin.signer import Signer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.docker.test_secret_rotation import SETTINGS
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.containers import Machine
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.releases import RELEASED, extract_release, next_release
 from tests.support.topologies import ISSUER, ServiceProcess, configured_services, serving_jwks
-from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 

@@ -11,7 +11,7 @@ import pytest
 from typer.testing import CliRunner
 
 from deploy.cli import app
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.http.problems import status_of
@@ -22,7 +22,7 @@ from tests.released.documents import breaks
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
 from tests.released.test_new_errors import CODE
-from tests.support.documented import openapi_documents
+from tests.support.openapi_checks import openapi_documents
 
 KNOWN = {
     "docker-compose.yml: GONGYUE_PORT: the default was 8000 and is 127.0.0.1:8000": "Plain HTTP was"

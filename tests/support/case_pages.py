@@ -14,7 +14,7 @@ from services.portal.app import DONE, Portal
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from tests.support.case_office import CaseOffice
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE
 from tests.support.suite import token
 

@@ -31,7 +31,7 @@ from shared.http.problems import (
     Unavailable,
 )
 from shared.kernel.errors import TooOften
-from tests.support.documented import openapi_documents
+from tests.support.openapi_checks import openapi_documents
 
 COMMON_ERROR_CODES = {
     kind.code

@@ -2,7 +2,7 @@
 
 import base64
 
-from services.cases.sealing import Sealer, new_code
+from services.cases.encryption import Sealer, new_code
 from tests.support.world import Request, Who, World
 
 PATH = "/v1/oversight-reports"

@@ -9,7 +9,7 @@ from rich.console import Console
 
 from deploy.demo.meeting import INVITATION
 from deploy.postgres.server import EmbeddedPostgres
-from deploy.trial.playing import fill_example
+from deploy.trial.demo_runner import fill_example
 from deploy.trial.suite import EmbeddedSuite, prepare, serving
 from services.portal.app import HERE
 from shared import logs

@@ -15,8 +15,8 @@ from shared.kernel.ids import new_id
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.notifications.conftest import Office
+from tests.support.event_pipeline import consume_events
 from tests.support.log_monitor import LogMonitor
-from tests.support.parts import consume_events
 from tests.support.suite import SUITE, running
 
 SEED = bytes(range(32))

@@ -19,7 +19,7 @@ from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from tests.support.postgres import ZONE
 
 C = TypeVar("C", bound=RegisterChange)

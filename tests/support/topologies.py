@@ -16,10 +16,10 @@ import httpx
 from pydantic import SecretStr
 
 from deploy.clock import ClockedService, TestClock
-from deploy.declared import services as all_services
 from deploy.demo.caller import Caller
 from deploy.docker.databases import migrate
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services as all_services
 from deploy.trial.suite import SERVICES, prepare, serving
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
@@ -38,11 +38,11 @@ from shared.service import Service
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.support.broker import RabbitNode
-from tests.support.documented import document_of
+from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
+from tests.support.openapi_checks import document_of
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.topology import fresh_topology
 
 ISSUER = "https://issuer.test"
 

@@ -36,13 +36,13 @@ from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import ServiceSettings, SuiteSettings
 from tests.support import suite
-from tests.support.documented import check_allowed_actions
 from tests.support.events import add_dead_event
 from tests.support.eventually import eventually
 from tests.support.founding import found_convention
+from tests.support.openapi_checks import check_allowed_actions
 from tests.support.postgres import TestPostgres, create_tables
-from tests.support.receiving import Receiver, echo_challenge, running_receiver
 from tests.support.suite import SUITE
+from tests.support.webhook_receiver import Receiver, echo_challenge, running_receiver
 
 POOL_SIZE = 20
 LOCAL_WEBHOOK_SETTINGS: Mapping[str, Any] = {

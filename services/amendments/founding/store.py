@@ -12,7 +12,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.errors import NotFound
-from shared.kernel.terms import end_of
+from shared.kernel.time_limits import end_of
 
 _FOUNDING = select(foundings)
 

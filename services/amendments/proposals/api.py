@@ -52,8 +52,8 @@ from services.amendments.proposals.schemas.proposals import (
 from services.amendments.proposals.schemas.records import BallotRecordOut, EntryRecordOut
 from services.amendments.proposals.schemas.votes import CastVote, OwnVotesOut, ReceiptOut
 from services.amendments.proposals.store import views
+from services.amendments.proposals.store.conflict_queries import rivals_of
 from services.amendments.proposals.store.proposals import get_proposal
-from services.amendments.proposals.store.rivals import rivals_of
 from services.amendments.proposals.store.views import BALLOTS_OF_UNIT
 from services.amendments.proposals.store.votes import get_votes
 from services.amendments.proposals.usecases import ballots, proposals, votes
@@ -72,7 +72,7 @@ from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batc
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.views import LONG_AGO, URL, SubjectOut, View, response_example
-from shared.http.withheld import WithheldOut, bars_later_action
+from shared.http.withheld_actions import WithheldOut, bars_later_action
 from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow

@@ -48,7 +48,7 @@ from shared.http.route import ServiceRoute
 from shared.kernel.actor import Actor, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import ANY_VERSION, Expected
 
 

@@ -58,7 +58,7 @@ from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 
 async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:

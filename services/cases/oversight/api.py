@@ -11,6 +11,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Path, Query
 
 from services.cases.docket.api import CurrentContext
+from services.cases.encryption import Sealer
 from services.cases.oversight import usecases
 from services.cases.oversight.errors import NoAuthorityKey, NotPadded
 from services.cases.oversight.schemas import (
@@ -24,7 +25,6 @@ from services.cases.oversight.schemas import (
     ReceiptOut,
 )
 from services.cases.oversight.store import reports_by_answer
-from services.cases.sealing import Sealer
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.bodies import LARGE_JSON
 from shared.http.declarations import declares

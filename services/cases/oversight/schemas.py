@@ -11,7 +11,7 @@ from typing import Annotated, Any, Self
 from pydantic import BeforeValidator, Field, StringConstraints, model_validator
 from pydantic_core import PydanticCustomError
 
-from services.cases.sealing import SealedReport
+from services.cases.encryption import SealedReport
 from shared.http.bodies import LARGE_BODY_BYTES
 from shared.http.strict import PROSE_LENGTH, Body, Line, ProseToSeal
 from shared.http.views import View, request_example

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
+from services.cases.encryption import SealedReport, Sealer, is_padded, new_code, thread_of
 from services.cases.oversight import store
 from services.cases.oversight.errors import NotPadded
-from services.cases.sealing import SealedReport, Sealer, is_padded, new_code, thread_of
 from shared.db.transaction import Transaction
 from shared.kernel.errors import NotFound
 

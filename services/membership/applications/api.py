@@ -79,12 +79,12 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.strict import Body, Copied, Line, Prose
 from shared.http.views import BasisOut, SubjectOut, View, request_example
-from shared.http.withheld import WithheldOut
+from shared.http.withheld_actions import WithheldOut
 from shared.kernel.actor import Role
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.rulebook import SectorUnknown
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import Outdated
 
 

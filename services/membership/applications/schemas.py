@@ -46,7 +46,7 @@ from shared.http.views import (
     request_example,
     response_example,
 )
-from shared.http.withheld import WithheldActions
+from shared.http.withheld_actions import WithheldActions
 from shared.kernel.actor import Issuer, Subject
 
 APPLICATION_ID = "app_019a0c5e11f07a3c9b42d1c3e4f5a6b7"

@@ -21,7 +21,7 @@ from shared.http.paging import Page
 from shared.http.strict import Body, Day, Email, Flag, Line, Prose
 from shared.http.validation import KNOWN_SECTORS, Rule
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
-from shared.http.withheld import WithheldActions
+from shared.http.withheld_actions import WithheldActions
 
 
 class ExtraOut(View):

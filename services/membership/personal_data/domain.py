@@ -12,7 +12,7 @@ from shared.kernel.actor import Actor, Issuer, Role, Subject
 from shared.kernel.lifecycle import Lifecycle
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import working_days_after
+from shared.kernel.time_limits import working_days_after
 
 AFTER_EXIT_TERMS = ("inbox.after_exit_term", "violation.after_exit_term")
 """The rulebook keys of the periods during which a former member can still read its inbox or face a violation case."""
@@ -220,7 +220,7 @@ def is_past_retention(held: HeldData, rulebook: Rulebook, today: date) -> bool:
 def is_past_retention_and_grace(held: HeldData, rulebooks: Sequence[Rulebook], today: date) -> bool:
     """Check whether the data's retention period has expired under every one of ``rulebooks``.
 
-    Callers pass all rulebook versions that were in force during the grace period (``GRACE``), so that a new or
+    Callers pass all rulebook versions that were in force during the grace period (``RETENTION_GRACE_PERIOD``), so that a new or
     shortened retention period does not delete anything immediately.
     """
     return all(is_past_retention(held, rulebook, today) for rulebook in rulebooks)

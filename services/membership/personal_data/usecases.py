@@ -43,8 +43,8 @@ from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.ids import new_id, short_id
 from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.personal import RETENTION_GRACE_PERIOD, Finding, ListedDeletion, PlaceKind
-from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
+from shared.kernel.time_limits import civil_day
 
 MAX_LOCATIONS_PER_EVENT = 500
 

@@ -32,7 +32,7 @@ from services.notifications.circulars.schemas.circulars import (
     PreviewOut,
     ScheduleCircular,
 )
-from services.notifications.circulars.store import reach
+from services.notifications.circulars.store import visibility
 from services.notifications.circulars.store.circulars import documents_of, was_reminded_today
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases import blocking, circulars
@@ -151,12 +151,12 @@ async def list_circulars(
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
     wanted = {"status": status, "category": category, "to_named": to_named, "q": q, "unit": unit}
-    filters = reach.visibility_filters(ctx.actor) | {
+    filters = visibility.visibility_filters(ctx.actor) | {
         k: value for k, value in wanted.items() if value
     }
     return await pager.page(
         ctx.db,
-        reach.select_circulars(frozenset(filters)),
+        visibility.select_circulars(frozenset(filters)),
         ctx.listed_circular,
         **filters,
         **search_parameters(q),

@@ -26,9 +26,9 @@ from services.notifications.circulars.schemas.replies import (
     UnitReplyOut,
     questions_out,
 )
-from services.notifications.circulars.store import addressees, reach
+from services.notifications.circulars.store import addressees, visibility
 from services.notifications.circulars.store.addressees import Acknowledgements
-from services.notifications.circulars.store.reach import ReceivedNotice
+from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.circulars.usecases import replies
 from services.notifications.context import CurrentContext
@@ -146,14 +146,14 @@ async def list_inbox(
         "wanted": category is None and not ctx.actor.roles,
         "q": q,
     }
-    filters = reach.inbox_access_filters(ctx.actor) | {
+    filters = visibility.inbox_access_filters(ctx.actor) | {
         name for name, value in wanted.items() if value
     }
     page = await pager.page(
         ctx.db,
         store.inbox_ids(filters),
         lambda row: row,
-        **reach.inbox_parameters(ctx.actor),
+        **visibility.inbox_parameters(ctx.actor),
         category=category,
         **search_parameters(q),
     )
@@ -176,8 +176,8 @@ async def mark_all_read(ctx: CurrentContext) -> InboxCountsOut:
     acknowledge any notices.
     """
     await ctx.tx.run(
-        store.mark_all_read_statement(reach.inbox_access_filters(ctx.actor)),
-        **{**reach.inbox_parameters(ctx.actor), "subject": ctx.own_subject},
+        store.mark_all_read_statement(visibility.inbox_access_filters(ctx.actor)),
+        **{**visibility.inbox_parameters(ctx.actor), "subject": ctx.own_subject},
     )
     return await count_inbox(ctx)
 
@@ -262,7 +262,7 @@ async def read_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
     """Returns a notice with its body. This does not mark the notice as read, because the caller may be an automated
     system.
     """
-    return NoticeOut.of(await reach.get_notice(ctx.db, notice_id, ctx.actor), ctx.url)
+    return NoticeOut.of(await visibility.get_notice(ctx.db, notice_id, ctx.actor), ctx.url)
 
 
 @router.get(
@@ -277,7 +277,7 @@ async def read_original(notice_id: NoticeId, ctx: CurrentContext) -> Response:
     """Returns the notice as the exact JSON document whose SHA-256 hash is recorded in the public log. The name of the
     log entry is the SHA-256 hash of `notice/` followed by the notice's id.
     """
-    check_not_blocked((await reach.get_notice(ctx.db, notice_id, ctx.actor)).blocked or ())
+    check_not_blocked((await visibility.get_notice(ctx.db, notice_id, ctx.actor)).blocked or ())
     notice = await notices.read_notice(ctx.db, notice_id)
     return Response(original_of(notice), media_type="application/json")
 
@@ -326,7 +326,7 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     secretary can read the reply.
     """
     await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor)
-    return NoticeOut.of(await reach.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
+    return NoticeOut.of(await visibility.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
 
 
 @replies_router.post(
@@ -499,7 +499,7 @@ async def list_addressees(
 async def _mark_and_respond(
     ctx: CurrentContext, notice_id: str, *, acknowledged: bool
 ) -> NoticeOut:
-    row = await reach.get_notice(ctx.tx, notice_id, ctx.actor)
+    row = await visibility.get_notice(ctx.tx, notice_id, ctx.actor)
     notice = from_row(ReceivedNotice, row)
     marked = await usecases.mark_notice(ctx.tx, notice, ctx.actor, acknowledged=acknowledged)
     return NoticeOut.of(row, ctx.url, marked)

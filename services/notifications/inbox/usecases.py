@@ -1,6 +1,6 @@
 """The use case that marks a notice as read or acknowledged."""
 
-from services.notifications.circulars.store.reach import ReceivedNotice
+from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.notices.domain.notice import NoticeReading
 from services.notifications.notices.store import notices
 from shared.db.transaction import Transaction

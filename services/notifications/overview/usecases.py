@@ -7,7 +7,7 @@ from dataclasses import replace
 from email.utils import parseaddr
 
 from services.notifications.circulars.domain.circular import next_reminder
-from services.notifications.circulars.store import circulars, reach
+from services.notifications.circulars.store import circulars, visibility
 from services.notifications.circulars.store.blocking import notice_about
 from services.notifications.circulars.usecases.circulars import publish_reminders
 from services.notifications.mail.store import emails, last_contacts
@@ -102,14 +102,16 @@ async def follow_days(tx: Transaction, event: DaysEntered) -> None:
     rulebook = await rulebook_in_force(tx)
     for id in await circulars_ending_on(tx, list(moves)):
         circular = await circulars.lock_circular(tx, id)
-        awaited = await reach.get_awaited_acknowledgement(tx, id)
+        awaited = await visibility.get_awaited_acknowledgement(tx, id)
         due_on = moves[awaited.due_on]
         await set_acknowledgement_deadline(tx, awaited.notice_id, due_on)
         # None means no reminders, for example for a blocked circular.
         if circular.remind_on is not None:
             circular.remind_on = next_reminder(due_on, tx.today, rulebook)
             await circulars.save_circular(tx, circular)
-            await publish_reminders(tx, circular, await reach.get_awaited_acknowledgement(tx, id))
+            await publish_reminders(
+                tx, circular, await visibility.get_awaited_acknowledgement(tx, id)
+            )
     await postpone_pending(tx, NotificationsActAdvanced, moves)
 
 

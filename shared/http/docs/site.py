@@ -23,7 +23,7 @@ from starlette.routing import BaseRoute, Route
 
 from shared.contracts.asyncapi import asyncapi, event_description
 from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
-from shared.http.docs.joined import merge_documents
+from shared.http.docs.merged_openapi import merge_documents
 from shared.http.etags import add_etag, conditional_response
 from shared.http.problems import status_of
 from shared.kernel.errors import Refusal
@@ -83,7 +83,7 @@ def docs_routes(
 ) -> list[BaseRoute]:
     """Return the routes that serve the documentation pages and the OpenAPI and AsyncAPI documents for ``apps``.
 
-    Each app needs a ``state.service`` with ``name``, ``title``, ``summary`` and ``all_refusals()``. The documents are
+    Each app needs a ``state.service`` with ``name``, ``title``, ``summary`` and ``all_errors()``. The documents are
     generated on first request. ``own_errors`` lists the errors of routes that belong to none of the apps.
     """
     pages = _Pages(apps, hub_title, own_errors)

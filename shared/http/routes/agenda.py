@@ -20,18 +20,18 @@ from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransac
 from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
 from shared.http.views import BasisOut, View, request_example, response_example
-from shared.http.withheld import WithheldActions, WithheldOut
+from shared.http.withheld_actions import WithheldActions, WithheldOut
 from shared.kernel.actor import TOKEN_ROLES, Actor, Former, Scope
 from shared.kernel.agenda import LONG_AGO, AgendaQuery, Due
 from shared.kernel.errors import NotFound
-from shared.kernel.terms import civil_day, end_of
+from shared.kernel.time_limits import civil_day, end_of
 
 DAYS = 90
 DEFAULT_LIMIT, MAX_AGENDA_ITEMS = 100, 500
 CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105
 
 DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
-"""A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``Span``."""
+"""A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``AgendaQuery``."""
 
 Limit = Annotated[
     int,

@@ -17,7 +17,7 @@ from shared.http.strict import Day
 from shared.http.views import View, response_example
 from shared.kernel.actor import Role
 from shared.kernel.headers import prefers
-from shared.kernel.terms import end_of, start_of
+from shared.kernel.time_limits import end_of, start_of
 
 A_YEAR = timedelta(days=364)
 

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 import aio_pika
 from sqlalchemy import text
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.db.database import Database
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name

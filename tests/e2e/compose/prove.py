@@ -17,7 +17,7 @@ from pathlib import Path
 
 from dotenv import dotenv_values
 
-from tests.support.losses import delivery_summary, find_losses
+from tests.support.lost_events import delivery_summary, find_losses
 
 ROOT = Path(__file__).parents[3]
 PROJECT = "gongyue-proof"

@@ -11,7 +11,7 @@ from tests.e2e.pages.convention import agree_as
 from tests.e2e.pages.visitor import Visitor
 from tests.support.association_requests import png_image
 from tests.support.ports import free_port
-from tests.support.receiving import echo_challenge, running_receiver
+from tests.support.webhook_receiver import echo_challenge, running_receiver
 
 A_CIRCULAR: Mapping[str, str | bool] = {
     "category": "Policy",

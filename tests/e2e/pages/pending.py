@@ -3,7 +3,7 @@
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.e2e.pages.visitor import Visitor
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
 
 A_HOUSE_RULE = {
     "reasons.zh": "原期限过短。",

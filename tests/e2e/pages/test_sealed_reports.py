@@ -9,7 +9,7 @@ from typing import Any
 from playwright.async_api import expect
 
 from deploy.oversight import generate_key, public_key_hex
-from services.cases.sealing import Sealer, new_code
+from services.cases.encryption import Sealer, new_code
 from tests.support.browser import chromium
 
 PAGE = Path("services/portal/static/oversight.html").absolute().as_uri()

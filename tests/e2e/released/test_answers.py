@@ -10,14 +10,14 @@ from zipfile import ZipFile
 import pytest
 from pydantic import SecretStr
 
-from deploy.declared import services
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services
 from shared.service import Part, Service
 from shared.settings import OWN_ISSUER
 from tests.e2e.released.comparing import differences
 from tests.e2e.released.differences import unexplained
+from tests.e2e.released.get_routes import JSON, get_routes, headers_by_role, read_all
 from tests.e2e.released.programs import gongyue, serving_release
-from tests.e2e.released.reading import JSON, get_routes, headers_by_role, read_all
 from tests.integration.deploy.backups.test_released_backups import restored_services
 from tests.released.surface import FOLDER
 from tests.support.postgres import TestPostgres, raw_connection

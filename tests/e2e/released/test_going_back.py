@@ -13,8 +13,8 @@ from deploy.trial.suite import open_data_folder
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.e2e.released.differences import unexplained
+from tests.e2e.released.get_routes import headers_by_role, read_all
 from tests.e2e.released.programs import gongyue, serving_release
-from tests.e2e.released.reading import headers_by_role, read_all
 from tests.e2e.test_rollback import UNSETTLED
 from tests.integration.deploy.backups.test_released_backups import (
     NO_WEBHOOKS,
@@ -24,10 +24,10 @@ from tests.integration.deploy.backups.test_released_backups import (
     write_to_each_service,
 )
 from tests.integration.membership.office import Unit, an_application
+from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.example import copy_example, remove_postgres_files
 from tests.support.releases import RELEASED
-from tests.support.topology import fresh_topology
 from tests.support.world import World, running_world
 
 pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(600)]

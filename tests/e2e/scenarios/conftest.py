@@ -4,8 +4,8 @@ from collections.abc import AsyncIterator
 
 import pytest_asyncio
 
-from tests.support.association import ensure_convention
 from tests.support.postgres import TestPostgres
+from tests.support.scenario import ensure_convention
 from tests.support.topologies import Suite, embedded
 
 

@@ -14,9 +14,9 @@ from deploy.demo.caller import Caller
 from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.published import ReleaseRepository
-from tests.support.bare import backup_place
-from tests.support.bare.backup_place import SftpServer
+from tests.support.bare import sftp_server
 from tests.support.bare.server import HOST, BareServer
+from tests.support.bare.sftp_server import SftpServer
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
 
@@ -112,11 +112,11 @@ class Office:
         """Return the answer to the prompt for the verification code, read from the latest e-mail."""
         return [("Type its number", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
 
-    def backup_destination(self, password: str = backup_place.PASSWORD) -> Dialogue:
+    def backup_destination(self, password: str = sftp_server.PASSWORD) -> Dialogue:
         """Return the answers to the prompts for the SFTP backup destination."""
         return [
-            ("SFTP", backup_place.HOST),
-            ("SHA256:", backup_place.ACCOUNT),
+            ("SFTP", sftp_server.HOST),
+            ("SHA256:", sftp_server.ACCOUNT),
             ("password", password),
             ("folder", ""),
         ]

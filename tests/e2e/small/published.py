@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 from tests.support.releases import next_release
 

@@ -14,7 +14,7 @@ from pyotp import TOTP
 from deploy.demo.caller import Caller, if_match
 from deploy.demo.member_list import invented_member_list
 from tests.architecture.source_code import ROOT
-from tests.e2e.small.earlier import CSV, backup_of_release, container_deployment_backup
+from tests.e2e.small.backup_sources import CSV, backup_of_release, container_deployment_backup
 from tests.e2e.small.office import (
     LI,
     MAIL_PASSWORD,
@@ -26,8 +26,8 @@ from tests.e2e.small.office import (
     zone_at_noon,
 )
 from tests.e2e.small.published import ReleaseRepository
-from tests.support.bare.backup_place import SftpServer
 from tests.support.bare.server import HOST
+from tests.support.bare.sftp_server import SftpServer
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 

@@ -19,10 +19,10 @@ from playwright.async_api import Browser, Locator, expect
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
+from tests.support.authenticator import AuthenticatorApp
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.phone import AuthenticatorApp
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.topologies import Suite, embedded
 

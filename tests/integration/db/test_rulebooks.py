@@ -6,7 +6,7 @@ from shared.contracts.amendments import RulebookEntry, RulebookInForce, TermValu
 from shared.db.database import Database
 from shared.db.rulebooks import rulebook_in_force, save_rulebook_copy
 from shared.kernel.ids import new_id
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 
 async def test_stored_rulebook_gets_defaults_and_minimum_periods_of_a_later_release(

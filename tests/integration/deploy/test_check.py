@@ -10,12 +10,12 @@ from sqlalchemy import text
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
-from deploy.declared import services
 from deploy.demo.member_list import invented_member_list
 from deploy.docker.databases import migrate
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services
 from services.membership.register.errors import AlreadyMember
-from services.notifications.sealing import Keyring
+from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.base import Event, envelope
 from shared.db.database import Database
@@ -27,16 +27,16 @@ from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
 from shared.service import Part, db_application_name
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.endpoints import create_endpoints
+from tests.support.event_pipeline import consume_events
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import consume_events
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
 from tests.support.topologies import ISSUER, serving_jwks
-from tests.support.topology import fresh_topology
 
 OLD, NEW = "1a" * 32, "2b" * 32
 NAMES = ("membership", "cases", "amendments", "notifications")

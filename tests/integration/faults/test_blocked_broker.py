@@ -13,10 +13,10 @@ from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay
 from shared.workers import Supervisor
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.events import an_event
 from tests.support.eventually import eventually
 from tests.support.postgres import read_value
-from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

@@ -8,11 +8,11 @@ from sqlalchemy import text
 
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
-from tests.support.business import create_workload_tables, recorded_effects, run_transactions
+from tests.support.broker_topology import fresh_topology
+from tests.support.event_effects import Effect, EffectComparison, compare_effects
+from tests.support.event_workload import create_workload_tables, recorded_effects, run_transactions
 from tests.support.eventually import eventually
-from tests.support.history import Effect, EffectComparison, compare_effects
 from tests.support.processes import running_workers
-from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.slow
 

@@ -16,9 +16,9 @@ from shared.messaging.rabbit import (
     queue_name,
 )
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.supervised import supervised
-from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

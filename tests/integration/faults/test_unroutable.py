@@ -18,12 +18,12 @@ from shared.messaging.handler import EventHandlers, each
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
 from shared.messaging.replay import replay_handlers, request_missing_events
 from tests.support.broker import RabbitNode
-from tests.support.business import create_workload_tables, recorded_effects
+from tests.support.broker_topology import fresh_topology
+from tests.support.event_effects import Effect, compare_effects
+from tests.support.event_pipeline import running_event_pipeline
+from tests.support.event_workload import create_workload_tables, recorded_effects
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.history import Effect, compare_effects
-from tests.support.parts import running_event_pipeline
-from tests.support.topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

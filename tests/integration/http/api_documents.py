@@ -5,7 +5,7 @@ from typing import Any
 import httpx
 import schemathesis
 
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.requests import Operation
 from tests.support.world import World
 

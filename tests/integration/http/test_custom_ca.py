@@ -16,8 +16,8 @@ from services.notifications.notices.domain.attempt import AttemptOutcome
 from shared.http.jwks import fetch_key_set
 from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
+from tests.support.access_tokens import KEY_SET
 from tests.support.certificates import authority, pem
-from tests.support.issuing import KEY_SET
 from tests.support.mailbox import mailbox
 
 EMAIL = b"To: b@unit.example\r\nMessage-ID: <1@office.example>\r\n\r\nx\r\n"

@@ -19,9 +19,9 @@ from shared.http.server.metrics import Metrics
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.receiving import Reply, running_receiver
 from tests.support.requests import REQUESTS
 from tests.support.tools import ToolMissing, find_tool
+from tests.support.webhook_receiver import Reply, running_receiver
 from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]

@@ -18,7 +18,7 @@ from shared.http.access import Access
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.requests import REQUESTS, Operation
 from tests.support.text_requests import FOUNDING_OPERATIONS
 from tests.support.world import Request, Who, World

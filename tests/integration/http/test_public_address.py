@@ -20,8 +20,8 @@ from services.signin.by_mail import create_provider
 from shared.contracts.catalog import CATALOG
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
-from tests.support.announcements import example_event
 from tests.support.gateway import running_gateway
+from tests.support.notice_events import example_event
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
 

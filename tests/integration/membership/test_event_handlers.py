@@ -25,11 +25,11 @@ from shared.kernel.actor import Scope, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 from shared.messaging.handler import EventHandler, EventHandlers
 from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
-from tests.support.parts import consume_events
 from tests.support.suite import ISSUER
 
 ROSTER: EventHandlers = {

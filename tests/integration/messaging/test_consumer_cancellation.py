@@ -8,7 +8,7 @@ import pytest
 
 from shared.messaging.rabbit import RabbitBus
 from tests.support.broker import RabbitNode
-from tests.support.topology import fresh_topology
+from tests.support.broker_topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

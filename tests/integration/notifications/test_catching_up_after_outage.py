@@ -15,11 +15,11 @@ from shared.messaging.bus import Message, PublishResult
 from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
 from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, RunningApp, running
-from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.slow
 

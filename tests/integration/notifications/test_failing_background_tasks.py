@@ -19,10 +19,10 @@ from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service
 from shared.workers import Worker
 from tests.support.broker import RabbitNode
+from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import RunningApp, running
-from tests.support.topology import fresh_topology
 
 pytestmark = pytest.mark.slow
 

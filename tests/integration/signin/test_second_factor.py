@@ -19,7 +19,7 @@ from services.signin.second_factor import MAX_TOTP_TRIES
 from services.signin.signer import Signer
 from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import CHALLENGE, VERIFIER
+from tests.support.oauth_client import CHALLENGE, VERIFIER
 
 pytestmark = pytest.mark.slow
 

@@ -18,7 +18,7 @@ from tests.integration.signin.test_sign_in_by_mail import NO_API, SUITE, mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
 from tests.support.node import FOLDER, node_with
-from tests.support.other_page import PORTAL, authorization_url, code_exchange_form
+from tests.support.oauth_client import PORTAL, authorization_url, code_exchange_form
 from tests.support.ports import free_port
 
 pytestmark = pytest.mark.slow

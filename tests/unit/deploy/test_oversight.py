@@ -13,7 +13,7 @@ from typer.testing import CliRunner
 
 import deploy.oversight
 from deploy.cli import app
-from services.cases.sealing import Sealer, new_code
+from services.cases.encryption import Sealer, new_code
 
 HOUR = datetime(2026, 12, 17, 8, tzinfo=UTC)
 HOSTILE = {"name": "../../etc/纪要.txt", "content": base64.b64encode(b"minutes").decode()}

@@ -10,7 +10,7 @@ from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import AccessionBasis, Cancellation, Moment
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import WaitingPeriod
+from shared.kernel.time_limits import WaitingPeriod
 
 SHANGHAI = ZoneInfo("Asia/Shanghai")
 NOW = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)

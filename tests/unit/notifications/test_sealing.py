@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.notifications.sealing import KEY_BYTES, Keyring
+from services.notifications.encryption import KEY_BYTES, Keyring
 
 ONE, OTHER = b"1" * KEY_BYTES, b"2" * KEY_BYTES
 

@@ -4,8 +4,8 @@ import httpx
 import pytest
 
 from services.portal.api import Api, Refused, Visitor
+from services.portal.page_data import read
 from services.portal.pages import UNIT_RECORD, Page
-from services.portal.reading import read
 from services.portal.record import Record
 from services.portal.record_calls import BEFORE_LEAVING, RECORD
 from services.portal.schema import Calls

@@ -9,7 +9,7 @@ from starlette.applications import Starlette
 from services.notifications.notices.wording import render_announcement
 from services.portal.app import Portal
 from shared.contracts.base import Event
-from tests.support.announcements import NOTICE_EVENTS, example_event
+from tests.support.notice_events import NOTICE_EVENTS, example_event
 from tests.support.postgres import ZONE
 
 NOT_FOUND = httpx.Response(404, json={"title": "None"}, headers={"Content-Type": "problem+json"})

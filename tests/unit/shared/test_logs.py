@@ -3,7 +3,7 @@
 import pytest
 
 from shared import logs
-from tests.support.real_log import log_to_stderr
+from tests.support.stderr_logging import log_to_stderr
 
 
 def test_an_outage_is_logged_in_one_line_and_a_defect_with_its_traceback(

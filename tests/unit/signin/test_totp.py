@@ -3,7 +3,7 @@
 import pytest
 from pyotp import TOTP
 
-from services.signin.numbers import (
+from services.signin.totp import (
     DAY,
     MAX_FAILURES_PER_DAY,
     Authenticator,

@@ -13,8 +13,8 @@ from shared.kernel.pending import Change
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import HOLIDAYS_PREFIX, REFERENCE_RULEBOOK, RETENTION_PREFIX, Rulebook
-from shared.kernel.terms import Term
 from shared.kernel.text import Text
+from shared.kernel.time_limits import Term
 
 TWO_PERSON_RULE = "organ.four_eyes"
 NOTICE_PERIOD = timedelta(days=10)

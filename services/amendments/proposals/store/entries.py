@@ -5,7 +5,7 @@ from datetime import date
 
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 
 
 async def members_on(db: Reader, day: date) -> int:

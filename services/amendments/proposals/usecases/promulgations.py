@@ -7,19 +7,19 @@ from services.amendments.convention.domain.changes import BY_BALLOT
 from services.amendments.convention.domain.rules import apply_rule_changes
 from services.amendments.convention.domain.version import VersionHead, check_in_force_on
 from services.amendments.convention.usecases import publish_amended_rules, publish_version
-from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import PROPOSAL, ProposalAction
-from services.amendments.proposals.domain.promulgation import Promulgation
-from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rivalry import (
+from services.amendments.proposals.domain.precedence import (
     blocking_rival,
     effective_date_range,
     postpone_stage,
     postponed_step,
 )
+from services.amendments.proposals.domain.promulgation import Promulgation
+from services.amendments.proposals.domain.proposal import Proposal
+from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.errors import OtherProposalFirst
 from services.amendments.proposals.store import proposals
-from services.amendments.proposals.store.rivals import rivals_of
+from services.amendments.proposals.store.conflict_queries import rivals_of
 from services.amendments.proposals.usecases.proposals import (
     end_proposal,
     is_overtaken,
@@ -34,7 +34,7 @@ from shared.contracts.amendments import (
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import Expected
 
 

@@ -9,7 +9,7 @@ from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.outcome import is_moot
 from services.cases.docket.domain.review import RECONSIDERATION, open_reopening
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 ONE_DAY = timedelta(days=1)
 

@@ -28,6 +28,11 @@ from services.cases.docket.domain.acts import (
     Rejection,
     ServedAllegations,
 )
+from services.cases.docket.domain.deadlines import (
+    due_date_if_refused,
+    entries_since,
+    pending_extension_request,
+)
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
     DISQUALIFYING_ACTIONS,
@@ -55,11 +60,6 @@ from services.cases.docket.domain.suspension import (
     BLOCKED_WHILE_SUSPENDED,
     check_not_suspended,
     check_suspension_end,
-)
-from services.cases.docket.domain.terms import (
-    due_date_if_refused,
-    entries_since,
-    pending_extension_request,
 )
 from shared.kernel.actor import Subject
 

@@ -13,7 +13,7 @@ from services.cases.docket.domain.lifecycle import ORGAN_DEADLINES, SUSPENSION_K
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
 from services.cases.docket.errors import CaseWaits, DeadlineNotRunning, WaitsTooLong
 from shared.kernel.actor import Subject
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 BLOCKED_WHILE_SUSPENDED = frozenset(
     {

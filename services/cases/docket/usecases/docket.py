@@ -11,6 +11,7 @@ from datetime import timedelta
 from typing import Any, Generic, TypeVar
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
+from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
 from services.cases.docket.domain.docket import content_digest, head_after
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
@@ -24,12 +25,11 @@ from services.cases.docket.domain.lifecycle import (
     Rule,
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
-from services.cases.docket.domain.news import deadline_name_of, outcome_of
+from services.cases.docket.domain.notice_details import deadline_name_of, outcome_of
 from services.cases.docket.domain.reporters import addresses_to_notify
 from services.cases.docket.domain.rules import Act, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
 from services.cases.docket.domain.suspension import resumption_date
-from services.cases.docket.domain.terms import deadlines_after, last_day_for_units
 from services.cases.docket.domain.watched_days import parse_dated_lines
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters

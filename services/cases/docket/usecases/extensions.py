@@ -3,10 +3,10 @@
 from dataclasses import replace
 
 from services.cases.docket.domain.acts import Extension, ExtensionRequest
+from services.cases.docket.domain.deadlines import latest_due_date, max_extension_key
 from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.suspension import check_suspension_limit, resumption_date
-from services.cases.docket.domain.terms import latest_due_date, max_extension_key
 from services.cases.docket.errors import TooMuchTime
 from services.cases.docket.store.matters import lock_matter
 from services.cases.docket.usecases.docket import Content, act, rulebook_of

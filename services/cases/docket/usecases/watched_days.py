@@ -36,7 +36,7 @@ from services.cases.docket.usecases.docket import (
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 from shared.kernel.errors import NotFound
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 S = TypeVar("S", bound=ActionInput)
 _DISPUTE_ID = re.compile(rf"{DISPUTE.prefix}_[0-9a-f]{{32}}")

@@ -16,7 +16,7 @@ from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role
 from shared.kernel.agenda import Due
 from shared.kernel.rulebook import Basis
-from shared.kernel.terms import end_of
+from shared.kernel.time_limits import end_of
 
 
 @cache

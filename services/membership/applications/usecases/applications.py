@@ -14,12 +14,12 @@ from services.membership.applications.domain.application import (
 )
 from services.membership.applications.errors import TooManyApplications
 from services.membership.applications.store import find_text_to_sign
-from services.membership.applications.usecases.news import (
+from services.membership.applications.usecases.notifications import (
     close_applications,
     notify_applicant,
     notify_registrars_of_application,
 )
-from services.membership.applications.usecases.returning import require_approval_to_rejoin
+from services.membership.applications.usecases.rejoining import require_approval_to_rejoin
 from services.membership.members.domain.namesakes import check_no_namesake
 from services.membership.members.usecases import namesakes_of
 from services.membership.register.domain.member import Member
@@ -34,7 +34,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
-from shared.kernel.terms import end_of
+from shared.kernel.time_limits import end_of
 from shared.kernel.versions import ANY_VERSION, Expected
 
 

@@ -3,7 +3,7 @@
 from services.membership.applications import store
 from services.membership.applications.domain import refusals
 from services.membership.applications.domain.application import REVIEW_TERM, Application
-from services.membership.applications.usecases.news import notify_registrars_of_application
+from services.membership.applications.usecases.notifications import notify_registrars_of_application
 from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
 from shared.db.pending import require_approval

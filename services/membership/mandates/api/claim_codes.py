@@ -46,10 +46,10 @@ from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.spreadsheet import CSV, as_csv
 from shared.http.views import SubjectOut
-from shared.http.withheld import WithheldOut
+from shared.http.withheld_actions import WithheldOut
 from shared.kernel.errors import NotFound
 from shared.kernel.pending import OfficerIsConcerned
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import Outdated
 
 ImportId = Annotated[str, id_path("imp")]

@@ -59,7 +59,7 @@ from services.membership.register.errors import (
     WithdrawalDayTooEarly,
 )
 from shared.kernel.actor import Scope, Subject
-from shared.kernel.terms import WaitingPeriod, start_of
+from shared.kernel.time_limits import WaitingPeriod, start_of
 
 NOTHING_TO_RETRACT_ERRORS = {
     Ending.WITHDRAWN: NoWithdrawalPending,

@@ -6,7 +6,7 @@ from enum import StrEnum
 from zoneinfo import ZoneInfo
 
 from shared.kernel.actor import Subject
-from shared.kernel.terms import civil_day, start_of
+from shared.kernel.time_limits import civil_day, start_of
 
 
 class Ending(StrEnum):

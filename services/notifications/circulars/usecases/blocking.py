@@ -13,7 +13,7 @@ from services.notifications.circulars.domain.blocking import (
 )
 from services.notifications.circulars.domain.circular import Circular
 from services.notifications.circulars.errors import RosterNotReady
-from services.notifications.circulars.store import blocking, circulars, reach
+from services.notifications.circulars.store import blocking, circulars, visibility
 from services.notifications.circulars.store.replies import erase_slip
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.mail.store import emails
@@ -30,8 +30,8 @@ from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, Change
-from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
+from shared.kernel.time_limits import civil_day
 
 MAX_UNITS_PER_EVENT = 3_000
 """Maximum number of units per event, so that the event still has room for reasons of the maximum length."""
@@ -91,10 +91,10 @@ async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
     Officers who can approve a request to block the circular may read it while that request is pending.
     """
     if not actor.roles or actor.has(Role.SECRETARY):
-        return await reach.get_circular(db, circular_id, actor)
+        return await visibility.get_circular(db, circular_id, actor)
     if not await blocking.is_block_pending(db, circular_id):
         raise NotFound
-    return await reach.get_any_circular(db, circular_id)
+    return await visibility.get_any_circular(db, circular_id)
 
 
 async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:

@@ -17,12 +17,12 @@ from services.notifications.circulars.errors import (
     RemindedToday,
     RosterNotReady,
 )
-from services.notifications.circulars.store import circulars, reach
+from services.notifications.circulars.store import circulars, visibility
 from services.notifications.circulars.store.addressees import (
     outstanding_units,
 )
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
-from services.notifications.circulars.store.reach import AwaitedAcknowledgement
+from services.notifications.circulars.store.visibility import AwaitedAcknowledgement
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases.blocking import notify_of_correction
 from services.notifications.circulars.usecases.replies import carry_over_replies
@@ -38,7 +38,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.ids import new_id
-from shared.kernel.terms import civil_day, end_of
+from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import Expected
 
 
@@ -70,7 +70,7 @@ async def edit_circular(
 
 async def preview_circular(db: Reader, circular_id: str) -> Preview:
     """Return a preview of a circular's notice, with the number of members that would receive it."""
-    found = await reach.get_reach(db, circular_id)
+    found = await visibility.get_reach(db, circular_id)
     preview = found.circular.preview(
         register_version=found.watermark,
         reach=found.addressed,
@@ -212,7 +212,7 @@ async def remind_to_acknowledge(tx: Transaction) -> int:
     circular = await circulars.lock_circular_to_remind(tx)
     if circular is None:
         return 0
-    awaited = await reach.get_awaited_acknowledgement(tx, circular.id)
+    awaited = await visibility.get_awaited_acknowledgement(tx, circular.id)
     rulebook = await rulebook_in_force(tx)
     circular.remind_on = next_reminder(awaited.due_on, tx.today, rulebook)
     await circulars.save_circular(tx, circular)
@@ -232,7 +232,9 @@ async def remind_of_circular(tx: Transaction, circular_id: str, expected: Expect
         midnight = end_of(tx.today, tx.zone)
         raise RemindedToday(retry_after=ceil((midnight - tx.now).total_seconds()))
     await circulars.save_circular(tx, circular)
-    await publish_reminders(tx, circular, await reach.get_awaited_acknowledgement(tx, circular_id))
+    await publish_reminders(
+        tx, circular, await visibility.get_awaited_acknowledgement(tx, circular_id)
+    )
     return circular
 
 

@@ -9,8 +9,8 @@ from services.notifications.circulars.domain.reply import (
     check_can_add_file,
     is_reply_locked,
 )
-from services.notifications.circulars.store import blocking, reach, replies
-from services.notifications.circulars.store.reach import ReceivedNotice
+from services.notifications.circulars.store import blocking, replies, visibility
+from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.notices.domain.notice import Notice
 from services.notifications.notices.store import notices
@@ -60,9 +60,9 @@ async def _notice_open_for_reply(
 ) -> ReceivedNotice:
     await replies.share_lock_circular(tx, notice_id)
     if unit is None:
-        notice = await reach.get_received(tx, notice_id, actor)
+        notice = await visibility.get_received(tx, notice_id, actor)
     else:
-        notice = await reach.get_circular_notice(tx, notice_id, unit)
+        notice = await visibility.get_circular_notice(tx, notice_id, unit)
     fixed = unit is None and is_reply_locked(notice.reply, notice.acknowledge_by, tx.today)
     check_accepts_reply(notice.questions, notice.corrected_by, fixed=fixed)
     return notice

@@ -11,7 +11,7 @@ from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
 from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 
 
 async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None:

@@ -18,8 +18,8 @@ from shared.kernel.association import (
     from_header,
     with_signature,
 )
-from shared.kernel.terms import civil_day
 from shared.kernel.text import Text
+from shared.kernel.time_limits import civil_day
 
 ISSUED = "发布日期 Issued on: {day}"
 UNSUBSCRIBE_LABEL = "退订此类邮件 Unsubscribe from e-mail of this kind"

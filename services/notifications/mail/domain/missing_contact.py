@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 MAX_BOUNCE_DELAY = timedelta(hours=4)
 """Time within which a rejected e-mail bounces, even if the receiving server first defers it.

@@ -7,6 +7,7 @@ from email.utils import parseaddr
 from urllib.parse import urlsplit
 
 from services.notifications.association.store import association_at
+from services.notifications.encryption import Keyring
 from services.notifications.mail.domain.email_layout import (
     MailingList,
     add_recipient_headers,
@@ -38,7 +39,6 @@ from services.notifications.notices.domain.coverage import AFTER_EXIT, scope_for
 from services.notifications.notices.domain.notice import NoticeCategory
 from services.notifications.notices.store.log_entries import newest_checkpoint
 from services.notifications.notices.store.notices import names_of, read_notice
-from services.notifications.sealing import Keyring
 from shared.contracts.notifications import (
     ApplicantUnreachable,
     FormerUnitUnreachable,

@@ -9,7 +9,7 @@ from services.notifications.mail.domain.missing_contact import MAX_BOUNCE_DELAY,
 from services.notifications.mail.store import missing_contacts
 from shared.contracts.notifications import ContactUnreachable
 from shared.db.transaction import Transaction
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 
 async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> None:

@@ -12,7 +12,7 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Subject
 from shared.kernel.addresses import is_mail_address
 from shared.kernel.ids import new_id
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 
 ROLES_WITH_INBOX = TOKEN_ROLES - {Role.AUTHORITY, Role.OPERATOR}
 

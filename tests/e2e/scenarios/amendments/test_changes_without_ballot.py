@@ -11,10 +11,10 @@ import pytest
 from markupsafe import Markup
 
 from shared.kernel.actor import Role
-from tests.support.association import association
 from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

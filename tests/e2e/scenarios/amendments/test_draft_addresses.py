@@ -4,8 +4,8 @@ import pytest
 
 from deploy.demo.caller import path_of
 from tests.e2e.scenarios.amendments.test_proposal_drafts import create_draft
-from tests.support.association import association
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 from tests.support.world import a_mandate
 

@@ -13,8 +13,8 @@ import pytest_asyncio
 from markupsafe import Markup
 
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -14,9 +14,9 @@ from markupsafe import Markup
 from services.portal.pages import ALL_PAGES
 from services.portal.words import acts, names
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
+from tests.support.portal_client import PortalClient, main_of, page_of
 from tests.support.postgres import TestPostgres
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -14,10 +14,10 @@ from deploy.demo.published import convention_import_body
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
+from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import PortalClient, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -10,9 +10,9 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

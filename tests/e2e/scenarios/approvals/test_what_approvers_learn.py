@@ -15,12 +15,12 @@ from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members impor
     EVIDENCE,
     rule_change,
 )
-from tests.support.association import ensure_convention
 from tests.support.case_stages import REPORTED
-from tests.support.deleting import DeletionOffice
+from tests.support.deletion_office import DeletionOffice
 from tests.support.mailbox import mailbox
+from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
-from tests.support.reader import PortalClient, page_of
+from tests.support.scenario import ensure_convention
 from tests.support.topologies import embedded
 from tests.support.world import a_circular
 

@@ -8,10 +8,10 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import association, ensure_convention
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.scenario import association, ensure_convention
 from tests.support.topologies import separate
 
 A, B = range(2)

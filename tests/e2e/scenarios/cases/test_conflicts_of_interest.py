@@ -7,7 +7,7 @@ import pytest
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -4,8 +4,8 @@ import pytest
 
 from deploy.demo.association import TEXT
 from deploy.demo.caller import path_of
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -8,9 +8,9 @@ from icalendar import Calendar
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -7,8 +7,8 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -44,7 +44,7 @@ async def post_letter(officer: PortalClient, page: str) -> str:
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
         officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
-        assert "sender.name" in await officer.html("/reports?do=new&by_post=yes")
+        assert "sender.name" in await officer.html("/reports?do=new&report_by_letter=yes")
         form = {f"allegations.0.{name}": value for name, value in CONDUCT.items()}
         form |= {"respondent": scenario.units[C], "text": "请调查。", "sender.name": NAME}
         unfinished = await officer.submit_form("/reports?do=new", "POST reports", **form)

@@ -12,7 +12,7 @@ from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
     AutomaticAction,
     unmatched,
 )
-from tests.support.association import Scenario, association
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import application_fields
 

@@ -9,8 +9,8 @@ import pytest_asyncio
 from deploy.demo.caller import Caller, path_of
 from services.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

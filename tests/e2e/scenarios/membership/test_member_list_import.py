@@ -13,9 +13,9 @@ from openpyxl import Workbook, load_workbook
 from deploy.demo.caller import if_match
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient
+from tests.support.portal_client import PortalClient
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

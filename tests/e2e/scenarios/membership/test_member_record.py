@@ -7,8 +7,8 @@ import pytest
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
-from tests.support.reader import PortalClient
+from tests.support.portal_client import PortalClient
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
 

@@ -18,7 +18,7 @@ from tests.e2e.scenarios.membership.test_member_list_import import (
     registrar_of,
     workbook,
 )
-from tests.support.reader import PortalClient
+from tests.support.portal_client import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

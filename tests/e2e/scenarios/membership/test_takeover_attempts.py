@@ -8,8 +8,8 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import application_fields
 

@@ -10,8 +10,8 @@ import pytest
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
-from tests.support.association import association
-from tests.support.reader import PortalClient
+from tests.support.portal_client import PortalClient
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

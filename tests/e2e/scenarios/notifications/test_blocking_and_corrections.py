@@ -9,10 +9,10 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
 from tests.support.mistake_requests import REFUSAL
-from tests.support.reader import PortalClient, page_of
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import a_circular, application_fields
 

@@ -14,7 +14,7 @@ from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, main_of
+from tests.support.portal_client import PortalClient, main_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -17,11 +17,11 @@ from services.portal.sign_in import TOKEN
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
-from tests.support.association import association
 from tests.support.association_requests import png_image
 from tests.support.mailbox import mailbox
+from tests.support.portal_client import PortalClient, main_of, page_of
 from tests.support.postgres import ZONE
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
 

@@ -16,8 +16,8 @@ from deploy.demo.member_list import invented_identifier
 from services.portal.sign_in import MEMBER, TOKEN, TRIED
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
-from tests.support.reader import PortalClient, main_of
+from tests.support.portal_client import PortalClient, main_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -15,10 +15,10 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.association import Scenario, association
 from tests.support.eventually import eventually
+from tests.support.portal_client import PortalClient, main_of, page_of
 from tests.support.postgres import ZONE
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -8,7 +8,7 @@ import pytest
 from services.portal.manual import CHAPTERS
 from services.portal.words import LANGUAGES
 from shared.kernel.actor import Role
-from tests.support.reader import PortalClient
+from tests.support.portal_client import PortalClient
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -11,9 +11,9 @@ from markupsafe import Markup
 from deploy.trial.provider import DemonstrationProvider
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.scenario import association
 from tests.support.suite import SUITE
 from tests.support.topologies import Suite
 from tests.support.world import a_circular

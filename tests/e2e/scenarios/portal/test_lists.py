@@ -17,10 +17,10 @@ from services.portal.words import names
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
-from tests.support.association import association
 from tests.support.events import add_dead_event
+from tests.support.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import PortalClient
+from tests.support.scenario import association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -11,11 +11,11 @@ from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import if_match, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
-from tests.support.association import association
 from tests.support.eventually import eventually
-from tests.support.reader import PortalClient, page_of
-from tests.support.receiving import echo_challenge, running_receiver
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import association
 from tests.support.topologies import Suite
+from tests.support.webhook_receiver import echo_challenge, running_receiver
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -18,11 +18,11 @@ from services.portal.home import MOST_DUTIES, MOST_UNITS
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.association import Scenario, association, ensure_convention
 from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
+from tests.support.portal_client import PortalClient, main_of, page_of
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import PortalClient, main_of, page_of
+from tests.support.scenario import Scenario, association, ensure_convention
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -28,7 +28,7 @@ from tests.support.case_stages import (
     do,
     officer,
 )
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import status_and_code
 from tests.support.world import Who, World, populated_world

@@ -8,7 +8,7 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
 from shared.kernel.actor import Role, Scope, Subject
-from shared.kernel.terms import OFFICE_OPENING_TIME
+from shared.kernel.time_limits import OFFICE_OPENING_TIME
 from tests.integration.amendments.convention.test_texts import (
     post_with_approval,
     single_officer_interpretation,

@@ -8,7 +8,9 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import (
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,
@@ -17,8 +19,6 @@ from tests.support.a_case import (
     C,
     Case,
 )
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
 
 A, B = 0, 1
 ALWAYS = {"note", "session", "joining", "discontinuance", "extension", "service"}

@@ -8,9 +8,9 @@ import pytest
 
 from services.cases.results.domain import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
-from tests.support.a_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+from tests.support.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
 pytestmark = pytest.mark.slow
 

@@ -9,9 +9,16 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.a_case import ANY_VERSION, COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+from tests.support.violation_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 
 pytestmark = pytest.mark.slow
 

@@ -14,16 +14,16 @@ from services.cases.overview.usecases import replace_by_successor
 from services.portal.duties import in_order, of_unit
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 from tests.integration.cases.overview.test_agenda import calendar_of
 from tests.integration.cases.overview.test_morning_reminders import (
     a_report,
     advance_and_list_reminders,
 )
-from tests.support.a_case import STATEMENT, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.staff import set_officer
+from tests.support.violation_case import STATEMENT, Case
 
 pytestmark = pytest.mark.slow
 

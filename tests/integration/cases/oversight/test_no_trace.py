@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.oversight_requests import OVERSIGHT_REQUESTS, PATH
 from tests.support.postgres import TestPostgres
 from tests.support.world import Who, World, populated_world

@@ -10,7 +10,7 @@ from starlette.applications import Starlette
 from deploy.oversight import encrypt_answer
 from services.portal.app import Portal
 from shared.kernel.actor import Role
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.support.oversight_requests import PATH
 from tests.support.postgres import ZONE
 from tests.support.suite import RunningApp

@@ -14,7 +14,7 @@ from pydantic import SecretStr
 from deploy.gateway.hub import create_hub
 from deploy.oversight import encrypt_answer, public_key_hex
 from deploy.whole.assembly import SingleProcessSuite
-from services.cases.sealing import new_code
+from services.cases.encryption import new_code
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from services.signin.signer import Signer
@@ -23,7 +23,7 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.cases.oversight.test_reports import TEXT, authority_of, sealed_by_client
 from tests.support.oversight_requests import PATH
-from tests.support.reader import main_of
+from tests.support.portal_client import main_of
 from tests.support.suite import SUITE, RunningApp, running, status_and_code
 
 pytestmark = pytest.mark.slow

@@ -12,7 +12,7 @@ from deploy.demo.caller import Caller
 from services.cases.overview.usecases import tell_officers
 from shared.db.event_tables import announcement_counts
 from shared.kernel.actor import Role
-from shared.kernel.terms import morning_of
+from shared.kernel.time_limits import morning_of
 from tests.support.case_office import CaseOffice
 
 pytestmark = pytest.mark.slow

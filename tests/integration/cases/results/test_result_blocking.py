@@ -6,10 +6,10 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role, Scope, Subject
-from tests.support.a_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.suite import ISSUER
+from tests.support.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
 pytestmark = pytest.mark.slow
 

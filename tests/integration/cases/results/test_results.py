@@ -3,8 +3,8 @@
 import pytest
 
 from deploy.demo.association import finding
-from tests.support.a_case import Case
 from tests.support.case_office import CaseOffice
+from tests.support.violation_case import Case
 
 pytestmark = pytest.mark.slow
 

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from deploy.demo.association import CONDUCT
-from tests.support.a_case import DECISION, FINDINGS, STATEMENT, Case
 from tests.support.case_office import CaseOffice
+from tests.support.violation_case import DECISION, FINDINGS, STATEMENT, Case
 
 RESPONSE = "violation.response_term"
 REVIEW = {**STATEMENT, "outcome": "confirmed"}

@@ -11,7 +11,10 @@ from urllib.parse import unquote_plus
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
-from tests.support.a_case import (
+from tests.support.case_office import CaseOffice
+from tests.support.case_pages import CasePages
+from tests.support.portal_client import main_of
+from tests.support.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,
@@ -20,9 +23,6 @@ from tests.support.a_case import (
     C,
     Case,
 )
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.reader import main_of
 
 LISTED = Path(__file__).with_name("ordinary_case.txt")
 PEOPLE: dict[str, tuple[str, Role] | int] = {

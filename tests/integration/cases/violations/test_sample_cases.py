@@ -12,7 +12,8 @@ import pytest
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import Caller
 from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
-from tests.support.a_case import (
+from tests.support.case_office import CaseOffice
+from tests.support.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,
@@ -21,7 +22,6 @@ from tests.support.a_case import (
     C,
     Case,
 )
-from tests.support.case_office import CaseOffice
 
 pytestmark = pytest.mark.slow
 

@@ -6,9 +6,16 @@ from typing import Any
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
 from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
-from tests.support.a_case import ANY_VERSION, COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+from tests.support.violation_case import (
+    ANY_VERSION,
+    COMPLETE_RESPONSE,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 
 AUTHORITY = ("authority", Role.AUTHORITY)
 WHY = "等待法院判决。"

@@ -14,7 +14,7 @@ from deploy.cli import app
 from deploy.oversight import generate_key, public_key_hex
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import open_data_folder
-from services.notifications.sealing import Keyring
+from services.notifications.encryption import Keyring
 from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.integration.deploy.backups.test_restore import (
     COUNT,

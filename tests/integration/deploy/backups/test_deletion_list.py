@@ -19,7 +19,7 @@ from deploy.backups.backup_file import REVISIONS, backup_date, older_than
 from deploy.backups.deletion_list import LIST, add, lines_in, read
 from deploy.cli import app
 from deploy.small import deletions
-from deploy.small.place import SftpFolder
+from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import Stop
 from shared.kernel.ids import new_id
 from tests.integration.deploy.backups.test_restore import (

@@ -22,9 +22,9 @@ from sqlalchemy import text
 
 from deploy import verify
 from deploy.backups.archive import restore
-from deploy.declared import services
 from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
+from deploy.service_definitions import services
 from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT

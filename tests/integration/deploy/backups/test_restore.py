@@ -15,7 +15,7 @@ import pytest
 from typer.testing import CliRunner, Result
 
 from deploy.cli import app
-from deploy.declared import services
+from deploy.service_definitions import services
 from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.integration.deploy.docker.test_databases import check_protection, execute
 from tests.support.eventually import eventually

@@ -9,9 +9,9 @@ import pytest
 import yaml
 from dotenv import dotenv_values
 
-from deploy.declared import services
 from deploy.docker.broker_users import rights_of, topics_of
 from deploy.gateway.upstreams import FILE, ROLES, upstreams
+from deploy.service_definitions import services
 from services.notifications.delivery.outbound.descriptors import cap_delivery_slots
 from services.notifications.workers import FAST_SLOTS, SLOW_SLOTS
 from shared import VERSION

@@ -10,7 +10,7 @@ import pytest
 from dotenv import dotenv_values
 from pydantic import SecretStr
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.settings import SuiteSettings
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.docker.test_compose_file import make_env

@@ -9,9 +9,9 @@ import httpx
 import pytest
 import pytest_asyncio
 
-from deploy.declared import services
 from deploy.gateway.hub import create_hub
 from deploy.gateway.upstreams import ROLES, address, upstreams
+from deploy.service_definitions import services
 
 pytestmark = pytest.mark.slow
 

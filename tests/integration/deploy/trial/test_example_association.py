@@ -18,7 +18,7 @@ from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
 from tests.integration.deploy.trial.test_up import execute
 from tests.support.example import command, copy_example, remove_postgres_files, running
-from tests.support.reader import main_of
+from tests.support.portal_client import main_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 

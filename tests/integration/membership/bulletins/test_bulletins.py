@@ -13,9 +13,9 @@ from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import LogSigned
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 from tests.integration.membership.office import DAY, Json, Office, Unit
-from tests.support.parts import consume_events
+from tests.support.event_pipeline import consume_events
 from tests.support.postgres import ZONE
 
 

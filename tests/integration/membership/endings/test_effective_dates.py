@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from shared.kernel.terms import end_of, next_working_day
+from shared.kernel.time_limits import end_of, next_working_day
 from tests.integration.membership.endings.test_confirmation_and_objection import (
     STILL_HERE,
     record_ending,

@@ -18,7 +18,7 @@ from shared.db.roster import members_at
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 from tests.integration.membership.office import DAY, Json, Office, Unit, cancellation_of, facts
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.postgres import ZONE, TestPostgres

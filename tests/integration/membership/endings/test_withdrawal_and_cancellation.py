@@ -14,7 +14,7 @@ from shared.contracts.membership import (
     MemberEndingRetracted,
 )
 from shared.kernel.ids import new_id
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 from tests.integration.membership.office import DAY, Office, Unit, cancellation_of, facts
 from tests.support.postgres import ZONE
 

@@ -12,7 +12,7 @@ from services.membership.imports.usecases.workbooks import XLSX
 from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
 from tests.integration.membership.office import Json, Office
 from tests.support.data import read_data_file
-from tests.support.documented import document_of
+from tests.support.openapi_checks import document_of
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
 pytestmark = pytest.mark.slow

@@ -15,7 +15,7 @@ from shared.contracts.membership import (
     RepresentativeRemoved,
 )
 from shared.kernel.chain import EMPTY_HEAD, next_head, roll_digest
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.office import DAY, Office, facts, particulars_of
 from tests.support.postgres import ZONE

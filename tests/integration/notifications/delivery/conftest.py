@@ -20,8 +20,8 @@ from shared.db.database import Database
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.support.endpoints import create_endpoints
-from tests.support.receiving import Receiver
 from tests.support.suite import SUITE
+from tests.support.webhook_receiver import Receiver
 
 KEYS = "a2V5IGZvciB0aGUgdGVzdHMgb2YgZGVsaXZlcmluZy4="
 

@@ -15,9 +15,15 @@ from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import deliverer
+from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
-from tests.support.parts import consume_events
-from tests.support.receiving import Received, Receiver, Reply, echo_challenge, running_receiver
+from tests.support.webhook_receiver import (
+    Received,
+    Receiver,
+    Reply,
+    echo_challenge,
+    running_receiver,
+)
 
 VERIFICATION = "notifications.endpoint.verification_requested.v1"
 CIRCULAR = "notifications.circular.issued.v1"
@@ -40,7 +46,7 @@ def webhook_body(request: Received) -> dict[str, Any]:
 
 
 def confirming_as_json(request: Received) -> Reply:
-    """Like ``confirming``, but return the challenge in a JSON object."""
+    """Like ``echo_challenge``, but return the challenge in a JSON object."""
     if webhook_body(request)["type"] == VERIFICATION:
         return Reply(
             200, json.dumps({"challenge": webhook_body(request)["data"]["challenge"]}).encode()

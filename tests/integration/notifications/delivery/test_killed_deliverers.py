@@ -27,7 +27,7 @@ from tests.integration.notifications.delivery.conftest import (
 from tests.support.endpoints import expire_leases, make_retries_due
 from tests.support.eventually import eventually
 from tests.support.mailbox import mailbox
-from tests.support.receiving import Received, Reply, running_receiver
+from tests.support.webhook_receiver import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 

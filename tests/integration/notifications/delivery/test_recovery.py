@@ -18,7 +18,7 @@ from tests.integration.notifications.delivery.owners import (
     webhook_body,
 )
 from tests.support.eventually import eventually
-from tests.support.receiving import Reply
+from tests.support.webhook_receiver import Reply
 
 pytestmark = pytest.mark.slow
 

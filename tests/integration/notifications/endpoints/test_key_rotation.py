@@ -1,7 +1,7 @@
 """Rotating the key that encrypts webhook secrets does not affect members."""
 
+from services.notifications.encryption import Keyring
 from services.notifications.endpoints.store import read_secrets
-from services.notifications.sealing import Keyring
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from tests.integration.notifications.conftest import Office

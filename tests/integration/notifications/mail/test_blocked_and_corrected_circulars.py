@@ -19,9 +19,9 @@ from tests.integration.notifications.mail.test_contact_emails import (
     mailing,
     set_contact_address,
 )
-from tests.support.announcements import example_event
+from tests.support.event_pipeline import consume_events
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import consume_events
+from tests.support.notice_events import example_event
 from tests.support.register import SECTORS
 from tests.support.suite import ISSUER, SUITE
 

@@ -17,7 +17,7 @@ from services.notifications.mail.usecases.notice_mail import NoticeMail
 from services.notifications.workers import Deliverer
 from shared.contracts.membership import BulletinPublished, Contact, ContactsAnnounced
 from shared.kernel.actor import Role
-from shared.kernel.terms import morning_of
+from shared.kernel.time_limits import morning_of
 from shared.mail_pool import MailPool
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
@@ -27,8 +27,8 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     webhook_body,
 )
-from tests.support.announcements import example_event
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notice_events import example_event
 from tests.support.suite import SUITE
 
 DISABLE = "UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone', verified_at = NULL RETURNING id"

@@ -38,7 +38,7 @@ from tests.support.certificates import Authority
 from tests.support.eventually import eventually
 from tests.support.hosted_mailbox import Provider
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.other_page import authorization_url
+from tests.support.oauth_client import authorization_url
 from tests.support.suite import SUITE
 from tests.support.timers import run_timer
 

@@ -11,7 +11,7 @@ from services.notifications.mail.domain.missing_contact import MAX_BOUNCE_DELAY
 from services.notifications.mail.usecases.missing_contacts import tell_of_missing_contacts
 from shared.contracts.notifications import ContactUnreachable
 from shared.kernel.actor import Role
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import Owners
 from tests.integration.notifications.mail.test_contact_emails import (

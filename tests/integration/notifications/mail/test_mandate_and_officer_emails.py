@@ -21,7 +21,7 @@ from shared.db.migrations import downgrade, upgrade
 from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
-from shared.kernel.terms import civil_day, morning_of
+from shared.kernel.time_limits import civil_day, morning_of
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.mail.test_contact_emails import (
@@ -29,10 +29,10 @@ from tests.integration.notifications.mail.test_contact_emails import (
     mailing,
     set_contact_address,
 )
-from tests.support.announcements import example_event
+from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import consume_events
+from tests.support.notice_events import example_event
 from tests.support.suite import ISSUER, SUITE
 
 pytestmark = pytest.mark.slow

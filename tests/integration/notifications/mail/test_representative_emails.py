@@ -31,7 +31,7 @@ from shared.contracts.membership import (
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import min_id_at, new_id
-from shared.kernel.terms import morning_of
+from shared.kernel.time_limits import morning_of
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import CIRCULAR, IDLE
@@ -39,10 +39,10 @@ from tests.integration.notifications.mail.test_mandate_and_officer_emails import
     failures,
     subject_for,
 )
-from tests.support.announcements import example_event
+from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.parts import consume_events
+from tests.support.notice_events import example_event
 from tests.support.suite import SUITE
 from tests.support.supervised import supervised
 

@@ -25,14 +25,14 @@ from shared.contracts.membership import BulletinPublished, MemberClaimCodeIssued
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.announcements import (
+from tests.support.event_pipeline import consume_events
+from tests.support.notice_events import (
     NOTICE_EVENTS,
     TO_ALL,
     TO_OFFICERS,
     TO_ONE_UNIT,
     example_event,
 )
-from tests.support.parts import consume_events
 
 ATOM = "{http://www.w3.org/2005/Atom}"
 

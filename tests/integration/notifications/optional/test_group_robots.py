@@ -25,20 +25,20 @@ from services.portal.sign_in import TOKEN as TOKEN_COOKIE
 from shared.contracts.base import envelope
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.ids import new_id
-from shared.kernel.terms import morning_of
+from shared.kernel.time_limits import morning_of
 from tests.integration.notifications.conftest import Office, to_members
 from tests.integration.notifications.delivery.conftest import service, settings_of
 from tests.integration.notifications.delivery.owners import Owners, path_of
 from tests.integration.notifications.endpoints.test_secrets import tables_with_plaintext
-from tests.support.announcements import example_event
 from tests.support.certificates import Authority, authority
-from tests.support.documented import document_of
-from tests.support.groups import TOKEN, GroupChat
-from tests.support.parts import consume_events
+from tests.support.connect_proxy import proxy
+from tests.support.event_pipeline import consume_events
+from tests.support.group_chats import TOKEN, GroupChat
+from tests.support.notice_events import example_event
+from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE
-from tests.support.receiving import running_receiver
 from tests.support.suite import SUITE, status_and_code, token
-from tests.support.tunnels import proxy
+from tests.support.webhook_receiver import running_receiver
 
 pytestmark = pytest.mark.slow
 

@@ -18,8 +18,8 @@ from services.amendments.convention.domain.version import Version
 from shared.kernel.pending import Change
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
-from shared.kernel.terms import Term
 from shared.kernel.text import Text
+from shared.kernel.time_limits import Term
 from tests.unit.amendments.texts import a_text, wording
 
 TODAY = date(2026, 3, 10)

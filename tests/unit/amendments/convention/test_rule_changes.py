@@ -13,7 +13,7 @@ from services.amendments.convention.domain.rules import (
 from services.amendments.convention.errors import ChangesNotApplicable, TermTooShort
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import MIN_TERM_DAYS, REFERENCE_RULEBOOK
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 ADOPTION = SetRule("amendment.adoption", Ratio(3, 4))
 INITIATIVE = SetRule("amendment.initiative", Ratio(1, 10))

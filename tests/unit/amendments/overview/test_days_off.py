@@ -14,7 +14,7 @@ from services.amendments.overview.domain import (
 )
 from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
+from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
 
 NOTICE = """一、元旦：2039年12月31日（周六）至2040年1月2日（周一）放假，共3天。
 二、春节：2月11日（农历除夕、周六）至19日（农历正月初八、周日）放假调休，共9天。2月5日（周日）、2月25日（周六）上班。

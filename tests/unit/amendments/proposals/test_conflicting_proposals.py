@@ -7,11 +7,11 @@ import pytest
 
 from services.amendments.convention.domain.changes import InsertProvision, RepealProvision
 from services.amendments.convention.domain.rules import SetRule
-from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.merging import merge_paragraphs
+from services.amendments.proposals.domain.precedence import blocking_rival
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rivalry import blocking_rival
+from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.domain.tally import Tally
 from shared.kernel.ratio import Ratio
 from tests.unit.amendments.ballots import NOW, a_proposal

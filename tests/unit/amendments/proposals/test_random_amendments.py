@@ -21,8 +21,8 @@ from services.amendments.convention.domain.changes import (
 )
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.convention.domain.version import Version, VersionHead, version_in_force_on
-from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.promulgation import Promulgation
+from services.amendments.proposals.domain.rebasing import Amendment
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.unit.amendments.texts import provision, wording
 

@@ -13,7 +13,7 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
     ServedAllegations,
 )
-from services.cases.docket.domain.standing import Standing, standing_of
+from services.cases.docket.domain.current_decision import Standing, standing_of
 from tests.unit.cases.examples import a_finding, an_allegation
 
 SERVED = ServedAllegations([an_allegation(1, "art_13"), an_allegation(2, "art_14")])

@@ -11,6 +11,11 @@ from services.cases.docket.domain.acts import (
     ExtensionRequest,
     Statement,
 )
+from services.cases.docket.domain.deadlines import (
+    deadlines_after,
+    last_day_for_units,
+    with_next_reminder,
+)
 from services.cases.docket.domain.lifecycle import (
     DEADLINES,
     DISPUTE,
@@ -20,13 +25,8 @@ from services.cases.docket.domain.lifecycle import (
     Capacity,
 )
 from services.cases.docket.domain.matter import Deadline, Matter
-from services.cases.docket.domain.terms import (
-    deadlines_after,
-    last_day_for_units,
-    with_next_reminder,
-)
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 from tests.unit.cases.examples import NOW, A, B, C, a_deadline, a_matter, an_entry
 
 ZONE = ZoneInfo("Asia/Shanghai")

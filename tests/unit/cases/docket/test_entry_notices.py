@@ -14,7 +14,7 @@ from services.cases.docket.domain.acts import (
 )
 from services.cases.docket.domain.lifecycle import DEADLINES, ORGAN_DEADLINES
 from services.cases.docket.domain.matter import Deadline
-from services.cases.docket.domain.news import TERMS, deadline_name_of, outcome_of
+from services.cases.docket.domain.notice_details import TERMS, deadline_name_of, outcome_of
 
 
 def running_deadline(word: str, day: int) -> Deadline:

@@ -4,9 +4,9 @@ from dataclasses import replace
 from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
-from services.cases.docket.domain.mornings import OpenWork, reminder_days_for
+from services.cases.docket.domain.work_reminders import OpenWork, reminder_days_for
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 ZONE = ZoneInfo("Asia/Shanghai")
 EARLY = datetime(2025, 9, 24, 8, tzinfo=ZONE)

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from services.cases.docket.domain.acts import Decision, Effect, Extension, Reconsideration
+from services.cases.docket.domain.deadlines import entries_since
 from services.cases.docket.domain.expulsion import expelled_unit
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity, CaseStatus
 from services.cases.docket.domain.matter import Matter, Participant
@@ -17,7 +18,6 @@ from services.cases.docket.domain.succession import (
     previous_respondents,
     successors_in,
 )
-from services.cases.docket.domain.terms import entries_since
 from tests.unit.cases.examples import NOW, TODAY, a_deadline, a_matter, an_entry
 
 

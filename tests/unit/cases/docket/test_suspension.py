@@ -6,13 +6,17 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from services.cases.docket.domain.acts import Extension, ExtensionRequest
+from services.cases.docket.domain.deadlines import (
+    deadlines_after,
+    due_date_if_refused,
+    latest_due_date,
+)
 from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, VIOLATION_CASE, Action
 from services.cases.docket.domain.matter import Deadline, Matter
 from services.cases.docket.domain.suspension import (
     check_suspension_limit,
     due_date_after_suspension,
 )
-from services.cases.docket.domain.terms import deadlines_after, due_date_if_refused, latest_due_date
 from services.cases.docket.errors import WaitsTooLong
 from shared.kernel.actor import Subject
 from shared.kernel.rulebook import REFERENCE_RULEBOOK as RULES

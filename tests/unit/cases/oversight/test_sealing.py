@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from deploy.oversight import check_receipt, decrypt_report, encrypt_answer, public_key_hex
-from services.cases.sealing import SealedReport, Sealer, is_padded, new_code, thread_of
+from services.cases.encryption import SealedReport, Sealer, is_padded, new_code, thread_of
 
 AUTHORITY = X25519PrivateKey.generate()
 SEALER = Sealer(public_key_hex(AUTHORITY), "")

@@ -8,7 +8,7 @@ from services.cases.docket.domain.acts import Conduct
 from services.cases.docket.domain.matter import Membership
 from services.cases.violations.domain import Version, allegations_of, is_accountable
 from services.cases.violations.errors import OutsideMembership, UnknownProvision
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 FOUNDED, AMENDED = date(2020, 1, 1), date(2026, 6, 1)
 VERSIONS = [Version(1, FOUNDED, ["art_9", "art_13"]), Version(2, AMENDED, ["art_13"])]

@@ -15,7 +15,7 @@ from services.membership.bulletins.domain import (
 from services.membership.bulletins.errors import EditionUnknown
 from services.membership.register.domain.register import RegisterHead
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 MONTHLY = REFERENCE_RULEBOOK.term("bulletin.period")
 JANUARY = (date(2026, 1, 1), date(2026, 1, 31))

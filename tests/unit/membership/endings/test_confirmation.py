@@ -13,7 +13,7 @@ from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import Ending, Objection, Reversal
 from services.membership.register.errors import NotMember
 from shared.kernel.actor import Subject
-from shared.kernel.terms import Term, WaitingPeriod, end_of
+from shared.kernel.time_limits import Term, WaitingPeriod, end_of
 from tests.unit.membership.examples import DAY, NOW, TODAY, member, moment
 
 FIRST, SECOND = Subject("issuer", "first"), Subject("issuer", "second")

@@ -14,7 +14,7 @@ from services.membership.register.domain.period import (
     AnnulmentOutcome,
     Cancellation,
 )
-from shared.kernel.terms import WaitingPeriod
+from shared.kernel.time_limits import WaitingPeriod
 from tests.unit.membership.examples import DAY, DECIDERS, NOW, member, moment
 
 

@@ -22,7 +22,7 @@ from services.membership.register.errors import (
     WithdrawalDayTooEarly,
 )
 from shared.kernel.actor import Scope
-from shared.kernel.terms import Term, WaitingPeriod
+from shared.kernel.time_limits import Term, WaitingPeriod
 from tests.unit.membership.examples import (
     AT_ONCE,
     CHAIR,

@@ -1,6 +1,6 @@
 """How changes to a unit's details affect its unreachable status."""
 
-from services.membership.members.domain.reach import (
+from services.membership.members.domain.reachability import (
     ReachabilityUpdate,
     UnreachableCauses,
     reachability_update,

@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 from services.membership.overview.domain import postponed_ending
 from services.membership.register.domain.period import AnnouncedEnding, Ending, Moment
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import CalendarOverrides, Term, morning_of
+from shared.kernel.time_limits import CalendarOverrides, Term, morning_of
 
 ZONE = ZoneInfo("Asia/Shanghai")
 AT = Moment(morning_of(date(2026, 11, 2), ZONE), ZONE, 1)

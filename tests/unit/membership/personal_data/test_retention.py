@@ -13,7 +13,7 @@ from services.membership.personal_data.domain import (
 )
 from shared.kernel.personal import PlaceKind
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 FAR = date(2099, 1, 1)
 

@@ -11,7 +11,7 @@ from shared.db.base import ValueJson
 from shared.kernel.actor import Scope, Subject
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Basis, Entry
-from shared.kernel.terms import Term
+from shared.kernel.time_limits import Term
 
 ANN, BOB = Subject("https://id.example", "ann"), Subject("https://id.example", "bob")
 

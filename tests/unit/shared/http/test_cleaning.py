@@ -14,7 +14,7 @@ import pytest
 from fastapi.dependencies.utils import get_flat_params
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from services.amendments.convention.domain.version import Version
 from services.amendments.optional.formats.akoma_ntoso import as_akoma_ntoso
 from services.membership.members.domain.cells import unescape_cell

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from shared.http import jwks
-from tests.support.issuing import (
+from tests.support.access_tokens import (
     EC,
     ED,
     KEY_SET,

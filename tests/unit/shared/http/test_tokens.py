@@ -16,7 +16,7 @@ from jwt.utils import base64url_encode
 from shared.http.strict import SubjectBody
 from shared.http.tokens import MAX_CACHED_TOKENS
 from shared.kernel.actor import Actor, Issuer, Role, Subject
-from tests.support.issuing import (
+from tests.support.access_tokens import (
     EC,
     ED,
     ISSUER,

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from services.membership.mandates.errors import ClaimCodeNotValid
 from services.membership.register.errors import WithdrawalDayTooEarly
 from shared.http.problems import language_of

@@ -11,8 +11,8 @@ from services.notifications.notices.domain.attempt import AttemptOutcome, Attemp
 from services.notifications.settings import NotificationsSettings
 from tests.integration.notifications.delivery.outbound.targets import post
 from tests.support.certificates import Authority, authority
+from tests.support.connect_proxy import proxy
 from tests.support.hostile_receivers import running_receivers
-from tests.support.tunnels import proxy
 
 HOST = "hooks.example.com"
 

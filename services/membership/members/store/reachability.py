@@ -6,7 +6,7 @@ reason.
 
 from sqlalchemy import and_, any_, bindparam, exists, func, or_, select
 
-from services.membership.members.domain.reach import UnreachableCauses
+from services.membership.members.domain.reachability import UnreachableCauses
 from services.membership.register.store.register import DAY, HAS_REPRESENTATIVE, particulars_on
 from services.membership.register.tables import mandates, members, particulars, periods
 from shared.db.rows import from_row

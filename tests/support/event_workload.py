@@ -6,8 +6,8 @@ import random
 from sqlalchemy import text
 
 from shared.db.database import Database
+from tests.support.event_effects import Effect
 from tests.support.events import a_numbered_event
-from tests.support.history import Effect
 
 TABLES = (
     "CREATE TABLE things (id text PRIMARY KEY, n integer NOT NULL)",

@@ -9,11 +9,11 @@ from typing import Literal
 from zoneinfo import ZoneInfo
 
 from services.amendments.convention.domain.changes import Base
-from services.amendments.proposals.domain.fitting import Amendment
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
+from services.amendments.proposals.domain.rebasing import Amendment
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import civil_day
+from shared.kernel.time_limits import civil_day
 
 IN_FORCE_TERM = "promulgation.in_force_term"
 ADOPTED, CLOSED, OPEN = ProposalStatus.ADOPTED, ProposalStatus.CLOSED, ProposalStatus.OPEN

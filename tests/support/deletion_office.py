@@ -15,8 +15,8 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox
+from tests.support.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.reader import PortalClient
 from tests.support.topologies import Suite
 from tests.support.world import application_fields
 

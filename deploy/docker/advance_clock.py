@@ -4,7 +4,7 @@ from contextlib import AsyncExitStack
 from datetime import timedelta
 
 from deploy.clock import ClockedService, TestClock
-from deploy.declared import services
+from deploy.service_definitions import services
 from shared.db.database import Database
 
 

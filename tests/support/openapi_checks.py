@@ -8,7 +8,7 @@ from typing import Any
 import httpx
 from fastapi import FastAPI
 
-from deploy.declared import services
+from deploy.service_definitions import services
 from services.portal.schema import Calls
 from services.portal.words import acts
 from shared.messaging.memory import MemoryBus

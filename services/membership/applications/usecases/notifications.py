@@ -13,7 +13,7 @@ from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer
 from shared.kernel.addresses import is_mail_address
-from shared.kernel.terms import start_of
+from shared.kernel.time_limits import start_of
 
 ApplicantStage = Literal[
     "returned", "approved", "refused", "unsigned", "superseded", "lapsed", "closed"

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from pydantic import TypeAdapter, ValidationError
 
 from services.signin.codes import digits_in
-from services.signin.numbers import Authenticator, WrongTotpCode
 from services.signin.signer import Signer
+from services.signin.totp import Authenticator, WrongTotpCode
 from shared.logs import get_logger
 
 log = get_logger(__name__)

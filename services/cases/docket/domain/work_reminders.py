@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 from zoneinfo import ZoneInfo
 
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import OFFICE_OPENING_TIME, civil_day
+from shared.kernel.time_limits import OFFICE_OPENING_TIME, civil_day
 
 REMINDER_DAYS_BEFORE = (0, 3, 7)
 """The numbers of days before a due date on which reminders are sent."""

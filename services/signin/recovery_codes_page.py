@@ -18,10 +18,10 @@ from starlette.routing import Route
 from services.portal.api import Api, Refused, Visitor
 from services.portal.app import check_site
 from services.portal.words import LANGUAGES
-from services.signin.apps import AuthenticatorStore, Holder
+from services.signin.authenticators import AuthenticatorStore, Holder
 from services.signin.frame import PageLayout
-from services.signin.numbers import Authenticator, TooManyTotpFailures, WrongTotpCode
 from services.signin.protocol import PREFIX, Provider
+from services.signin.totp import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.kernel.codes import in_groups
 from shared.kernel.text import Text
 

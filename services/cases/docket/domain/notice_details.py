@@ -10,8 +10,8 @@ from services.cases.docket.domain.acts import (
     Due,
     Reconsideration,
 )
+from services.cases.docket.domain.deadlines import last_day_for_units
 from services.cases.docket.domain.matter import Deadline
-from services.cases.docket.domain.terms import last_day_for_units
 
 Outcome = Literal[
     "circular", "cancellation", "no_measure", "discontinued", "confirmed", "replaced", "annulled"

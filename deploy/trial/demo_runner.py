@@ -11,7 +11,7 @@ from deploy.demo.example import Example, example_members
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.suite import AUTHORITY_KEY, EmbeddedSuite
-from deploy.trial.tries import TRY_LINKS
+from deploy.trial.try_links import TRY_LINKS
 from shared.kernel.actor import TOKEN_ROLES, Role
 
 NO_EXAMPLE = (

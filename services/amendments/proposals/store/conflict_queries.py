@@ -7,9 +7,9 @@ from sqlalchemy import ARRAY, Integer, any_, bindparam, func, or_, select
 from services.amendments.convention.domain.changes import Base
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.tables import versions
-from services.amendments.proposals.domain.fitting import Amendment
+from services.amendments.proposals.domain.precedence import rivals_among
 from services.amendments.proposals.domain.proposal import Proposal
-from services.amendments.proposals.domain.rivalry import rivals_among
+from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.store.proposals import IS_UNFINISHED
 from services.amendments.proposals.tables import proposals
 from shared.db.rows import from_row

@@ -7,7 +7,7 @@ from datetime import date
 
 from services.membership.applications import store
 from services.membership.applications.domain.application import Application
-from services.membership.applications.usecases.news import notify_registrars_of_application
+from services.membership.applications.usecases.notifications import notify_registrars_of_application
 from services.membership.register.domain.mandate import MandateKind
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import Particulars, effective_rows

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from services.notifications.endpoints.domain.target import DINGTALK, FEISHU, WECOM
-from tests.support.receiving import Received, Reply
+from tests.support.webhook_receiver import Received, Reply
 
 TOKEN = "693a91f6-7xxx-4bc4-97a0-0ec2sifa5aaa"
 

@@ -7,8 +7,8 @@ import pytest
 
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.pending import ApprovalQuestion, PendingAct
-from shared.kernel.terms import working_days_after
 from shared.kernel.text import Text
+from shared.kernel.time_limits import working_days_after
 
 NOW, DAY = datetime(2026, 3, 2, tzinfo=UTC), timedelta(days=1)
 DECIDE = ["agreement", "declining"]

@@ -38,7 +38,7 @@ from services.cases.docket.domain.suspension import (
     suspension_shifts,
 )
 from shared.kernel.rulebook import Rulebook
-from shared.kernel.terms import civil_day, end_of, morning_of
+from shared.kernel.time_limits import civil_day, end_of, morning_of
 
 REMINDER_SHARE = "case.reminder_share"
 

@@ -7,9 +7,9 @@ from typing import Any
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
-from tests.support.case_dockets import Docket
 from tests.support.case_walk import Walk
-from tests.support.case_words import PROMISE
+from tests.support.case_walk_bodies import PROMISE
+from tests.support.docket_invariants import Docket
 
 KINDS = {
     "dsp": "disputes",
