@@ -79,9 +79,7 @@ async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIs
 async def test_a_page_on_another_origin_signs_in_and_votes(
     postgres: TestPostgres, tmp_path: Path
 ) -> None:
-    """The issuer's tokens carry no Gongyue roles or ids. The test signs its own tokens with a second key of the same
-    issuer.
-    """
+    """The issuer's tokens carry no Gongyue roles or ids. The test signs its own with a second key of that issuer."""
     issuer_url = f"http://127.0.0.1:{free_port()}"
     key_file = tmp_path / "issuer.json"
     own = DevelopmentIssuer(key_file, issuer=issuer_url, environment="development")

@@ -137,7 +137,7 @@ async def test_authenticator_reset_ends_the_session_and_issues_a_new_secret(
     command = ["new-phone", "--key-file", str(office.key_file)]
     for stranger in ("wang@association.cn", "../issuer.json"):
         refused = CliRunner().invoke(app, [*command, stranger])
-        assert (refused.exit_code, f"These have: {LI}" in refused.output) == (1, True)
+        assert (refused.exit_code, f"Officers who have one: {LI}" in refused.output) == (1, True)
     assert office.key_file.exists()
     done = CliRunner().invoke(app, [*command, "--", LI.upper()])
     assert done.exit_code == 0, done.output

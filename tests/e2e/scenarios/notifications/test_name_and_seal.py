@@ -119,8 +119,8 @@ async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) 
     await secretary.set_name_and_seal("云川协会", "Yunchuan", 2)
     before = await secretary.api.get("/v1/association")
     for file, text in (
-        (b"<svg/>", "no complete PNG"),
-        (png_image().ljust(3_000_000), "500 kB. Make"),
+        (b"<svg/>", "not a complete PNG"),
+        (png_image().ljust(3_000_000), "500 kB. Resize"),
     ):
         page = await secretary.submit("PUT association/seal", file)
         assert (page.status_code, text in page.text) == (422, True)

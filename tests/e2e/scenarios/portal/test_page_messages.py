@@ -330,7 +330,7 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
         form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
         asked = await for_b.submit_form(form, act, offer="2")
         assert asked.status_code == 422
-        assert "You have also acted for another side" in asked.text
+        assert "You have also acted for another party" in asked.text
         assert len(await scenario.docket(scenario.unit(B), dispute)) == 2
         await for_b.submit_form(form, act, offer="2", text="王总已同意。")
         *_, accepted, settled = await scenario.docket(scenario.unit(B), dispute)

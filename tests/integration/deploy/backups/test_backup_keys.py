@@ -110,7 +110,7 @@ def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
     set_database_urls(monkeypatch, empty)
     refused = restore(EXAMPLE)
     assert refused.exit_code == 1
-    assert "opens none of the stored webhook secrets" in refused.output
+    assert "cannot decrypt any stored webhook secret" in refused.output
     assert {query_int(url, COUNT) for url in empty.values()} == {0}
     assert restore(EXAMPLE, "--other-keys").exit_code == 0
 
@@ -147,7 +147,7 @@ def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
     first, second = folders
     missing = CliRunner().invoke(app, ["backup", str(tmp_path / "x"), "--data", str(first)])
     assert missing.exit_code == 1
-    assert "is no data folder of `gongyue up`" in missing.output
+    assert "is not a data folder of `gongyue up`" in missing.output
     assert not first.exists()
     made = restore(EXAMPLE, "--data", str(first), "--other-keys")
     assert made.exit_code == 0, made.output

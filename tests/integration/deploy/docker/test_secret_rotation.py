@@ -127,7 +127,7 @@ def test_new_secrets_accepts_only_generated_secrets(run: Run, checkout: Path) ->
     before = (checkout / ".env").read_bytes()
     for name in ("GONGYUE_OFFICERS", "'.*PASSWORD'", "CASES_AUTHORITY_KEY"):
         refused = run(f"{NEW_SECRETS} POSTGRES_PASSWORD {name}")
-        assert (refused.returncode, "is no secret that" in refused.stderr) == (1, True)
+        assert (refused.returncode, "is not a secret that" in refused.stderr) == (1, True)
     assert (checkout / ".env").read_bytes() == before
 
 

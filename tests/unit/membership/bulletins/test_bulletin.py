@@ -56,7 +56,7 @@ def test_the_rulebook_sets_the_period_which_cannot_be_empty() -> None:
         period=Term(months=3),
     )
     assert quarter == (date(2025, 11, 1), date(2026, 1, 31))
-    with pytest.raises(ValueError, match="length"):
+    with pytest.raises(ValueError, match="longer than zero days"):
         list(
             due_editions(
                 first_change_on=date(2026, 1, 1),

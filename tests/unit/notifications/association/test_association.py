@@ -32,14 +32,14 @@ def test_image_type_is_detected_from_the_content() -> None:
 def test_emblem_must_be_a_complete_png_or_jpeg(content: bytes) -> None:
     with pytest.raises(SealRefused) as refusal:
         check_seal(content)
-    assert "no complete PNG or JPEG" in refusal.value.explained("en")
+    assert "not a complete PNG or JPEG" in refusal.value.explained("en")
 
 
 def test_emblem_larger_than_500_kb_is_rejected() -> None:
     check_seal(PNG.ljust(500 * 1024))
     with pytest.raises(SealRefused) as refusal:
         check_seal(PNG.ljust(500 * 1024 + 1))
-    assert "more than 500 kB" in refusal.value.explained("en")
+    assert "larger than 500 kB" in refusal.value.explained("en")
 
 
 @pytest.mark.parametrize(

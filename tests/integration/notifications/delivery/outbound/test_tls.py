@@ -105,7 +105,7 @@ def test_the_sender_rejects_an_insecure_tls_context() -> None:
     trusting.check_hostname = False
     trusting.verify_mode = ssl.CERT_NONE
     for context in (blind, trusting, only_tls_1_0(ssl.create_default_context())):
-        with pytest.raises(ValueError, match="does not protect"):
+        with pytest.raises(ValueError, match="must verify certificates"):
             Sender(Resolver(), tls=context)
 
 
