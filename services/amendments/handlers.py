@@ -8,7 +8,8 @@ from services.amendments.proposals.usecases.proposals import call_supported_ball
 from services.amendments.text_import.usecases import mark_text_in_use
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import TextApplied
-from shared.contracts.membership import OfficerChanged, RollCertified
+from shared.contracts.membership import RollCertified
+from shared.contracts.membership_officers import OfficerChanged
 from shared.db.officers import save_officer_copy
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.transaction import Transaction

@@ -25,9 +25,9 @@ from shared.contracts.membership import (
     MemberCancellationCounted,
     MemberCancellationMoot,
     MemberParticularsChanged,
-    OfficerChanged,
     RepresentativeAppointed,
 )
+from shared.contracts.membership_officers import OfficerChanged
 from shared.db.roster import highest_version
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.rulebooks import save_rulebook_copy

@@ -59,16 +59,15 @@ from shared.contracts.catalog import CATALOG
 from shared.contracts.membership import (
     BulletinPublished,
     ContactsAnnounced,
-    DataDeleted,
     MandateExpiring,
     MandateKind,
     MemberAcceded,
     MemberEndingAnnounced,
     MemberEndingRetracted,
-    OfficerChanged,
-    OfficerCodeReported,
     RepresentativeAppointed,
 )
+from shared.contracts.membership_deletions import DataDeleted
+from shared.contracts.membership_officers import OfficerChanged, OfficerCodeReported
 from shared.contracts.notifications import (
     CircularBlocked,
     CircularCorrected,

@@ -7,7 +7,8 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from shared.contracts.membership import ContactsAnnounced, DataDeleted
+from shared.contracts.membership import ContactsAnnounced
+from shared.contracts.membership_deletions import DataDeleted
 from shared.db.transaction import Transaction
 
 

@@ -181,6 +181,24 @@ def add_read_routes(router: APIRouter, procedure: Procedure) -> None:
         router.get(path, name=route_name, summary=summary)(route)
 
 
+KnownToUnit = Annotated[
+    bool,
+    Query(description="With `unit`: only matters that the unit can see and has not left."),
+]
+OnlyMine = Annotated[
+    bool,
+    Query(description="Only matters that are assigned to you or in which your unit takes part."),
+]
+ChangedSince = Annotated[
+    AwareDatetime | None,
+    Query(description="Only matters with a docket entry added after this time."),
+]
+MatterOrder = Annotated[
+    Literal["latest", "last_day"],
+    Query(description="`latest`: newest first. `last_day`: by next due date, earliest first."),
+]
+
+
 def _list(procedure: Procedure) -> Callable[..., Any]:
     states: Any = procedure.states
 
@@ -193,10 +211,7 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
         unit: Annotated[
             MemberId | None, Query(description="Only matters in which this unit takes part.")
         ] = None,
-        known_to_unit: Annotated[
-            bool,
-            Query(description="With `unit`: only matters that the unit can see and has not left."),
-        ] = False,
+        known_to_unit: KnownToUnit = False,
         capacity: Annotated[
             Capacity | None, Query(description="Only matters in which you have this capacity.")
         ] = None,
@@ -204,25 +219,12 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
             bool,
             Query(description="Only matters with an overdue action that can still be taken."),
         ] = False,
-        mine: Annotated[
-            bool,
-            Query(
-                description="Only matters that are assigned to you or in which your unit takes part."
-            ),
-        ] = False,
+        mine: OnlyMine = False,
         unassigned: Annotated[
             bool, Query(description="Only matters with no assigned officer or mediator.")
         ] = False,
-        changed_since: Annotated[
-            AwareDatetime | None,
-            Query(description="Only matters with a docket entry added after this time."),
-        ] = None,
-        sort: Annotated[
-            Literal["latest", "last_day"],
-            Query(
-                description="`latest`: newest first. `last_day`: by next due date, earliest first."
-            ),
-        ] = "latest",
+        changed_since: ChangedSince = None,
+        sort: MatterOrder = "latest",
     ) -> Page[MatterOut]:
         """Lists the matters of this kind that you can see. No total is returned, because it would reveal hidden
         matters.

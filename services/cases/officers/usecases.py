@@ -51,7 +51,7 @@ from services.cases.officers.store import (
     withdraw_recusal,
 )
 from shared.contracts.cases import ColleagueSteppedIn, OutsiderAwaited, WorkReturned
-from shared.contracts.membership import OfficerChanged
+from shared.contracts.membership_officers import OfficerChanged
 from shared.db.officers import OfficerCopy, find_officer_copy, get_officer_copy, save_officer_copy
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of

@@ -42,6 +42,17 @@ FILE_TYPES = (
 )
 """The media types that browsers and operating systems use for CSV files and workbooks."""
 
+DryRun = Annotated[bool, Query(description="Validate the file without changing the register.")]
+HasChanges = Annotated[
+    bool, Query(description="Update existing members instead of adding new ones.")
+]
+DefaultSector = Annotated[
+    SectorKey | None,
+    Query(description="The default sector for new members whose row has none."),
+]
+DefaultJoinDate = Annotated[
+    Day | None, Query(description="The default join date for new members whose row has none.")
+]
 WithExtras = Annotated[
     bool,
     Query(
@@ -214,20 +225,11 @@ class ImportRowOut(View):
 async def import_members(
     request: Request,
     ctx: CurrentContext,
-    dry_run: Annotated[
-        bool, Query(description="Validate the file without changing the register.")
-    ] = False,
-    has_changes: Annotated[
-        bool, Query(description="Update existing members instead of adding new ones.")
-    ] = False,
+    dry_run: DryRun = False,
+    has_changes: HasChanges = False,
     with_extras: WithExtras = False,
-    sector: Annotated[
-        SectorKey | None,
-        Query(description="The default sector for new members whose row has none."),
-    ] = None,
-    acceded_on: Annotated[
-        Day | None, Query(description="The default join date for new members whose row has none.")
-    ] = None,
+    sector: DefaultSector = None,
+    acceded_on: DefaultJoinDate = None,
     joins_today: JoinsToday = False,
     seen: Seen = None,
 ) -> ImportOut:

@@ -21,7 +21,7 @@ from services.membership.officers.errors import (
 )
 from services.membership.officers.store import ALL, officer_from_row, read_officers
 from services.membership.officers.usecases import Office, Staffing, find_officer, report_code
-from shared.contracts.membership import CodeUse
+from shared.contracts.membership_officers import CodeUse
 from shared.http.access import SIGNED_IN, role
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares

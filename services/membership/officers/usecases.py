@@ -19,7 +19,7 @@ from services.membership.officers.store import (
     read_officers,
     save_officer,
 )
-from shared.contracts.membership import CodeUse, OfficerChanged, OfficerCodeReported
+from shared.contracts.membership_officers import CodeUse, OfficerChanged, OfficerCodeReported
 from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Issuer, Role, Subject

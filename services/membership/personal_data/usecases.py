@@ -34,7 +34,7 @@ from services.membership.personal_data.store import (
     save_request,
 )
 from services.membership.register.usecases import lock_register
-from shared.contracts.membership import DataDeleted, DeletionAnswered, DeletionRequested
+from shared.contracts.membership_deletions import DataDeleted, DeletionAnswered, DeletionRequested
 from shared.db.erasing import redact_events
 from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force, rulebooks_since

@@ -26,7 +26,7 @@ from services.notifications.petitions import store as petitions
 from shared.contracts.amendments import DaysEntered
 from shared.contracts.base import Event
 from shared.contracts.cases import ResultPublished
-from shared.contracts.membership import DataDeleted
+from shared.contracts.membership_deletions import DataDeleted
 from shared.contracts.notifications import (
     NotificationsActAdvanced,
     PetitionAdvanced,

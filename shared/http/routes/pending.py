@@ -117,6 +117,12 @@ def pending_router(service: str) -> APIRouter:
         ]
         return Page(items=items, next_cursor=found.next_cursor)
 
+    _add_read_route(router, service)
+    _add_decisions(router, service)
+    return router
+
+
+def _add_read_route(router: APIRouter, service: str) -> None:
     @router.get(
         "/{act_id}",
         name=f"read_{service}_pending_act",
@@ -139,9 +145,6 @@ def pending_router(service: str) -> APIRouter:
             shown.entered = json.loads(stored.body)
         set_version(response, act.version)
         return shown
-
-    _add_decisions(router, service)
-    return router
 
 
 def _add_decisions(router: APIRouter, service: str) -> None:

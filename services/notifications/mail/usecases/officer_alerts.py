@@ -8,7 +8,7 @@ from services.notifications.mail.usecases.emails import HOME_LINK, queue_email, 
 from services.notifications.mail.usecases.officer_emails import ROLES_WITH_INBOX
 from services.notifications.notices.domain.announcement import Announcement
 from services.notifications.notices.wording import OFFICER_CHANGED, email_parts
-from shared.contracts.membership import OfficerChanged
+from shared.contracts.membership_officers import OfficerChanged
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.addresses import is_mail_address

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from services.notifications.mail.store import emails, officer_emails
 from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from services.notifications.notices.wording import OFFICER_EMAIL, email_parts
-from shared.contracts.membership import OfficerChanged
+from shared.contracts.membership_officers import OfficerChanged
 from shared.db.officers import find_officer_copy, get_officer_copy, save_officer_copy
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
