@@ -1,0 +1,30 @@
+"""The daily digest of the register, with which the other services check their rosters."""
+
+import pytest
+
+from services.membership.register.usecases import publish_digest
+from tests.integration.membership.office import DAY, Office
+
+
+@pytest.mark.parametrize("obsolete_because", ["replaced", "unit_left"])
+async def test_an_obsolete_scheduled_change_does_not_stop_the_digest(
+    office: Office, obsolete_because: str
+) -> None:
+    unit = await office.member()
+    day = f"{await office.today() + 30 * DAY}"
+
+    async def schedule(name: str) -> None:
+        change = {"legal_name_zh": name, "valid_from": day}
+        await office.chair(unit).request(
+            "PATCH", unit.path, change, headers={"If-Match": "*"}, expect=200
+        )
+
+    await schedule("新字号公司")
+    if obsolete_because == "replaced":
+        await schedule("更新字号公司")
+    else:
+        await office.withdraw(unit)
+    await office.advance(35 * DAY)
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE register_head SET digested_on = NULL")
+        assert await publish_digest(tx) == 1
