@@ -209,9 +209,9 @@ class VotingNotOpen(Conflict):
 
 
 class VotingClosed(Conflict):
-    """The ballot is closed. Voting ended at ``closes_at``."""
+    """The ballot is closed. Votes can no longer be cast or changed."""
 
-    zh = "表决已经结束，投票截止时间为 ``closes_at``。"
+    zh = "表决已经结束，不能再投票或改票。"
     title = Text("表决已经结束", "The ballot is closed")
 
 
