@@ -5,7 +5,11 @@
 answers:
   - releases: &all [aa3fd47, 1e62f0d, 4706886b]
     reason: The promises do not cover wording.
-    where: ["/v1/wordings body.items.builtin.*", "/v1/event-types body.items.description.*"]
+    where:
+      - "/v1/wordings body.items.builtin.*"
+      - "/v1/event-types body.items.description.*"
+      - "/v1/event-types body.items.payload_schema.*.description:*"
+      - "*.withheld_actions.reason.en:*"
   - releases: *all
     reason: New event types, rules and figures were added.
     where:
