@@ -164,18 +164,26 @@ class CasesContext(RequestContext):
 CurrentContext = Annotated[CasesContext, Depends(CasesContext.of_request)]
 
 
+SUMMARY_NOUNS = {
+    "report": "violation report",
+    "inspection": "compliance inspection",
+    "assessment": "compliance self-assessment",
+}
+"""What operation summaries call the kinds of matter whose own name is ambiguous."""
+
+
 def add_read_routes(router: APIRouter, procedure: Procedure) -> None:
     """Add the list, detail and docket routes for one kind of matter."""
     name, plural = procedure.name, procedure.path.replace("-", "_")
-    kind = name.replace("_", " ")
+    kind = SUMMARY_NOUNS.get(name, name.replace("_", " "))
     for path, route, route_name, summary in (
         ("", _list(procedure), f"list_{plural}", f"List {kind}s"),
-        ("/{id}", _one(procedure), f"read_{name}", f"Get one {kind}"),
+        ("/{id}", _one(procedure), f"read_{name}", f"Get a {kind}"),
         (
             "/{id}/docket",
             _docket(procedure),
             f"read_{name}_docket",
-            f"List the {kind}'s docket entries",
+            f"List the docket (history) of a {kind}",
         ),
     ):
         router.get(path, name=route_name, summary=summary)(route)
@@ -302,7 +310,7 @@ def _view(row: Any, public_url: str) -> DocumentOut:
 @router.post(
     "",
     status_code=201,
-    summary="Upload a document",
+    summary="Upload a document to attach to a case, dispute or other matter",
     dependencies=[Depends(BodyRule(MAX_DOCUMENT_BYTES, media_types=(), spooled=True))],
     openapi_extra=FILE_BODY,
 )
@@ -336,7 +344,7 @@ async def upload_document(
 
 @router.get(
     "/{id}",
-    summary="Download a document",
+    summary="Download a document of a case, dispute or other matter",
     response_class=Response,
     responses=FILE_RESPONSE,
 )
@@ -352,7 +360,7 @@ async def download_document(id: DocumentId, ctx: CurrentContext, request: Reques
     return download(database, document_chunks, id, row.size, row.title or id)
 
 
-@router.post("/{id}/erasure", summary="Erase a document")
+@router.post("/{id}/erasure", summary="Erase a document of a case, dispute or other matter")
 @declares(CaseWaits, NamesSecretUnit, WrongCapacity)
 async def erase_document(id: DocumentId, body: EraseDocument, ctx: CurrentContext) -> DocumentOut:
     """Permanently deletes the content of a document, for example at the request of a third party. Only case officers

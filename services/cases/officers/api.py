@@ -109,7 +109,7 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
     "/{officer_id}/stand-in-search",
     status_code=204,
     dependencies=[Depends(role(*STAND_IN_REQUESTER_ROLES, seen_by=COLLEAGUES))],
-    summary="Request stand-ins for a mediator",
+    summary="Ask other mediators to take over a mediator's disputes",
 )
 async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
     """Offers this mediator's mediations to the other mediators, who can then see the parties and take over each dispute
@@ -145,7 +145,7 @@ recusals_router = APIRouter(
 )
 
 
-@recusals_router.get("", summary="List your recusals")
+@recusals_router.get("", summary="List your conflict-of-interest declarations")
 async def list_recusals(ctx: CurrentContext, pager: CurrentPager) -> Page[RecusalOut]:
     """Lists your recusals from units, which hide those units' matters from you. Recusals caused by a respondent's
     challenge are omitted, because they would reveal the case.

@@ -48,7 +48,7 @@ router = APIRouter(
 @router.get(
     "/key",
     dependencies=[Depends(PUBLIC_ACCESS)],
-    summary="Get the public keys for oversight reports",
+    summary="Get the keys to encrypt a complaint to the authority and verify its receipt",
 )
 @declares(NoAuthorityKey)
 async def read_oversight_keys(ctx: CurrentContext) -> OversightKeysOut:
@@ -69,7 +69,7 @@ async def read_oversight_keys(ctx: CurrentContext) -> OversightKeysOut:
     "",
     dependencies=[Depends(PUBLIC_ACCESS)],
     status_code=201,
-    summary="File a complaint about the association",
+    summary="Complain about the association to its supervising authority",
 )
 @declares(NoAuthorityKey, NotFound, NotPadded)
 async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) -> FiledOut:

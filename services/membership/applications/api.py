@@ -219,7 +219,9 @@ async def list_applications(
     )
 
 
-@router.get("/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="Get an application")
+@router.get(
+    "/{application_id}", dependencies=[Depends(SIGNED_IN)], summary="Get a membership application"
+)
 @declares(NotFound)
 async def read_application(
     application_id: ApplicationId, ctx: CurrentApplicationsContext
@@ -407,7 +409,7 @@ async def refuse_application(
 @router.post(
     "/{application_id}/closing",
     dependencies=[Depends(REGISTRAR)],
-    summary="Close an unauthorized application",
+    summary="Close an application that the organization did not authorize",
 )
 @declares(HandlerDecidedCancellation, HandlerIsParty, NotAllowedNow, ReasonsMissing, etag=True)
 async def close_application(

@@ -250,7 +250,7 @@ class PublishErratum(Body):
     correction_en: Prose
 
 
-@router.get("", dependencies=[Depends(VISIBLE)], summary="List member bulletins")
+@router.get("", dependencies=[Depends(VISIBLE)], summary="List bulletins of membership changes")
 async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[BulletinSummaryOut]:
     """Lists the bulletins, which report the register changes of each period, newest first."""
     return await pager.page(
@@ -261,7 +261,7 @@ async def list_bulletins(ctx: CurrentContext, pager: CurrentPager) -> Page[Bulle
 @router.get(
     "/{number}",
     dependencies=[Depends(VISIBLE)],
-    summary="Get a bulletin",
+    summary="Get a bulletin of membership changes",
     response_model=BulletinOut,
     responses=CSV_RESPONSE,
 )
@@ -285,7 +285,7 @@ async def read_bulletin(
     "/{number}/errata",
     dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
-    summary="Publish a correction to a bulletin",
+    summary="Publish a correction to a bulletin of membership changes",
 )
 @declares(EditionUnknown, NotFound, Outdated)
 async def publish_erratum(number: Number, body: PublishErratum, ctx: CurrentContext) -> BulletinOut:

@@ -213,7 +213,7 @@ async def report_officer_code(body: ReportCode, ctx: CurrentContext) -> None:
     await report_code(ctx.tx, ctx.own_subject, body.what, body.officer_id)
 
 
-@router.get("", dependencies=READ, summary="List officers")
+@router.get("", dependencies=READ, summary="List the association's officers (staff)")
 async def list_officers(ctx: CurrentContext, pager: CurrentPager) -> Page[OfficerOut]:
     """Lists the association's officers (staff members), including those who have left."""
     return await pager.page(ctx.db, ALL, lambda row: _officer_view(ctx, officer_from_row(row)))

@@ -366,7 +366,7 @@ async def list_events(
 @deliveries_router.get(
     "/receivers",
     dependencies=[Depends(DELIVERY_MONITORS)],
-    summary="List delivery statistics for all endpoints",
+    summary="List delivery statistics for members' webhooks and e-mail addresses",
 )
 async def list_receivers(
     ctx: CurrentEndpointsContext,
@@ -383,7 +383,7 @@ async def list_receivers(
 @deliveries_router.get(
     "/receivers/{endpoint_id}",
     dependencies=[Depends(DELIVERY_MONITORS)],
-    summary="Get delivery statistics for an endpoint",
+    summary="Get delivery statistics for a member's webhook or e-mail address",
 )
 async def read_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext) -> ReceiverOut:
     """Return the status and recent delivery statistics of a member's webhook endpoint or contact address."""

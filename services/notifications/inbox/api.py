@@ -204,7 +204,9 @@ async def mute_categories(body: Mute, ctx: CurrentContext) -> MutedOut:
 
 
 @router.get(
-    "/email", dependencies=[Depends(BY_ROLE)], summary="Get your officer notification address"
+    "/email",
+    dependencies=[Depends(BY_ROLE)],
+    summary="Get the address for your notification e-mails as an officer",
 )
 async def read_officer_email(ctx: CurrentContext) -> OfficerEmailOut:
     """Returns the address at which you, as an officer, are notified of unread notices by e-mail. The address is null if
@@ -214,7 +216,9 @@ async def read_officer_email(ctx: CurrentContext) -> OfficerEmailOut:
 
 
 @router.put(
-    "/email", dependencies=[Depends(BY_ROLE)], summary="Set your officer notification address"
+    "/email",
+    dependencies=[Depends(BY_ROLE)],
+    summary="Set the address for your notification e-mails as an officer",
 )
 async def set_officer_email(body: WriteTo, ctx: CurrentContext) -> OfficerEmailOut:
     """Subscribes you, as an officer, to an e-mail on working-day mornings when your roles have unread notices. The
@@ -268,7 +272,7 @@ async def read_notice(notice_id: NoticeId, ctx: CurrentContext) -> NoticeOut:
 @router.get(
     "/{notice_id}/original",
     dependencies=[Depends(READERS)],
-    summary="Get a notice's original for log verification",
+    summary="Download a notice's original, to check it against the public log",
     response_class=Response,
     responses={200: {"content": {"application/json": {"schema": {"type": "object"}}}}},
 )

@@ -55,7 +55,12 @@ def _visibility_filter(ctx: PetitionsContext) -> dict[str, Any]:
     return {} if ctx.is_secretary else {"reader": ctx.own_member}
 
 
-@router.post("", dependencies=[Depends(MEMBERS)], status_code=201, summary="Submit a petition")
+@router.post(
+    "",
+    dependencies=[Depends(MEMBERS)],
+    status_code=201,
+    summary="Submit a petition (a request or suggestion) to the association",
+)
 @declares(location=True)
 async def submit_petition(body: SubmitPetition, ctx: CurrentPetitionsContext) -> PetitionOut:
     """Submits a petition: a request or suggestion from your unit to the association.
@@ -66,7 +71,11 @@ async def submit_petition(body: SubmitPetition, ctx: CurrentPetitionsContext) ->
     return ctx.created(ctx.petition(petition))
 
 
-@router.get("", dependencies=[Depends(READERS)], summary="List petitions")
+@router.get(
+    "",
+    dependencies=[Depends(READERS)],
+    summary="List members' petitions (requests and suggestions)",
+)
 async def list_petitions(
     ctx: CurrentPetitionsContext,
     pager: CurrentPager,
@@ -92,7 +101,11 @@ async def list_petitions(
     )
 
 
-@router.get("/{petition_id}", dependencies=[Depends(READERS)], summary="Get a petition")
+@router.get(
+    "/{petition_id}",
+    dependencies=[Depends(READERS)],
+    summary="Get a member's petition (a request or suggestion)",
+)
 async def read_petition(petition_id: PetitionId, ctx: CurrentPetitionsContext) -> PetitionOut:
     """Returns a petition with every step that the association has taken on it."""
     return ctx.petition(await store.get_petition(ctx.db, id=petition_id, **_visibility_filter(ctx)))

@@ -58,7 +58,7 @@ def figures_router(service: str, figures: Figures, *readers: Role) -> APIRouter:
     @router.get(
         "",
         name=f"read_{service}_figures",
-        summary="Get statistics for a period",
+        summary="Get this service's activity statistics for a period",
         dependencies=[Depends(allowed)],
         response_model=FiguresOut,
         responses=CSV_RESPONSE,

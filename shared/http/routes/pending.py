@@ -153,7 +153,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/agreement",
         name=f"agree_in_{service}",
-        summary="Approve a pending request",
+        summary="Approve a colleague's request for two-person approval",
         **common,
     )
     @declares(NotAllowedNow, ChangedSince, *DECIDING_ERRORS, runs_approved=True)
@@ -175,7 +175,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/declining",
         name=f"decline_in_{service}",
-        summary="Decline a pending request",
+        summary="Decline a colleague's request for two-person approval",
         **common,
     )
     @declares(NotAllowedNow, *DECIDING_ERRORS)
@@ -188,7 +188,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
     @router.post(
         "/{act_id}/retraction",
         name=f"retract_in_{service}",
-        summary="Retract your pending request",
+        summary="Retract your request for two-person approval",
         **common,
     )
     @declares(NotAllowedNow, NotYourAct)

@@ -35,10 +35,11 @@ class OpenWork:
 def reminder_days_for(
     work: OpenWork, rulebook: Rulebook, today: date, zone: ZoneInfo
 ) -> Iterator[tuple[str, date]]:
-    """Yield a ``(role, working day)`` pair for each notification about the pending ``work``.
+    """Yield which role is reminded of the pending ``work`` on which working day.
 
-    Stuck work is scheduled for the start of this week and of the next. All holders of a role receive the same
-    notifications, so they receive none about a matter that must be hidden from one of them.
+    Reminders are due when the work changes, shortly before its deadline, and weekly while no mediator is assigned. If
+    ``work.is_stuck``, they are due every Monday instead of before the deadline. A reminder goes to every holder of the
+    role, so none is sent if the matter must be hidden from one of them.
     """
     role = "mediator" if work.in_disputes else "case_officer"
     days = {

@@ -73,7 +73,7 @@ CODES_RESPONSE: dict[int | str, Any] = {201: {"content": {CSV: {"schema": {"type
     "/members/{member_id}/claim-code",
     dependencies=[Depends(REGISTRAR_OF_PUBLIC)],
     status_code=201,
-    summary="Issue a claim code for a member's legal representative",
+    summary="Issue a one-time access code for a member's legal representative",
 )
 @declares(NotFound, NotMember, Outdated, ReasonsMissing)
 async def issue_claim_code(
@@ -101,7 +101,7 @@ async def issue_claim_code(
     "/imports/{import_id}/claim-codes",
     dependencies=[Depends(REGISTRAR)],
     status_code=201,
-    summary="Issue claim codes for the members of an import",
+    summary="Issue one-time access codes for the members of an import",
     response_class=Response,
     responses=CODES_RESPONSE,
 )
@@ -119,7 +119,7 @@ async def issue_claim_codes(import_id: ImportId, ctx: CurrentMandatesContext) ->
     "/claim-codes",
     dependencies=[Depends(REGISTRAR)],
     status_code=201,
-    summary="Issue claim codes to members without a representative",
+    summary="Issue one-time access codes to members without a representative",
     response_class=Response,
     responses=CODES_RESPONSE,
 )
@@ -134,7 +134,9 @@ async def issue_missing_claim_codes(body: IssueClaimCodes, ctx: CurrentMandatesC
 
 
 @router.get(
-    "/claim-codes", dependencies=[Depends(REGISTRAR)], summary="List batches of issued claim codes"
+    "/claim-codes",
+    dependencies=[Depends(REGISTRAR)],
+    summary="List batches of one-time access codes",
 )
 async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> Page[ClaimCodesOut]:
     """Lists the batches of claim codes, newest first. Each item stands for codes that were issued together. The codes
@@ -147,7 +149,7 @@ async def list_claim_codes(ctx: CurrentMandatesContext, pager: CurrentPager) -> 
 @router.get(
     "/claim-codes/{batch_id}",
     dependencies=[Depends(REGISTRAR)],
-    summary="Get a batch of claim codes",
+    summary="Get a batch of one-time access codes",
 )
 async def read_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> ClaimCodesOut:
     """Returns who issued and approved a batch of claim codes, and the reasons for issuing it."""
@@ -159,7 +161,7 @@ async def read_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) -> Cl
 @router.get(
     "/claim-codes/{batch_id}/addresses",
     dependencies=[Depends(REGISTRAR)],
-    summary="List the people appointed by a claim code batch",
+    summary="List the legal representatives that a batch of access codes appoints",
 )
 async def list_named_representatives(
     batch_id: BatchId, ctx: CurrentMandatesContext, pager: CurrentPager
@@ -176,7 +178,7 @@ async def list_named_representatives(
 @router.post(
     "/claim-codes/{batch_id}/release",
     dependencies=[Depends(REGISTRAR)],
-    summary="Approve a batch of claim codes",
+    summary="Approve a batch of one-time access codes",
 )
 @declares(
     AlreadyReleased,
@@ -203,7 +205,7 @@ async def release_claim_codes(batch_id: BatchId, ctx: CurrentMandatesContext) ->
     "/claims",
     dependencies=[Depends(SIGNED_IN)],
     status_code=201,
-    summary="Redeem a claim code or an invitation",
+    summary="Become a member's representative with an access code or an invitation",
 )
 @declares(
     ClaimCodeNotValid,
