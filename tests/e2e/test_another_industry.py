@@ -151,7 +151,7 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     await lin.goto("/en/")
     assert "have not been named" in await industry.click(lin, "Name the initiating units")
     wrong = list_in(ENGLISH).replace("li@", "li at ")
-    assert "Line 3, Contact e-mail: This is not written" in await industry.paste(lin, wrong)
+    assert "Line 3, Contact e-mail: This value is not valid" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
     assert "0 of 3 units" in await industry.paste(lin, list_in(ENGLISH))
 

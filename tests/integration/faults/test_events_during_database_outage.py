@@ -78,7 +78,7 @@ async def _store_without_retry(store):
 async def outage(tmp_path, rabbit, monkeypatch):
     """Provide a function that simulates the outage with a given ingestor class and returns the restarted database."""
     monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.01)
-    monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.05)
+    monkeypatch.setattr(workers, "MAX_PAUSE_SECONDS", 0.05)
     server, bus = EmbeddedPostgres(tmp_path / "data", durable=False), RabbitBus(rabbit.url)
     await asyncio.to_thread(server.start)
     server.create_database("listener", owner="listener")

@@ -86,7 +86,7 @@ async def test_connection_stays_open_after_response_until_request_body_is_comple
         writer.close()
 
 
-@pytest.mark.parametrize("limit", ["MOST_SECONDS", "MOST_BYTES"])
+@pytest.mark.parametrize("limit", ["MAX_DRAIN_SECONDS", "MAX_DRAIN_BYTES"])
 async def test_draining_request_body_after_response_is_limited_in_time_and_size(
     world: World, monkeypatch: pytest.MonkeyPatch, limit: str
 ) -> None:
@@ -98,7 +98,7 @@ async def test_draining_request_body_after_response_is_limited_in_time_and_size(
         answer = await read_response(reader)
         assert answer is not None
         assert (answer.status, answer.headers["connection"]) == (401, "close")
-        if limit == "MOST_BYTES":
+        if limit == "MAX_DRAIN_BYTES":
             writer.write(b"1\r\na\r\n")
         async with asyncio.timeout(5):
             assert await reader.read() == b""

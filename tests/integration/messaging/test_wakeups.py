@@ -36,7 +36,7 @@ class Processes:
 @pytest.fixture
 def fast_health_checks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the interval and timeout of the health check on the wake-up connection."""
-    monkeypatch.setattr(wakeups, "LOOK_SECONDS", 0.2)
+    monkeypatch.setattr(wakeups, "FALLBACK_POLL_SECONDS", 0.2)
     monkeypatch.setattr(wakeups, "ANSWER_SECONDS", 0.2)
 
 

@@ -49,8 +49,8 @@ class FailingWorker:
 @pytest.fixture(autouse=True)
 def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.05)
-    monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.2)
-    monkeypatch.setattr(workers, "PATIENCE_SECONDS", 1.0)
+    monkeypatch.setattr(workers, "MAX_PAUSE_SECONDS", 0.2)
+    monkeypatch.setattr(workers, "FAILING_AFTER_SECONDS", 1.0)
     monkeypatch.setattr(unknown_events, "AGAIN_SECONDS", 0.2)
 
 

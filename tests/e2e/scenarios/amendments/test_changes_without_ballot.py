@@ -64,7 +64,7 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
         act = f"POST {draft[1:]}/minutes"
         minutes = {"held_on": today, "against": "1", "abstaining": "0", "minutes": "<b>大会</b>"}
         refused = await secretary.submit_form(draft, act, consenting="1", **minutes)
-        assert "2 of all 3 members" in Markup(main_of(refused)).striptags()
+        assert "2 of the 3 members" in Markup(main_of(refused)).striptags()
         assert (
             await secretary.submit_form(draft, act, consenting="2", **minutes)
         ).status_code == 303

@@ -44,7 +44,7 @@ async def post_letter(officer: PortalClient, page: str) -> str:
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
         officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
-        assert "sender.name" in await officer.html("/reports?do=new&report_by_letter=yes")
+        assert "sender.name" in await officer.html("/reports?do=new&by_post=yes")
         form = {f"allegations.0.{name}": value for name, value in CONDUCT.items()}
         form |= {"respondent": scenario.units[C], "text": "请调查。", "sender.name": NAME}
         unfinished = await officer.submit_form("/reports?do=new", "POST reports", **form)

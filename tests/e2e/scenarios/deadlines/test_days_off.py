@@ -114,7 +114,7 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         slip = await office.submit_form(
             "/days-off", "POST days-off", year=year, days_off="1月1日\n2月30日"
         )
-        assert "Line 2 has no day" in slip.text
+        assert "Line 2 contains no date" in slip.text
         assert "2月30日" in slip.text
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"

@@ -167,7 +167,7 @@ async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> No
             "answers.1.姓名": "<乙>",
         }
         html = main_of(await member.upload(page, act, PDF, "answers.0.盖章件", **typed))
-        assert '大人/小孩</label><strong class="mistake">Type a whole number' in html
+        assert '大人/小孩</label><strong class="mistake">Enter a whole number' in html
         assert "&lt;乙&gt;" in html
         document_id = "doc_" + html.partition('value="doc_')[2].partition('"')[0]
         typed |= {

@@ -288,7 +288,7 @@ async def test_all_faults_of_an_application_stand_at_their_fields(suite: Suite) 
     sent = await PortalClient(suite, "hasty").submit_form(*APPLY, **application(1, **wrong))
     assert sent.status_code == 422
     at_fields = " ".join(re.findall('class="mistake">([^<]+)', main_of(sent)))
-    for text in ("must have 18 characters", "no such sector", "one complete e-mail address"):
+    for text in ("must have 18 characters", "not in the rulebook", "one complete e-mail address"):
         assert text in at_fields
 
 

@@ -154,7 +154,9 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
 async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
-        assert "Before you do this: Who opened" in await she.text("/violation-cases?do=new")
+        assert "Before you do this: An officer who opened" in await she.text(
+            "/violation-cases?do=new"
+        )
         opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
         case = await she.api.post("/v1/violation-cases", opening, expect=201)
         assert withheld(case) == {"discontinuance": "took_part"}

@@ -106,7 +106,7 @@ async def test_extension_request_is_offered_once_per_deadline(
     await case.do(case.unit, "extension-request", asked)
     assert not await is_offered()
     refused = await case.do(case.unit, "extension-request", asked, expect=409)
-    assert "once in each of its terms" in refused["detail"]
+    assert "once per deadline" in refused["detail"]
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(1, "findings", FINDINGS)
     assert await is_offered()

@@ -128,7 +128,7 @@ def test_production_refuses_a_backup_whose_clock_was_advanced(
     assert "was used with GONGYUE_TEST_CLOCK" in restore(EXAMPLE, "--other-keys").output
     assert {query_int(url, COUNT) for url in empty.values()} == {0}
     monkeypatch.delenv("CASES_RECEIPT_KEY")
-    assert "Nothing was done: CASES_RECEIPT_KEY is needed" in restore(EXAMPLE).output
+    assert "Nothing was done: CASES_RECEIPT_KEY is required" in restore(EXAMPLE).output
 
 
 @pytest.fixture

@@ -44,8 +44,8 @@ async def worker(
     node: RabbitNode, postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[RunningApp]:
     """The notifications worker, started with outdated broker permissions that omit one event type."""
-    monkeypatch.setattr(workers, "PATIENCE_SECONDS", 1.0)
-    monkeypatch.setattr(workers, "LONGEST_PAUSE_SECONDS", 0.5)
+    monkeypatch.setattr(workers, "FAILING_AFTER_SECONDS", 1.0)
+    monkeypatch.setattr(workers, "MAX_PAUSE_SECONDS", 0.5)
     monkeypatch.setenv("GONGYUE_BROKER_URL", node.url)
     monkeypatch.setenv("GONGYUE_BROKER_MANAGEMENT_URL", node.management_url)
     monkeypatch.setenv("GONGYUE_JWKS_URL", UNREACHABLE_JWKS_URL)
