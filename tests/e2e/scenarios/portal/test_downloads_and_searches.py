@@ -88,7 +88,9 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
     suite: Suite, scenario: Scenario, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Titles stay as they were typed, also one that is a word of the API and one that is a formula."""
-    monkeypatch.setattr("services.portal.api.MOST", 1)  # so that each list has several pages
+    monkeypatch.setattr(
+        "services.portal.api.MAX_PAGE_SIZE", 1
+    )  # so that each list has several pages
     for title in ("answered", "=1+1"):
         body = {"title": title, "text": "请反映。"}
         made = await scenario.unit(A).post("/v1/petitions", body, expect=201)

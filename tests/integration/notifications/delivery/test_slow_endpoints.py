@@ -109,7 +109,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The deliverer does not poll in this test, so the freed slot must wake it."""
-    monkeypatch.setattr(workers, "CALM_SECONDS", NEVER)
+    monkeypatch.setattr(workers, "IDLE_DELAY_SECONDS", NEVER)
     systems = MixedReceivers()
     options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}
     async with running_receiver(systems) as receiver, delivering(office, **options):
