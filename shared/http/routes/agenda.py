@@ -28,7 +28,7 @@ from shared.kernel.time_limits import civil_day, end_of
 
 DAYS = 90
 DEFAULT_LIMIT, MAX_AGENDA_ITEMS = 100, 500
-CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105
+CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105 - a pattern, not a secret
 
 DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
 """A function that returns the upcoming deadlines visible to a caller. It may include some outside the ``AgendaQuery``."""
