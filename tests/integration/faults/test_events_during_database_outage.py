@@ -129,7 +129,7 @@ async def test_consumer_that_mistakes_failures_for_crashes_marks_events_as_poiso
     outage, monkeypatch
 ):
     """Negative control: shows that the previous test would detect a faulty consumer."""
-    monkeypatch.setattr(rabbit_module, "_insist", _store_without_retry)
+    monkeypatch.setattr(rabbit_module, "_retry_forever", _store_without_retry)
     assert await _poison_reasons(await outage(FaultyIngestor)) != []
 
 

@@ -37,7 +37,7 @@ class Processes:
 def fast_health_checks(monkeypatch: pytest.MonkeyPatch) -> None:
     """Shorten the interval and timeout of the health check on the wake-up connection."""
     monkeypatch.setattr(wakeups, "FALLBACK_POLL_SECONDS", 0.2)
-    monkeypatch.setattr(wakeups, "ANSWER_SECONDS", 0.2)
+    monkeypatch.setattr(wakeups, "PING_TIMEOUT_SECONDS", 0.2)
 
 
 @pytest.fixture

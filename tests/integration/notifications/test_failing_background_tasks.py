@@ -51,7 +51,7 @@ def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(workers, "FIRST_PAUSE_SECONDS", 0.05)
     monkeypatch.setattr(workers, "MAX_PAUSE_SECONDS", 0.2)
     monkeypatch.setattr(workers, "FAILING_AFTER_SECONDS", 1.0)
-    monkeypatch.setattr(unknown_events, "AGAIN_SECONDS", 0.2)
+    monkeypatch.setattr(unknown_events, "REQUEUE_INTERVAL_SECONDS", 0.2)
 
 
 async def failures(app: RunningApp) -> Counter[str]:

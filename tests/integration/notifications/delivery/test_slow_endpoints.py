@@ -98,7 +98,7 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
 async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
     """Negative control: hanging requests occupy all slots until their deadline."""
     systems = MixedReceivers()
-    one_lane = {"fast_places": SLOTS, "slow_places": 0, "deadline_seconds": 5}
+    one_lane = {"fast_slots": SLOTS, "slow_slots": 0, "deadline_seconds": 5}
     async with running_receiver(systems) as receiver, delivering(office, **one_lane):
         units = list(await members_with_endpoints(office, 1_000, receiver))
         await issue_and_wait(office, receiver, units, systems.make_unhealthy(units, 5, HANGS))
@@ -111,7 +111,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
     """The deliverer does not poll in this test, so the freed slot must wake it."""
     monkeypatch.setattr(workers, "IDLE_DELAY_SECONDS", NEVER)
     systems = MixedReceivers()
-    options = {"fast_places": 1, "deadline_seconds": HANG_SECONDS}
+    options = {"fast_slots": 1, "deadline_seconds": HANG_SECONDS}
     async with running_receiver(systems) as receiver, delivering(office, **options):
         silent = list(await members_with_endpoints(office, 5, receiver))
         systems.make_unhealthy(silent, 1, HANGS)
