@@ -21,6 +21,7 @@ from services.notifications.circulars.errors import (
     NamedUnitsNotMembers,
     RemindedToday,
     RosterNotReady,
+    SubcategoryNotAllowed,
     TooManyDocuments,
 )
 from services.notifications.circulars.schemas.circulars import (
@@ -109,12 +110,12 @@ CircularId = Annotated[str, id_path("cir")]
     summary="Draft a circular",
     tags=[WRITING],
 )
-@declares(SectorUnknown, etag=True, location=True)
+@declares(SectorUnknown, SubcategoryNotAllowed, etag=True, location=True)
 async def draft_circular(body: DraftCircular, ctx: CurrentCircularsContext) -> CircularOut:
     """Creates a draft circular. Only the secretary can see drafts. Members see a circular once it is issued
     (Art. 19).
     """
-    draft = await circulars.draft_circular(ctx.tx, body.content(), body.slip)
+    draft = await circulars.draft_circular(ctx.tx, body.content(), body.slip, body.subcategory)
     return await ctx.circular(draft, created=True)
 
 
@@ -141,6 +142,10 @@ async def list_circulars(
             description="Only circulars that were sent to this unit, or to all members or its sector before it joined. A unit can pass only its own id."
         ),
     ] = None,
+    subcategory: Annotated[
+        Literal["meeting", "consultation", "other", "none"] | None,
+        Query(description="Only circulars with this subcategory, or with `none`."),
+    ] = None,
 ) -> Page[ListedCircularOut]:
     """Lists circulars, newest first. The secretary sees all circulars. A member sees issued circulars, including those
     from before it joined.
@@ -150,7 +155,14 @@ async def list_circulars(
     """
     if unit and ctx.actor.member_id not in (None, unit):
         raise NotFound
-    wanted = {"status": status, "category": category, "to_named": to_named, "q": q, "unit": unit}
+    wanted = {
+        "status": status,
+        "category": category,
+        "subcategory": subcategory,
+        "to_named": to_named,
+        "q": q,
+        "unit": unit,
+    }
     filters = visibility.visibility_filters(ctx.actor) | {
         k: value for k, value in wanted.items() if value
     }
@@ -184,7 +196,7 @@ async def read_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -
     summary="Update a draft circular",
     tags=[WRITING],
 )
-@declares(AudienceKindFixed, NotAllowedNow, SectorUnknown, etag=True)
+@declares(AudienceKindFixed, NotAllowedNow, SectorUnknown, SubcategoryNotAllowed, etag=True)
 async def edit_circular(
     circular_id: CircularId,
     body: DraftCircular,
@@ -194,9 +206,16 @@ async def edit_circular(
     """Replaces the content of a draft circular. Only drafts can be edited. A correction must keep the same kind of
     audience as the circular that it corrects.
     """
-    return await ctx.circular(
-        await circulars.edit_circular(ctx.tx, circular_id, body.content(), expected, body.slip)
+    edited = await circulars.edit_circular(
+        ctx.tx,
+        circular_id,
+        body.content(),
+        expected,
+        body.slip,
+        body.subcategory,
+        keep_subcategory="subcategory" not in body.model_fields_set,
     )
+    return await ctx.circular(edited)
 
 
 @router.get(

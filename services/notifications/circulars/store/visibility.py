@@ -15,6 +15,7 @@ from sqlalchemy import (
     and_,
     any_,
     bindparam,
+    case,
     exists,
     false,
     func,
@@ -24,7 +25,7 @@ from sqlalchemy import (
     true,
 )
 
-from services.notifications.circulars.domain.circular import Circular
+from services.notifications.circulars.domain.circular import Circular, CircularCategory
 from services.notifications.circulars.domain.lifecycle import CircularStatus
 from services.notifications.circulars.domain.reply import Reply
 from services.notifications.circulars.store.circulars import REMINDED_TODAY
@@ -56,6 +57,20 @@ from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role, member_of, subject_of
 from shared.kernel.errors import NotFound
+
+_CATEGORY = func.json_extract_path_text(circulars.c.content, "category")
+_SUBCATEGORY = case((CircularCategory.SELF_DISCIPLINE.value == _CATEGORY, circulars.c.subcategory))
+"""SQL expression for a circular's subcategory. It ignores a value left over from an edit by an earlier release."""
+
+_NOTICE_OF_CIRCULAR = and_(notices.c.kind == CIRCULAR_ISSUED, notices.c.about_id == circulars.c.id)
+NOTICE_SUBCATEGORY = (
+    select(_SUBCATEGORY)
+    .where(_NOTICE_OF_CIRCULAR)
+    .correlate(notices)
+    .scalar_subquery()
+    .label("subcategory")
+)
+"""SQL column for the subcategory of the circular that a notice delivers. Null for other notices."""
 
 
 def _received(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
@@ -185,9 +200,8 @@ def select_inbox(columns: Iterable[ColumnElement[Any]], filters: frozenset[str])
 
 @cache
 def _select_notice(filters: frozenset[str]) -> Select[Any]:
-    found = select_inbox(
-        (*notices.c, *circulars.c["corrected_by", "blocked"], replies.c.reply), filters
-    )
+    of_circular = *circulars.c["corrected_by", "blocked"], _SUBCATEGORY.label("subcategory")
+    found = select_inbox((*notices.c, *of_circular, replies.c.reply), filters)
     own = (
         replies.c.notice_id == notices.c.id,
         replies.c.member_id == found.selected_columns.member_id,
@@ -245,7 +259,6 @@ async def get_received(db: Reader, notice_id: str, actor: Actor) -> ReceivedNoti
     return from_row(ReceivedNotice, await get_notice(db, notice_id, actor))
 
 
-_NOTICE_OF_CIRCULAR = and_(notices.c.kind == CIRCULAR_ISSUED, notices.c.about_id == circulars.c.id)
 _ACKNOWLEDGED = (
     select(func.count(notice_readings.c.acknowledged_at))
     .where(notice_readings.c.notice_id == notices.c.id)
@@ -254,8 +267,9 @@ _ACKNOWLEDGED = (
 _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "id": circulars.c.id == bindparam("id"),
     "status": circulars.c.status == bindparam("status"),
-    "category": func.json_extract_path_text(circulars.c.content, "category")
-    == bindparam("category"),
+    "category": bindparam("category") == _CATEGORY,
+    "subcategory": func.coalesce(_SUBCATEGORY, "none", type_=String)
+    == bindparam("subcategory", type_=String),
     "to_named": circulars.c.member_ids != [],
     "q": matches_search(circulars),
     "unit": circular_applies_to(bindparam("unit", type_=IdText)),

@@ -6,6 +6,7 @@ from math import ceil
 
 from services.notifications.circulars.domain.circular import (
     Circular,
+    CircularSubcategory,
     Content,
     Preview,
     next_reminder,
@@ -42,28 +43,44 @@ from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import Expected
 
 
-async def draft_circular(tx: Transaction, content: Content, slip: str | None = None) -> Circular:
+async def draft_circular(
+    tx: Transaction,
+    content: Content,
+    slip: str | None = None,
+    subcategory: CircularSubcategory | None = None,
+) -> Circular:
     """Create a draft circular. Only the secretary can see it until it is issued."""
     await _check_sector(tx, content)
     circular = Circular(
         new_id("cir"), replace(content, mistake=None), created_at=tx.now, updated_at=tx.now
     )
     circular.set_reply_slip(slip)
+    circular.set_subcategory(subcategory)
     await circulars.save_circular(tx, circular)
     return circular
 
 
 async def edit_circular(
-    tx: Transaction, circular_id: str, content: Content, expected: Expected, slip: str | None = None
+    tx: Transaction,
+    circular_id: str,
+    content: Content,
+    expected: Expected,
+    slip: str | None = None,
+    subcategory: CircularSubcategory | None = None,
+    *,
+    keep_subcategory: bool = True,
 ) -> Circular:
     """Replace the content of a draft circular.
 
     ``slip`` is the new reply slip text. An empty string removes the reply slip, and None leaves it unchanged.
+    With ``keep_subcategory``, ``subcategory`` is ignored and the current one stays, unless the category changes.
     """
     circular = await _lock_expected(tx, circular_id, expected)
     await _check_sector(tx, content)
     circular.edit(content, tx.now)
     circular.set_reply_slip(circular.reply_slip if slip is None else slip)
+    if not keep_subcategory:
+        circular.set_subcategory(subcategory)
     await circulars.save_circular(tx, circular)
     return circular
 

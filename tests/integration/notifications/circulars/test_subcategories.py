@@ -1,0 +1,105 @@
+"""Meetings, consultations and other matters are subcategories of self-discipline, which earlier releases can read."""
+
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import if_match, path_of
+from tests.integration.notifications.conftest import Office, a_circular
+
+PLAIN = {"category": "self_discipline"}
+MEETING = PLAIN | {"subcategory": "meeting"}
+
+
+def categories_of(shown: dict[str, Any]) -> tuple[str, str | None]:
+    return shown["category"], shown["subcategory"]
+
+
+async def listed(office: Office, query: str) -> set[str]:
+    return {one["id"] for one in await office.secretary.list_all(f"/v1/circulars?{query}")}
+
+
+@pytest.mark.parametrize("subcategory", ["meeting", "consultation", "other"])
+async def test_members_see_the_subcategory_in_the_archive_and_the_inbox(
+    office: Office, subcategory: str
+) -> None:
+    unit = await office.add_member()
+    issued = await office.issue(**PLAIN, subcategory=subcategory)
+    member, (heading,) = office.as_member(unit), await office.inbox(unit)
+    shown = [
+        issued,
+        await member.get(path_of(issued)),
+        *await member.list_all("/v1/circulars"),
+        heading,
+        await member.get(path_of(heading)),
+        await office.act(issued, "/correction", expect=201),
+    ]
+    assert [categories_of(one) for one in shown] == [("self_discipline", subcategory)] * 6
+
+
+async def test_columns_that_earlier_releases_read_hold_no_new_value(office: Office) -> None:
+    await office.add_member()
+    await office.issue(**MEETING)
+    for query in (
+        "SELECT CAST(content AS text) FROM circulars",
+        "SELECT CAST(notices AS text) FROM notices",
+    ):
+        stored = await office.scalar(query)
+        assert ("self_discipline" in stored, "meeting" in stored) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("sent", "expected"),
+    [
+        (PLAIN, ("self_discipline", "meeting")),
+        (PLAIN | {"subcategory": None}, ("self_discipline", None)),
+        (PLAIN | {"subcategory": "other"}, ("self_discipline", "other")),
+        ({"category": "policy"}, ("policy", None)),
+    ],
+)
+async def test_an_edit_that_omits_the_subcategory_keeps_it_unless_the_category_changes(
+    office: Office, sent: dict[str, Any], expected: tuple[str, str | None]
+) -> None:
+    draft = await office.draft(**MEETING)
+    edited = await office.secretary.request(
+        "PUT", f"{path_of(draft)}/draft", a_circular(**sent), headers=if_match(draft), expect=200
+    )
+    assert categories_of(edited.json()) == expected
+    assert await office.scalar("SELECT subcategory FROM circulars") == expected[1]
+
+
+async def test_other_categories_reject_a_subcategory(office: Office) -> None:
+    body = a_circular(category="policy", subcategory="meeting")
+    problem = await office.secretary.post("/v1/circulars", body, expect=422)
+    assert problem["code"] == "subcategory_not_allowed"
+    assert [error["pointer"] for error in problem["errors"]] == ["/subcategory"]
+
+
+async def test_circulars_can_be_filtered_by_subcategory(office: Office) -> None:
+    meeting, plain = await office.draft(**MEETING), await office.draft(**PLAIN)
+    await office.draft(category="policy")
+    assert await listed(office, "subcategory=meeting") == {meeting["id"]}
+    assert await listed(office, "subcategory=other") == set()
+    assert await listed(office, "category=self_discipline") == {meeting["id"], plain["id"]}
+    assert await listed(office, "category=self_discipline&subcategory=none") == {plain["id"]}
+
+
+async def test_a_category_set_by_an_earlier_release_overrides_the_subcategory(
+    office: Office,
+) -> None:
+    """An earlier release rewrites ``content`` when it edits or issues a circular, and never touches ``subcategory``."""
+    unit = await office.add_member()
+    draft = await office.draft(**MEETING)
+    await office.execute(
+        "UPDATE circulars SET content = CAST(replace(CAST(content AS text), 'self_discipline', 'policy') AS json)"
+    )
+    edited = await office.secretary.get(path_of(draft))
+    assert categories_of(edited) == ("policy", None)
+    assert await listed(office, "subcategory=meeting") == set()
+    assert await listed(office, "subcategory=none") == {draft["id"]}
+
+    await office.act(edited, "/issue")
+    await office.execute("UPDATE circulars SET subcategory = 'meeting'")
+    (heading,) = await office.inbox(unit)
+    notice = await office.as_member(unit).get(path_of(heading))
+    assert categories_of(heading) == categories_of(notice) == ("policy", None)
