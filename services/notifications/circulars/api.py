@@ -78,6 +78,7 @@ class CircularsContext(NotificationsContext):
             reminded_today=self.is_secretary and row.reminded_today,
             addressed=row.addressed if self.is_secretary else None,
             acknowledged=row.acknowledged if self.is_secretary else None,
+            due_on=row.deadline.on if row.deadline else row.content.acknowledge_by,
         )
 
 

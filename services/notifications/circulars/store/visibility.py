@@ -264,6 +264,13 @@ _ACKNOWLEDGED = (
     .where(notice_readings.c.notice_id == notices.c.id)
     .scalar_subquery()
 )
+_NOTICE_DEADLINE = (
+    select(notices.c.acknowledge_by)
+    .where(_NOTICE_OF_CIRCULAR)
+    .correlate(circulars)
+    .scalar_subquery()
+    .label("deadline")
+)
 _CIRCULAR_FILTERS: Mapping[str, Any] = {
     "id": circulars.c.id == bindparam("id"),
     "status": circulars.c.status == bindparam("status"),
@@ -292,11 +299,13 @@ def select_circulars(filters: frozenset[str]) -> Select[Any]:
 
     Each name in ``filters`` adds a condition from ``_CIRCULAR_FILTERS`` with its own bind parameters. ``reader``
     restricts the result to what a unit may see: issued circulars, except those addressed only to other named members.
-    ``addressee`` restricts it to the circulars that the unit received. List queries without ``reader`` also return the
-    addressee and acknowledgement counts.
+    ``addressee`` restricts it to the circulars that the unit received. List queries also return the deadline of
+    the circular's notice and, without ``reader``, the addressee and acknowledgement counts.
     """
     latest = func.coalesce(circulars.c.issued_at, circulars.c.created_at)
     statement = select(circulars).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
+    if "id" not in filters:
+        statement = statement.add_columns(_NOTICE_DEADLINE)
     if filters.isdisjoint({"id", "reader"}):
         statement = statement.add_columns(
             CIRCULAR_ADDRESSEE_COUNT.label("addressed"),
