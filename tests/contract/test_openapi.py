@@ -53,6 +53,7 @@ READS_WITH_A_CONFLICT = {
     "preview_circular": ["not_allowed_now"],
     "read_original": ["content_blocked"],
     "read_oversight_keys": ["no_authority_key"],
+    "read_reply_totals": ["roster_not_ready"],
 }
 
 

@@ -58,6 +58,11 @@ async def list_replies(world: World) -> Request:
     return get(entered.path.rpartition("/")[0], Who.SECRETARY)
 
 
+async def read_reply_totals(world: World) -> Request:
+    replies = await list_replies(world)
+    return get(replies.path.replace("/replies", "/reply-totals"), Who.SECRETARY)
+
+
 REPLY_REQUESTS = (
     reply_to_notice,
     add_reply_file,
@@ -65,4 +70,5 @@ REPLY_REQUESTS = (
     enter_reply,
     enter_reply_file,
     list_replies,
+    read_reply_totals,
 )

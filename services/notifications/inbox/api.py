@@ -26,8 +26,10 @@ from services.notifications.circulars.schemas.replies import (
     UnitReplyOut,
     questions_out,
 )
+from services.notifications.circulars.schemas.totals import ReplyTotalsOut
 from services.notifications.circulars.store import addressees, visibility
 from services.notifications.circulars.store.addressees import Acknowledgements
+from services.notifications.circulars.store.replies import count_replies
 from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
 from services.notifications.circulars.usecases import replies
@@ -373,14 +375,22 @@ async def download_reply_file(id: DocumentId, ctx: CurrentContext, request: Requ
     summary="List the replies to a circular",
 )
 @declares(RosterNotReady)
-async def list_replies(notice_id: NoticeId, ctx: CurrentContext, pager: CurrentPager) -> RepliesOut:
+async def list_replies(
+    notice_id: NoticeId,
+    ctx: CurrentContext,
+    pager: CurrentPager,
+    replied: Annotated[
+        bool | None,
+        Query(description="Only addressees that have replied (true), or that have not (false)."),
+    ] = None,
+) -> RepliesOut:
     """Lists all addressees of a circular's notice with their replies, including addressees that have not replied or
     have left. To find a circular's notice, use `GET /v1/notices?about_id=`.
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
     page = await pager.page(
         ctx.db,
-        addressees.addressees_with_replies(notice.audience),
+        addressees.addressees_with_replies(notice.audience, replied=replied),
         UnitReplyOut.from_row,
         id=notice_id,
     )
@@ -391,6 +401,22 @@ async def list_replies(notice_id: NoticeId, ctx: CurrentContext, pager: CurrentP
         items=page.items,
         next_cursor=page.next_cursor,
     )
+
+
+@replies_router.get(
+    "/notices/{notice_id}/reply-totals",
+    dependencies=[Depends(SECRETARY)],
+    summary="Get the totals of the replies to a circular",
+)
+@declares(RosterNotReady)
+async def read_reply_totals(notice_id: NoticeId, ctx: CurrentContext) -> ReplyTotalsOut:
+    """Returns the number of replies, of people listed and of attached files, how often each option was chosen, and the
+    sum for each question that asks for a number.
+
+    To count the attendees of a meeting, use `by_first_answer`: a member that declines may leave names in its reply.
+    """
+    notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
+    return ReplyTotalsOut.of(notice, await count_replies(ctx.db, notice_id, notice.questions or ()))
 
 
 @replies_router.put(

@@ -1,0 +1,94 @@
+"""Totals of the replies to a circular, overall and for each option of its first question."""
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from services.notifications.notices.domain.reply_slip import AnswerKind, Question
+
+
+@dataclass(frozen=True, slots=True)
+class AnswerCount:
+    """The number of answers to a question, or to one ``option`` of it. ``sum`` is 0 unless the answers are numbers."""
+
+    question: str
+    option: str | None
+    count: int
+    sum: int
+
+
+@dataclass(frozen=True, slots=True)
+class ReplyGroup:
+    """The counts for all replies that gave the same answer to the ``leading_choice``."""
+
+    first_answer: str | None
+    replied: int
+    people: int
+    files: int
+    answers: Sequence[AnswerCount]
+
+
+@dataclass(frozen=True, slots=True)
+class QuestionTotal:
+    """The totals for one question. ``options`` maps each option of a choice to the number of times it was chosen."""
+
+    question: Question
+    answered: int
+    sum: int | None
+    options: dict[str, int]
+
+
+@dataclass(frozen=True, slots=True)
+class Totals:
+    """The totals of a set of replies. ``people`` counts the rows that answer a repeated question."""
+
+    replied: int
+    people: int
+    files: int
+    questions: list[QuestionTotal]
+
+
+def leading_choice(questions: Sequence[Question]) -> Question | None:
+    """Return the first question if it is a choice that each member answers once, such as whether it will attend."""
+    if questions and questions[0].kind is AnswerKind.CHOICE and not questions[0].repeated:
+        return questions[0]
+    return None
+
+
+def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> Totals:
+    """Add up ``groups``. Questions and options that were never answered get a count of 0."""
+    answered, sums = Counter[str](), Counter[str]()
+    chosen = Counter[tuple[str, str | None]]()
+    for answer in (answer for group in groups for answer in group.answers):
+        answered[answer.question] += answer.count
+        sums[answer.question] += answer.sum
+        chosen[answer.question, answer.option] += answer.count
+    return Totals(
+        replied=sum(group.replied for group in groups),
+        people=sum(group.people for group in groups),
+        files=sum(group.files for group in groups),
+        questions=[
+            QuestionTotal(
+                question,
+                answered[question.text],
+                sums[question.text] if question.kind is AnswerKind.NUMBER else None,
+                {option: chosen[question.text, option] for option in question.options},
+            )
+            for question in questions
+        ],
+    )
+
+
+def totals_by_first_answer(
+    questions: Sequence[Question], groups: Sequence[ReplyGroup]
+) -> dict[str, Totals]:
+    """Return the totals of the other questions for each option of the ``leading_choice`` that was chosen.
+
+    A member that declines an invitation may leave names in the form, so the overall totals can overstate attendance.
+    """
+    choice, by_option = leading_choice(questions), {group.first_answer: group for group in groups}
+    return {
+        option: totals_of(questions[1:], [by_option[option]])
+        for option in (choice.options if choice else ())
+        if option in by_option
+    }

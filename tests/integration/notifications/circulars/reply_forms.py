@@ -1,0 +1,38 @@
+"""Helpers for tests that reply to a circular."""
+
+from dataclasses import dataclass
+from typing import Any, Self
+
+from tests.integration.notifications.conftest import Office
+
+
+@dataclass
+class ReplyForm:
+    """An issued circular with a reply slip, and the id of its notice."""
+
+    office: Office
+    circular: dict[str, Any]
+    notice_id: str
+
+    @classmethod
+    async def issue(cls, office: Office, slip: str | None, **changes: Any) -> Self:
+        circular = await office.issue(reply_slip=slip, **changes)
+        (notice,) = await office.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+        return cls(office, circular, notice["id"])
+
+    @property
+    def path(self) -> str:
+        return f"/v1/notices/{self.notice_id}"
+
+    async def reply(self, unit: str, *answers: dict[str, Any]) -> None:
+        await self.office.as_member(unit).request(
+            "PUT", f"/v1/inbox/{self.notice_id}/reply", {"answers": answers}, expect=200
+        )
+
+    async def upload(self, unit: str, title: str = "回执.pdf", content: bytes = b"%PDF-1.7") -> str:
+        """Upload a file for a reply and return its id."""
+        path = f"/v1/inbox/{self.notice_id}/reply/files"
+        file = await self.office.as_member(unit).post(
+            path, params={"title": title}, content=content, expect=201
+        )
+        return str(file["id"])
