@@ -148,8 +148,7 @@ def restore(
             )
     if officers:
         console.print(
-            "这些人是备份时的官员，此后离任的人也在其中。请在“官员”页面核对。\n"
-            "These are the officers of the backup, also those who have left since. Check them on the page “Officers”."
+            "以上是备份时的工作人员，可能包括此后已离任的人员，请在“工作人员”页面核对。\nThis is the staff list at the time of the backup. It may include people who have since left. Check it on the “Staff” page."
         )
         console.print("\n".join(officers), markup=False, emoji=False)
     if unset:

@@ -44,7 +44,7 @@ def host_name(typed: str) -> str:
 def address(typed: str) -> str:
     """Validate and normalize an e-mail address."""
     if not is_mail_address(normalize_input(typed)):
-        raise Stop("这不是电子邮箱地址。", "This is not a valid e-mail address.")
+        raise Stop("邮箱格式不正确。", "This is not a valid e-mail address.")
     return normalize_input(typed)
 
 
@@ -53,7 +53,7 @@ def server(typed: str, port: int) -> tuple[str, int]:
     found = re.fullmatch(rf"(?:[a-z]+://)?({_HOST})(?::([0-9]{{1,5}}))?/?", normalize_input(typed))
     if not found or not 0 < int(found[2] or port) < 65536:
         raise Stop(
-            f"请输入服务器的名称，可加端口，如 server.cn:{port}。",
+            f"请输入服务器的主机名，可带端口，如 server.cn:{port}。",
             f"Enter the server's host name, optionally with a port, such as server.cn:{port}.",
         )
     return found[1], int(found[2] or port)

@@ -32,9 +32,8 @@ def check_settings(file: Path) -> Iterator[Stop]:
     """Yield a problem if systemd would read the settings in ``file`` differently than this tool does."""
     if not settings.is_plain_utf8(file):
         yield Stop(
-            f"{file} 是按 Windows 的格式保存的，系统下次可能无法启动。请再输入一次安装的第三行。",
-            f"{file} was saved in a format of Windows, so the next start may fail. Run the installer again"
-            " (the third installation command).",
+            f"{file} 是以 Windows 格式保存的，系统下次可能无法启动。请重新运行安装程序（第三条安装命令）。",
+            f"{file} was saved in a Windows format, so the next start may fail. Run the installer again (the third installation command).",
         )
     if numbers := ", ".join(map(str, settings.ambiguous_lines(file))):
         yield Stop(
@@ -47,7 +46,7 @@ def check_settings(file: Path) -> Iterator[Stop]:
 def _check_upgrades() -> Iterator[Stop]:
     if releases.UPGRADE_ERROR_FILE.exists():
         yield Stop(
-            "夜间升级失败。请再试一次：sudo gongyue-server upgrade",
+            "夜间自动升级失败。请重试：sudo gongyue-server upgrade",
             "The nightly upgrade has failed. Try again: sudo gongyue-server upgrade",
             releases.UPGRADE_ERROR_FILE.read_text(),
         )
@@ -56,8 +55,8 @@ def _check_upgrades() -> Iterator[Stop]:
 def _check_caddy() -> Iterator[Stop]:
     if run_unchecked("systemctl", "is-active", "caddy").returncode:
         yield Stop(
-            "网站服务器 Caddy 没有运行，网站打不开。请运行：sudo systemctl restart caddy",
-            "The web server Caddy does not run, so the site is down. Run: sudo systemctl restart caddy",
+            "网站服务器 Caddy 未运行，网站无法访问。请运行：sudo systemctl restart caddy",
+            "The web server (Caddy) is not running, so the site is down. Run: sudo systemctl restart caddy",
         )
 
 
@@ -65,9 +64,8 @@ def _check_backups() -> Iterator[Stop]:
     sent = backups.LAST_UPLOAD_FILE.stat().st_mtime if backups.LAST_UPLOAD_FILE.exists() else 0
     if backups.BACKUP_ERROR_FILE.exists() or time.time() - sent > BACKUP_HOURS * HOUR:
         yield Stop(
-            "最近一次备份未能发往别处。请再试一次：sudo gongyue-server backup",
-            "The last backup has not left this server: it was not created or not uploaded."
-            " Try again: sudo gongyue-server backup",
+            "最近一次备份未能生成或上传。请重试：sudo gongyue-server backup",
+            "The last backup was not created or not uploaded. Try again: sudo gongyue-server backup",
             backups.BACKUP_ERROR_FILE.read_text() if backups.BACKUP_ERROR_FILE.exists() else "",
         )
 
@@ -94,8 +92,7 @@ def check_certificate(present: Mapping[str, str], seconds: int = 0) -> Iterator[
         time.sleep(2)
     if not is_good:
         yield Stop(
-            f"{host} 还打不开，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。"
-            "域名有误时：sudo gongyue-server change address",
+            f"{host} 尚无法访问，或其证书未能续期。请检查：域名是否指向本服务器，安全组是否开放 80 和 443 端口，是否已完成 ICP 备案。如域名有误，请运行：sudo gongyue-server change address",
             f"{host} has no TLS certificate, or it was not renewed. Check that the host name points to this server,"
             " that your provider's firewall allows ports 80 and 443, and, in mainland China, that the ICP filing is"
             " complete. If the host name is wrong, run: sudo gongyue-server change address",

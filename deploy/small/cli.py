@@ -147,7 +147,7 @@ def back() -> None:
     """退回上一个版本，数据不变。 Roll back to the previous release. The data is not changed."""
     with server_lock():
         name = releases.name_of(releases.roll_back())
-    say(f"已退回 {name}。", f"Rolled back to {name}.")
+    say(f"已回退到 {name}。", f"Rolled back to {name}.")
 
 
 @app.command()
@@ -172,12 +172,12 @@ def change(topic: Topic) -> None:
 
 @app.command()
 def new_phone(address: str) -> None:
-    """让丢了手机和备用码的官员重设验证器应用。 Reset 2FA for an officer who has lost their authenticator app and recovery codes."""
+    """为丢失手机和备用码的工作人员重置身份验证器。 Reset 2FA for a staff member who has lost their phone and recovery codes."""
     command = (RELEASE / "gongyue", "new-phone", "--key-file", KEYS / "issuer.json", "--", address)
     with server_lock():
         run(*command, account=SERVICE, settings={})
     say(
-        f"请让 {address} 立即登录并设置应用。在此之前，只凭邮件即可登录。",
+        f"请通知 {address} 立即登录并设置身份验证器。设置完成前，仅凭邮件验证码即可登录。",
         f"Ask {address} to sign in now and set up an authenticator app. Until then, the e-mailed code alone"
         " is enough to sign in.",
     )
@@ -212,8 +212,7 @@ def _upgrade_and_notify() -> None:
     name = releases.name_of(releases.CURRENT.resolve())
     _notify_operators(
         "公约系统已升级 · Gongyue was upgraded",
-        f"正在运行 {name}。如有问题，可退回：sudo gongyue-server back\n"
-        f"{name} runs. If something is wrong with it, run: sudo gongyue-server back",
+        f"当前版本：{name}。如有问题，可运行以下命令回退：sudo gongyue-server back\nThe server is now running {name}. To roll back, run: sudo gongyue-server back",
     )
 
 

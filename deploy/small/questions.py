@@ -41,20 +41,19 @@ def officers_and_mail(present: Settings) -> Settings:
 
 def _first_officers() -> Settings:
     first = ask(
-        "您的电子邮箱？您用它登录；服务器有问题时，也通知这个邮箱。",
+        "请输入您的电子邮箱，用于登录和接收服务器告警。",
         "Your e-mail address? You will use it to sign in and to receive alerts about server problems.",
         answers.address,
     )
 
     def another(typed: str) -> str:
         if typed and answers.address(typed) == first:
-            raise Stop("须是另一个人的邮箱。", "Enter the address of a different person.")
+            raise Stop("请输入另一位工作人员的邮箱。", "Enter the address of a different person.")
         return typed and f", {answers.address(typed)} secretary registrar"
 
     second = ask(
-        "第二位工作人员的电子邮箱？重要事项须两人确认。暂时没有，请直接按回车。",
-        "E-mail address of a second officer? Important actions need two-person approval."
-        " Press Enter to skip this for now.",
+        "请输入第二位工作人员的电子邮箱（重要事项须双人审批）。暂时没有，请直接按回车。",
+        "E-mail address of a second staff member? Important actions need two-person approval. Press Enter to skip this for now.",
         another,
     )
     return {OFFICERS: f"{first} secretary registrar operator{second}"}
@@ -76,11 +75,9 @@ def _ask_and_test_mail_account(present: Settings) -> Settings | None:
         "Outgoing mail (SMTP) server for that address? See your e-mail provider's help pages.",
         lambda typed: answers.server(typed, 465),
     )
-    login = ask(
-        "该邮箱的登录名？", "Enter the user name with which Gongyue signs in there.", str, sender
-    )
+    login = ask("该邮箱的登录名？", "SMTP user name?", str, sender)
     password = ask_secret(
-        "它的密码？QQ、网易等邮箱请输入“授权码”。",
+        "该邮箱的密码？QQ、网易等邮箱请输入“授权码”。",
         "SMTP password? Many providers require a separate app password.",
     )
     account = {
@@ -91,7 +88,7 @@ def _ask_and_test_mail_account(present: Settings) -> Settings | None:
     try:
         mail.notify_operators(
             {**present, **account},
-            f"{number} 公约系统测试邮件 · Test e-mail of Gongyue",
+            f"{number} 公约系统测试邮件 · Gongyue test e-mail",
             f"请在安装程序中输入：{number}\nType this into the installer: {number}",
         )
     except Stop as error:
@@ -100,14 +97,13 @@ def _ask_and_test_mail_account(present: Settings) -> Settings | None:
 
     def has_arrived(typed: str) -> bool:
         if typed and answers.normalize_input(typed) != number:
-            raise Stop("数字不对。", "That is not the number in the test e-mail.")
+            raise Stop("验证码不正确。", "That is not the code in the test e-mail.")
         return bool(typed)
 
     to = ", ".join(mail.operators(present, load_officers()))
     is_right = ask(
-        f"已向 {to} 发出邮件，请输入其中的六位数字。垃圾邮件中也没有，请直接按回车。",
-        f"A test e-mail was sent to {to}. Type its number (six digits). If it has not arrived, even in the"
-        " spam folder, press Enter.",
+        f"已向 {to} 发送测试邮件，请输入其中的六位验证码。如未收到（垃圾邮件中也没有），请直接按回车。",
+        f"A test e-mail was sent to {to}. Type the six-digit code in it. If it has not arrived, even in the spam folder, press Enter.",
         has_arrived,
     )
     return account if is_right else None
@@ -137,10 +133,11 @@ def backups(_: Settings) -> Settings:
 def _ask_and_test_sftp_folder(host: str, port: int) -> SftpFolder:
     key, fingerprint = fetch_host_key(host, port)
     say(
-        f"它的指纹：{fingerprint}", "Backups will be sent only to the server with this fingerprint."
+        f"该服务器的指纹：{fingerprint}",
+        "Backups will be sent only to the server with this fingerprint.",
     )
     account = ask("该服务器上的账号？", "User name on the SFTP server?", str)
-    password = ask_secret("它的密码？", "SFTP password?")
+    password = ask_secret("该账号的密码？", "SFTP password?")
     folder = ask("存放在哪个文件夹？", "Which folder should hold the backups?", str, "gongyue")
     place = SftpFolder(host, str(port), key, account, password, folder)
     place.verify_access()
@@ -156,13 +153,13 @@ def password(present: Settings) -> Settings:
 
     def is_right(typed: str) -> bool:
         if typed and answers.age_key_from_password(typed) != secret:
-            raise Stop("与密码不符。", "This is not the password that was shown.")
+            raise Stop("与刚才显示的密码不一致。", "This is not the password that was shown.")
         return bool(typed)
 
     while True:
         _show_backup_password(secret, SftpFolder.of(present))
         if ask(
-            "请照纸上的记录，输入整个密码。想再看一遍，请直接按回车。",
+            "请对照您的记录输入完整密码。如需再看一遍，请直接按回车。",
             "Type the whole password as you wrote it down. Press Enter to see it again.",
             is_right,
         ):
@@ -172,7 +169,7 @@ def password(present: Settings) -> Settings:
 
 def _show_backup_password(secret: str, place: SftpFolder | None) -> None:
     say(
-        "\n下面是备份的密码，今后不再显示。请抄写或复制后打印两份，分开保管。没有它，任何人都打不开备份。",
+        "\n下面是备份密码，只显示这一次。请抄写或打印两份，分开保管。密码丢失后，备份将无法打开。",
         "This is the backup password. It is shown only once. Write down or print two copies and store them in"
         " different places. The backups cannot be decrypted without it.",
     )
@@ -212,12 +209,11 @@ def officers(present: Settings) -> Settings:
                 return named
         except ValueError as error:
             raise Stop("无法识别：", "The list cannot be read:", error) from error
-        raise Stop("至少须有一人。", "Enter at least one officer.")
+        raise Stop("至少须有一名工作人员。", "Enter at least one staff member.")
 
     named = ask(
-        "请列出设置中的全部工作人员，以逗号分隔：邮箱，后跟职责。删去的人即离任；在网页上任命的人不受影响。",
-        "List all officers in the settings, separated by commas: each e-mail address followed by its roles."
-        " Anyone you remove is no longer an officer. Officers appointed on the website are not affected.",
+        "请列出服务器设置中的全部工作人员，每人先写邮箱，再写职务，各人之间用逗号分隔。未列出的人员即为离任；在网页上任命的人员不受影响。",
+        "List all staff in the server settings, separated by commas: each e-mail address followed by its roles. Anyone you leave out is removed. Staff appointed on the website are not affected.",
         read,
         present.get(OFFICERS, ""),
     )
@@ -230,7 +226,7 @@ def authority(present: Settings) -> Settings:
     Previous keys are retained, because they are needed for the replies to earlier complaints.
     """
     key = ask(
-        "主管部门发来的密钥？",
+        "请输入主管部门提供的密钥。",
         "Enter the key that the supervising authority sent you.",
         answers.authority_key,
     )

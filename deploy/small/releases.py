@@ -162,7 +162,7 @@ def _switch_to(release: Path) -> None:
         start()
         raise Stop(
             f"{name_of(release)} 未能启动，{name_of(RELEASE)} 继续运行。",
-            f"{name_of(release)} has not started, so {name_of(RELEASE)} runs on.",
+            f"{name_of(release)} failed to start, so {name_of(RELEASE)} is still running.",
             error,
         ) from error
     except KeyboardInterrupt:

@@ -212,16 +212,15 @@ def _decrypt(file: Path, plain: Path) -> Path:
         )
         if "no identity matched" in text.stderr:
             raise Stop(
-                "这是其他备份的密码。请使用制作该备份时的那张纸。如果正是这张，则文件已损坏。",
-                "This is the password of other backups. Use the password that was valid when this backup was made."
-                " If you did, the file is damaged.",
+                "密码与这份备份不匹配，请使用备份时有效的密码。如确认密码无误，则文件已损坏。",
+                "This password belongs to other backups. Use the password that was valid when this backup was made. If you did, the file is damaged.",
             )
         if text.returncode:
             raise OSError(f"文件已损坏。 The file is damaged.\n{text.stderr}")
         return plain
 
     return ask(
-        "请输入纸上的备份密码。", "Type the backup password from your sheet of paper.", opened_with
+        "请输入您记录的备份密码。", "Type the backup password that you wrote down.", opened_with
     )
 
 

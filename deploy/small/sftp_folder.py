@@ -135,8 +135,7 @@ class SftpFolder:
         except asyncssh.HostKeyNotVerifiable:
             raise Stop(
                 f"{self.host} 的指纹已改变。若确实更换了该服务器，请运行：sudo gongyue-server change backups",
-                f"{self.host} has another fingerprint than before. If that server was replaced,"
-                " run: sudo gongyue-server change backups",
+                f"The fingerprint of {self.host} has changed. If that server was replaced, run: sudo gongyue-server change backups",
             ) from None
         except (asyncssh.Error, OSError) as error:
             raise _sftp_error(self.host, error) from error

@@ -61,7 +61,8 @@ def run(
         )
     except subprocess.TimeoutExpired:
         raise Stop(
-            f"{name} 在 {seconds} 秒内未能完成。", f"{name} has not finished in {seconds} seconds."
+            f"{name} 在 {seconds} 秒内未能完成。",
+            f"{name} did not finish within {seconds} seconds.",
         ) from None
     if done.returncode:
         raise Stop(f"{name} 未能完成：", f"{name} failed:", done.stdout + done.stderr)

@@ -13,8 +13,12 @@ from shared.kernel.headers import prefers
 
 _MEGABYTES = MAX_DRAIN_BYTES // 1024**2
 _TEXTS = {
-    404: ("Not Found", "没有这个页面。", "There is no such page."),
-    408: ("Request Timeout", "网络太慢或已中断。", "The connection was too slow, or has stopped."),
+    404: ("Not Found", "页面不存在。", "Page not found."),
+    408: (
+        "Request Timeout",
+        "网络太慢或已中断。",
+        "The connection was too slow or was interrupted.",
+    ),
     413: (
         "Content Too Large",
         f"内容超过 {_MEGABYTES} MB。",
@@ -27,8 +31,8 @@ _TEXTS = {
     ),
     503: (
         "Service Unavailable",
-        "现在访问的人太多，请稍后再试。",
-        "Too many people are here now. Please try again in a minute.",
+        "当前访问人数过多，请稍后再试。",
+        "The site is busy. Please try again in a minute.",
     ),
 }
 _RELOAD = (

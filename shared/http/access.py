@@ -51,7 +51,7 @@ async def mandates_in_session(request: Request, db: CurrentReader) -> MandateLoo
 class NoMandate(Forbidden):
     """You are not authorized to do this on behalf of this member (Art. 24, 26)."""
 
-    zh = "您没有代表该成员单位办理此事项的有效授权（第二十四条、第二十六条）。"
+    zh = "您未获授权代表该成员单位办理此事项（第二十四条、第二十六条）。"
     title = Text("没有有效的授权", "Not authorized for this member")
 
 
@@ -61,8 +61,8 @@ class RoleMissing(Forbidden):
     The access token does not contain the required role.
     """
 
-    zh = "您没有办理此事项所需的职务。"
-    title = Text("缺少所需的职务", "Missing role")
+    zh = "您的职务无权办理此事项。"
+    title = Text("您的职务无权办理", "Your role does not allow this")
 
 
 class MemberNotNamed(InvalidRequest):
@@ -71,7 +71,7 @@ class MemberNotNamed(InvalidRequest):
     """
 
     zh = "您代表多个成员单位，请在请求头 Gongyue-Member 中写明其中一个。GET /v1/mandates 列出这些单位。个人也可以办理的事项，写 ``none`` 即以个人身份办理。"
-    title = Text("请指明所代表的成员单位", "Specify which member you are acting for")
+    title = Text("请选择所代表的成员单位", "Specify which member you are acting for")
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,34 +29,34 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "bool_parsing": Text("须为 true 或 false", "This must be true or false"),
     "list_type": Text("须为列表", "This must be a list"),
     "date_type": Text("须为日期，如 2026-03-09", "This must be a date such as 2026-03-09"),
-    "date_parsing": Text("没有这一天", "This date does not exist"),
+    "date_parsing": Text("日期不存在", "This date does not exist"),
     "datetime_type": Text(
         "须为带时区的时间，如 2026-03-09T08:00:00+08:00",
         "This must be a date and time with a UTC offset, such as 2026-03-09T08:00:00+08:00",
     ),
-    "datetime_parsing": Text("没有这一时间", "This time does not exist"),
-    "days_reversed": Text("开始日晚于结束日", "The start date is after the end date"),
-    "not_ticked": Text("须勾选", "This box must be checked"),
+    "datetime_parsing": Text("时间不存在", "This time does not exist"),
+    "days_reversed": Text("开始日期不得晚于结束日期", "The start date is after the end date"),
+    "not_ticked": Text("请勾选此项", "Tick this box to continue"),
     "not_an_email": Text(
-        "请填写一个完整的电子邮箱，如 name@unit.example",
+        "请填写一个有效的电子邮箱，如 name@unit.example",
         "Enter one complete e-mail address, such as name@unit.example",
     ),
     "column_taken": Text(
-        "名册已有此栏目，或不能用作栏目名称",
+        "名册中已有此栏目，或该名称不能用作栏目名称",
         "The register already has this column, or this is not a valid column name",
     ),
     "repeated_item": Text("不得重复", "This must not contain duplicates"),
     "ratio": Text("须为0与1之间的比例", "This must be a ratio between 0 and 1"),
     "audience_unclear": Text(
-        "请按发送范围填写行业分支或成员单位",
+        "请按所选发送范围填写分支行业或成员单位",
         "Specify either a sector or members, to match the selected audience",
     ),
     "outcome_unclear": Text(
-        "填写认定或措施的，结果请选“变更”",
+        "如需填写认定或处理措施，复核结果请选择“变更”",
         "To enter findings or a measure, select the outcome “changed”",
     ),
     "two_forms": Text(
-        "请提交文本或密封的报告之一", "Send either plain text or an encrypted report"
+        "明文和加密反映件只能提交一种", "Send either plain text or a sealed complaint"
     ),
     "character_out_of_range": Text(
         "不得含有不可见的控制字符", "This contains an invisible control character"

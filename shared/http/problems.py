@@ -42,7 +42,7 @@ class SignInRequired(Refusal):
     the response.
     """
 
-    zh = "您尚未登录，或者登录已经失效。"
+    zh = "您尚未登录，或登录已过期。"
     title = Text("请先登录", "Please sign in")
 
 
@@ -61,8 +61,8 @@ class StillRunning(Refusal):
     The first request with this ``Idempotency-Key`` has not finished yet.
     """
 
-    zh = "此前提交的同一内容尚在处理，请稍候。"
-    title = Text("首次请求尚在处理", "The first request is still being processed")
+    zh = "您刚才提交的内容正在处理，请稍候。"
+    title = Text("正在处理，请勿重复提交", "The first request is still being processed")
 
 
 class KeyUsedDifferently(Refusal):
@@ -82,14 +82,14 @@ class KeyMalformed(Refusal):
 class TableTooLong(Refusal):
     """The list has more than ``most`` items and cannot be exported as one spreadsheet. Apply a filter first."""
 
-    zh = "列表超过 ``most`` 项，无法导出为一个表格。请先筛选。"
+    zh = "列表超过 ``most`` 条，无法一次导出。请先筛选再导出。"
     title = Text("列表过长", "The list is too long")
 
 
 class CursorInvalid(Refusal):
     """This pagination cursor was not issued to you for this list and these filters."""
 
-    zh = "该分页游标不是针对此列表和筛选条件向您签发的。"
+    zh = "分页游标与当前用户、列表或筛选条件不符。"
     title = Text("分页游标无效", "The cursor is not valid")
 
 
@@ -97,7 +97,7 @@ class BodyTooLarge(Refusal):
     """The submitted content exceeds the limit of ``most_kilobytes`` kB."""
 
     zh = "提交的内容超过上限 ``most_kilobytes`` kB。"
-    title = Text("请求体过大", "The request body is too large")
+    title = Text("提交的内容过大", "The request body is too large")
 
     def __init__(self, most_bytes: int) -> None:
         super().__init__(most_kilobytes=most_bytes // 1024)
@@ -113,8 +113,8 @@ class HeadersTooLarge(Refusal):
 class BodyTooSlow(Refusal):
     """The request body was sent too slowly, or the transfer was interrupted."""
 
-    zh = "请求体传送过慢或中断。"
-    title = Text("请求体接收超时", "Timeout while receiving the body")
+    zh = "网络过慢或连接中断，内容未能提交。"
+    title = Text("提交超时", "Timeout while receiving the body")
 
 
 class MediaTypeUnsupported(Refusal):
@@ -150,8 +150,8 @@ class InvalidRequest(Refusal):
     A field, a parameter or the body does not match the documented format. ``errors`` lists each error and its location.
     """
 
-    zh = "有内容未填写，或者不符合要求。"
-    title = Text("请求内容不合要求", "The request is not valid")
+    zh = "部分内容未填写或填写有误。"
+    title = Text("填写有误", "The request is not valid")
 
 
 class MethodNotAllowed(Refusal):
@@ -167,15 +167,15 @@ class Unavailable(Refusal):
     This happens, for example, when the database is down.
     """
 
-    zh = "服务目前无法处理该请求，请稍后重试。"
+    zh = "系统暂时无法处理，请稍后重试。"
     title = Text("服务暂不可用", "Temporarily unavailable")
 
 
 class InternalFault(Refusal):
     """An unexpected error occurred, and nothing was changed. If it happens again, report the request id."""
 
-    zh = "服务发生意外错误，没有任何变更。如再次发生，请报告请求编号。"
-    title = Text("内部错误", "Internal error")
+    zh = "系统出错，本次操作未生效。如再次出现，请将请求编号告知系统管理员。"
+    title = Text("系统出错", "Internal error")
 
 
 STATUS: Mapping[type[Refusal], int] = {

@@ -6,12 +6,12 @@ from shared.kernel.actor import Role
 from shared.kernel.text import Text
 
 _LABELS = {
-    Role.SECRETARY: Text("秘书", "secretary"),
-    Role.REGISTRAR: Text("登记员", "registrar"),
-    Role.BALLOT_OFFICER: Text("表决官员", "ballot officer"),
-    Role.CASE_OFFICER: Text("案件官员", "case officer"),
+    Role.SECRETARY: Text("秘书处工作人员", "secretary"),
+    Role.REGISTRAR: Text("会籍管理员", "registrar"),
+    Role.BALLOT_OFFICER: Text("表决管理员", "ballot officer"),
+    Role.CASE_OFFICER: Text("案件专员", "case officer"),
     Role.MEDIATOR: Text("调解员", "mediator"),
-    Role.OPERATOR: Text("运维人员", "operator"),
+    Role.OPERATOR: Text("系统管理员", "system administrator"),
     Role.AUTHORITY: Text("主管部门", "supervising authority"),
 }
 

@@ -7,7 +7,7 @@ from shared.kernel.text import Text
 class Outdated(Refusal):
     """This item has changed since you opened it. Review it, then submit your change again if it is still needed."""
 
-    zh = "在您打开之后，有人作了变更。请重新查看；如仍有必要，再次提交。"
+    zh = "您打开页面后，内容已被修改。请重新查看，如仍需修改，再次提交。"
     title = Text("内容已变更", "The item has changed")
 
 

@@ -13,7 +13,7 @@ class UnitNotAcceptable(Invalid):
     ``errors`` lists the invalid fields.
     """
 
-    zh = "成员登记册不接受发起单位的部分信息，详见 errors。"
+    zh = "发起单位的部分信息不符合成员名册的要求，请核对所列各项。"
     title = Text("发起单位信息有误", "An initiating organization has invalid details")
 
 
@@ -23,15 +23,15 @@ class UnitsNotDistinct(Invalid):
     ``errors`` lists the duplicate identifiers.
     """
 
-    zh = "每个发起单位只能写一次，重复之处见 errors。"
+    zh = "名单中有重复的发起单位，每家单位只能填写一次。"
     title = Text("发起单位重复", "An initiating organization is listed twice")
 
 
 class SignedAlready(Conflict):
     """You have already signed for every initiating organization that you represent (Art. 26)."""
 
-    zh = "您已为所代表的全部发起单位签字（第二十六条）。"
-    title = Text("您已经签字", "You have already signed")
+    zh = "您所代表的发起单位均已签署（第二十六条）。"
+    title = Text("您已签署", "You have already signed")
 
 
 class FoundingBegun(Conflict):
@@ -39,7 +39,7 @@ class FoundingBegun(Conflict):
 
     zh = "全部发起单位均已签署，不能再更改发起单位（第二十六条）。"
     title = Text(
-        "全部发起单位均已签署，不得更改发起单位",
+        "全部发起单位均已签署，名单不能更改",
         "The initiating organizations cannot be changed after all of them have signed",
     )
 
@@ -49,7 +49,7 @@ class AlreadyValid(Conflict):
     published yet (Art. 26).
     """
 
-    zh = "只有导入时尚待发起单位签署且尚未公布的公约，才有发起程序（第二十六条）。"
+    zh = "发起程序仅适用于导入时注明尚待发起单位签署、且尚未公布的公约（第二十六条）。"
     title = Text(
         "公约已经生效，无需发起单位",
         "The convention is already valid and needs no initiating organizations",
@@ -59,7 +59,7 @@ class AlreadyValid(Conflict):
 class TextChanged(Conflict):
     """The text or its rules have changed since you read them. Read them again before you sign."""
 
-    zh = "公约文本或其规则在您阅读之后有改动，请重新阅读后再签署。"
+    zh = "您阅读之后，公约文本或工作规则已有修改，请重新阅读后再签署。"
     title = Text("公约文本已有改动", "The text has changed")
 
 
@@ -68,7 +68,7 @@ class SectorGone(Conflict):
     the list.
     """
 
-    zh = "新文本中已没有贵单位的分支行业。秘书更正名单后即可签署。"
+    zh = "新文本中已没有贵单位所属的分支行业，请待秘书处更正名单后再签署。"
     title = Text("名单须先更正", "The list must be corrected first")
 
 
@@ -82,30 +82,30 @@ class ListNotAcceptable(Invalid):
     title = Text("发起单位名单有误", "The list of initiating organizations contains errors")
     reasons: ClassVar[Mapping[str, Text]] = {
         "no_sign_in_by_mail": Text(
-            "本系统不以邮箱登录，名单中的人将无法签署。请逐一填写各单位及其账号。",
+            "本系统未使用邮箱登录，名单中的人员将无法签署。请逐一填写各单位及其账号。",
             "This system does not use e-mail addresses for sign-in, so the people on the list could not sign. Enter the organizations one by one, with their accounts.",
         ),
         "no_units": Text(
-            "没有找到单位。请连同列名一起复制各行。",
+            "未找到单位。请连同表头一起复制。",
             "No organizations were found. Copy the rows together with the column headers.",
         ),
         "too_many_units": Text(
             "发起单位最多200家。", "At most 200 organizations can found a convention."
         ),
         "above_the_columns": Text(
-            "此单位在列名之上。请把列名移到最上面。",
+            "该单位位于表头上方，请将表头移到第一行。",
             "This organization is above the column headers. Move the headers to the top.",
         ),
         "missing_column": Text("缺少此列。", "This column is missing."),
         "column_twice": Text(
-            "有两列表示此内容，请删除一列。", "This column appears twice. Remove one of them."
+            "该列重复，请删除其中一列。", "This column appears twice. Remove one of them."
         ),
         "quotation_mark": Text(
             "缺少或多出一个引号。", "A quotation mark is missing, or there is one too many."
         ),
         "empty": Text("请填写。", "This field is required."),
-        "wrong": Text("写法有误，请核对。", "This value is not valid. Check it."),
-        "unknown_sector": Text("公约没有此分支行业。", "The convention has no such sector."),
+        "wrong": Text("格式有误，请核对。", "This value is not valid. Check it."),
+        "unknown_sector": Text("公约中没有该分支行业。", "The convention has no such sector."),
         "no_unit": Text("这一行不是单位，请删除。", "This row is not an organization. Remove it."),
         "unit_twice": Text("该单位在名单中重复。", "This organization is listed twice."),
     }

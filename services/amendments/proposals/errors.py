@@ -9,14 +9,14 @@ class NotAMisprint(Invalid):
     limit. Submit the draft for a ballot instead.
     """
 
-    zh = "更正不能增删条款或段落，也不能改动写有表决比例或期限的条款。请将草稿提交表决。"
+    zh = "文字更正不能增删条款或段落，也不能改动规定表决比例或期限的条款。请将草稿提交表决。"
     title = Text("这不属于文字更正", "This is not a misprint correction")
 
 
 class MisprintTooLarge(Invalid):
     """A correction can change at most ``most`` characters per paragraph. Submit the draft for a ballot instead."""
 
-    zh = "更正在每一段中最多改动 ``most`` 个字。请将草稿提交表决。"
+    zh = "文字更正每段最多改动 ``most`` 个字。请将草稿提交表决。"
     title = Text("改动过多，不属于文字更正", "Too many changes for a misprint correction")
 
 
@@ -25,7 +25,7 @@ class MisprintInNumber(Invalid):
     instead.
     """
 
-    zh = "更正不能改动数字，汉字数字也不例外。请将草稿提交表决。"
+    zh = "文字更正不能改动数字（包括汉字数字）。请将草稿提交表决。"
     title = Text("更正不能改动数字", "A correction cannot change a number")
 
 
@@ -34,8 +34,8 @@ class MisprintInMeaning(Invalid):
     “days”. Submit the draft for a ballot instead.
     """
 
-    zh = "更正不能增删或改换“不”“可”“应”“或”“日”这类决定意思的字词。请将草稿提交表决。"
-    title = Text("更正不能改变意思", "A correction cannot change the meaning")
+    zh = "文字更正不能增删或替换“不”“可”“应”“或”“日”等影响含义的字词。请将草稿提交表决。"
+    title = Text("更正不能改变含义", "A correction cannot change the meaning")
 
 
 class MisprintInBallot(Conflict):
@@ -43,14 +43,14 @@ class MisprintInBallot(Conflict):
     ballot has ended or the amendment has been published.
     """
 
-    zh = "成员正在就该条款的修改投票，或者刚刚通过了修改。请待其结束或公布后再更正。"
+    zh = "该条款的修改正在表决，或已通过但尚未公布。请待表决结束或修改公布后再更正。"
     title = Text("该条款正在表决", "This provision is the subject of a ballot")
 
 
 class MeetingDayImpossible(Invalid):
     """The meeting must have been held within the last twelve months."""
 
-    zh = "会议须是过去十二个月内已经举行的。"
+    zh = "只能录入过去十二个月内已举行的会议。"
     title = Text("会议日期不符合要求", "Invalid meeting date")
 
 
@@ -59,7 +59,7 @@ class MeetingOvertaken(Conflict):
     takes precedence.
     """
 
-    zh = "该次会议之后，已有表决或另一次会议就同一条款或规则作出决定，以后作出的决定为准。"
+    zh = "该次会议之后，已有表决或其他会议就同一条款或规则作出决定，应以在后的决定为准。"
     title = Text("会后已有新的决定", "A later decision supersedes this meeting")
 
 
@@ -77,7 +77,7 @@ class MajorityMissed(Invalid):
     present is not enough. Submit the draft for a ballot instead.
     """
 
-    zh = "须有会议当日全体 ``members`` 家成员单位中的 ``needed`` 家赞成，仅到会单位的多数赞成是不够的。请将草稿提交表决。"
+    zh = "须经会议当日全体 ``members`` 家成员单位中的 ``needed`` 家赞成，不能仅按到会单位计算。请将草稿提交表决。"
     title = Text("赞成票不足", "Not enough votes in favor")
 
 
@@ -86,8 +86,8 @@ class ObjectionNotPossible(Conflict):
     the objection period.
     """
 
-    zh = "只有对文字更正或会议结果，并且在异议期内，才能提出或收回异议。"
-    title = Text("现在不能提出或收回异议", "Objections cannot be submitted or withdrawn now")
+    zh = "只能在异议期内，对文字更正或会议结果提出或撤回异议。"
+    title = Text("目前不能提出或撤回异议", "Objections cannot be submitted or withdrawn now")
 
 
 class BaseOutdated(Conflict):
@@ -100,16 +100,14 @@ class BaseOutdated(Conflict):
 class AnnexNumberTaken(Conflict):
     """Another proposal already contains an annex with this number. Use the next free number."""
 
-    zh = "另一提案已含有此编号的附件，请使用下一个编号。"
-    title = Text("该附件序号已被另一提案使用", "Another proposal already uses this annex number")
+    zh = "该附件编号已被另一提案使用，请改用下一个编号。"
+    title = Text("附件编号已被另一提案使用", "Another proposal already uses this annex number")
 
 
 class NotYourProposal(Forbidden):
-    """Only the organization that submitted a proposal can withdraw it. Other organizations can withdraw their
-    support.
-    """
+    """Only the organization that submitted a proposal can withdraw it. Other organizations can stop seconding it."""
 
-    zh = "只有提出提案的单位可以撤回提案，其他单位可以收回支持。"
+    zh = "只有提案单位可以撤回提案，其他单位可以撤回附议。"
     title = Text("该提案不是贵单位提出的", "Your organization did not submit this proposal")
 
 
@@ -119,65 +117,67 @@ class NotTheOrgansProposal(Forbidden):
     A member's proposal can be withdrawn by the member that submitted it, until the ballot is called.
     """
 
-    zh = "只能撤回协会的提案。"
+    zh = "秘书处只能撤回协会自己的提案。"
     title = Text("仅可撤回协会的提案", "Only the association's own proposals can be withdrawn")
 
 
 class NotSupporting(Conflict):
-    """Your organization has not supported this proposal, so there is no support to withdraw."""
+    """Your organization has not seconded this proposal, so there is nothing to withdraw."""
 
-    zh = "贵单位没有附议该提案，因此不能撤回附议。"
-    title = Text("贵单位未附议该提案", "Your organization has not supported this proposal")
+    zh = "贵单位未附议该提案，无需撤回附议。"
+    title = Text("贵单位未附议该提案", "Your organization has not seconded this proposal")
 
 
 class ProposerPromulgates(Forbidden):
-    """A secretary who proposed or supported an amendment cannot publish it. Another secretary must do this."""
+    """A secretary who proposed or seconded an amendment cannot publish it. Another secretary must do this."""
 
-    zh = "提议或附议过修正案的秘书不得公布该修正案，须由另一名秘书办理。"
+    zh = "曾提出或附议该提案的人员不得办理公布，请由其他秘书处工作人员办理。"
     title = Text(
-        "您曾提议或附议该提案，不得公布",
-        "You proposed or supported this amendment, so you cannot publish it",
+        "您曾提出或附议该提案，不得办理公布",
+        "You proposed or seconded this amendment, so you cannot publish it",
     )
-    who_can = Text("未提议、未附议的秘书", "a secretary who neither proposed nor supported it")
+    who_can = Text(
+        "未提出、未附议该提案的秘书处工作人员", "a secretary who neither proposed nor seconded it"
+    )
 
 
 class ProposerExtends(Forbidden):
-    """An officer who proposed or supported an amendment cannot extend its ballot. Another officer must do this."""
+    """A staff member who proposed or seconded an amendment cannot extend its ballot. A colleague must do this."""
 
-    zh = "提议或附议过修正案的人员不得延长其表决，须由另一人员办理。"
+    zh = "曾提出或附议该提案的人员不得延长表决期限，请由其他工作人员办理。"
     title = Text(
-        "您曾提议或附议该提案，不得延长其表决",
-        "You proposed or supported this amendment, so you cannot extend its ballot",
+        "您曾提出或附议该提案，不得延长表决",
+        "You proposed or seconded this amendment, so you cannot extend its ballot",
     )
     who_can = Text(
-        "未提议、未附议、未投票的表决官员",
-        "a ballot officer who has not proposed, supported or voted",
+        "未提出、未附议该提案且未投票的表决管理员",
+        "a ballot officer who has not proposed, seconded or voted",
     )
 
 
 class VoterExtends(Forbidden):
-    """An officer who has voted in a ballot cannot extend it. Another officer must do this."""
+    """A staff member who has voted in a ballot cannot extend it. A colleague must do this."""
 
-    zh = "在本次表决中投过票的人员不得延长表决，须由另一人员办理。"
+    zh = "已在本次表决中投票的人员不得延长表决期限，请由其他工作人员办理。"
     title = Text(
         "您已在本次表决中投票，不得延长表决",
         "You have voted in this ballot, so you cannot extend it",
     )
     who_can = Text(
-        "未提议、未附议、未投票的表决官员",
-        "a ballot officer who has not proposed, supported or voted",
+        "未提出、未附议该提案且未投票的表决管理员",
+        "a ballot officer who has not proposed, seconded or voted",
     )
 
 
 class OfficerVotes(Forbidden):
-    """An officer who extended a ballot cannot vote in it on behalf of any organization. Another representative of the
-    organization can vote instead.
+    """A staff member who extended a ballot cannot vote in it on behalf of any organization. Another representative of
+    the organization can vote instead.
     """
 
-    zh = "延长过表决的人员不得在该表决中代表任何单位投票，可由该单位的另一代表投票。"
+    zh = "延长过表决期限的人员不得在本次表决中代表任何单位投票，请由该单位的其他授权代表投票。"
     title = Text("您曾延长本次表决，不得投票", "You extended this ballot, so you cannot vote in it")
     who_can = Text(
-        "贵单位有投票授权的其他代表",
+        "贵单位其他有投票权限的授权代表",
         "another representative of your organization who is authorized to vote",
     )
 
@@ -185,8 +185,10 @@ class OfficerVotes(Forbidden):
 class ExtensionNotLater(Invalid):
     """The new voting deadline must be later than the current one."""
 
-    zh = "新的投票截止日须晚于现截止日。"
-    title = Text("延期须晚于现截止日", "The new deadline must be later than the current one")
+    zh = "新的投票截止日期须晚于现有截止日期。"
+    title = Text(
+        "新的截止日期须晚于现有截止日期", "The new deadline must be later than the current one"
+    )
     places = ("/last_day",)
 
 
@@ -196,7 +198,7 @@ class ExtensionTooLong(Invalid):
     The rule ``ballot.extension_term`` sets this limit.
     """
 
-    zh = "无论延长几次，表决最迟须于 ``latest_on`` 结束。"
+    zh = "无论延期几次，表决最迟须于 ``latest_on`` 结束。"
     title = Text("延期过长", "The extension is too long")
     places = ("/last_day",)
 
@@ -218,15 +220,17 @@ class VotingClosed(Conflict):
 class NotOnTheRoll(Forbidden):
     """Your organization was not a member when the ballot opened, or its membership has since ended."""
 
-    zh = "表决开始时贵单位不是成员，或者其后已经退出。"
-    title = Text("不在本次表决的名册上", "Your organization is not eligible to vote in this ballot")
+    zh = "贵单位在表决开始时尚未加入，或此后成员资格已终止，不能参加本次表决。"
+    title = Text(
+        "贵单位不能参加本次表决", "Your organization is not eligible to vote in this ballot"
+    )
     who_can = Text("表决开始时的成员单位", "organizations that were members when the ballot opened")
 
 
 class RosterNotReady(Conflict):
     """The service is rebuilding its copy of the member register. Try again later."""
 
-    zh = "本服务正在重建成员登记册副本，请稍后重试。"
+    zh = "成员名册正在同步，请稍后重试。"
     title = Text("成员名册尚未就绪", "The member register is not ready yet")
 
 
@@ -237,14 +241,12 @@ class OtherProposalFirst(Conflict):
     ``proposal_id`` identifies the other proposal.
     """
 
-    zh = (
-        "另一提案修改同一款或同一规则，其表决尚未计票，或者赞成票更多。票数相同的，以先提出的为准。"
-    )
+    zh = "另一提案修改同一款或同一项规则，且尚未计票或赞成票更多，须先行处理。票数相同的，先提出的优先。"
     title = Text("须待另一提案的结果", "Another proposal must be resolved first")
 
 
 class UnknownProposalOfRoll(Conflict):
     """The membership service certified a voter roll for a proposal that does not exist."""
 
-    zh = "成员服务为不存在的提案核定了名册。"
+    zh = "该表决名册对应的提案不存在。"
     title = Text("名册所属的提案不存在", "The proposal for this voter roll does not exist")

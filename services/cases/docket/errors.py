@@ -10,109 +10,112 @@ class WrongCapacity(Forbidden):
     ``allowed_actions``.
     """
 
-    zh = "您可以查看本事项，但以您的身份不能办理此事。目前可以办理：``allowed_actions``。"
-    title = Text("以您在本事项中的身份不能办理此事", "Not allowed for your role in this matter")
+    zh = "您可以查看本事项，但以您的身份不能进行此项操作。目前可以办理：``allowed_actions``。"
+    title = Text("您在本事项中的身份不能进行此项操作", "Not allowed for your role in this matter")
 
 
 class HasAnotherCapacity(Forbidden):
-    """A person or unit has only one role in a matter and cannot change it.
+    """A person or organization has only one role in a matter and cannot change it.
 
     For example, the investigator, the decider and the reviewer of a case are three different people.
     """
 
-    zh = "一人或一单位在同一事项中只有一种身份，不能改变。"
+    zh = "同一人员或单位在同一事项中只能有一种身份，且不能变更。"
     title = Text("已以其他身份参与本事项", "Already involved in another role")
     who_can = Text(
-        "未参与本事项的另一名官员", "another officer who has not been involved in the matter"
+        "未参与本事项的其他工作人员", "another staff member who has not been involved in the matter"
     )
 
 
 class TookPart(Forbidden):
-    """An officer who opened, reopened or reviewed the case, wrote its allegations or published its result cannot
-    decide, review or discontinue it. Another officer must do this (Art. 22, 23).
+    """A staff member who opened, reopened or reviewed the case, wrote its allegations or published its result cannot
+    decide, review or discontinue it. A colleague must do this (Art. 22, 23).
     """
 
-    zh = "立案、拟定指控、公布结果、提起重审或作过复议决定的人员不能决定、复议或终止本案，须由另一名人员办理。"
-    title = Text("曾参与办理本案", "You took part in this case")
+    zh = "曾办理本案立案、拟定涉嫌事实、公布结果、提起重审或复核的人员，不得决定、复核或终止本案，请由其他案件专员办理。"
+    title = Text("您曾参与办理本案", "You took part in this case")
     who_can = Text(
-        "未参与本案的另一名案件官员", "another case officer who has not been involved in the case"
+        "未参与本案的其他案件专员", "another case officer who has not been involved in the case"
     )
 
 
 class OutsidersOnlyJudge(Forbidden):
     """An external person can only decide or review a case. Only case officers can investigate."""
 
-    zh = "外部人员只能决定或复议案件，调查须由案件官员进行。"
-    title = Text("外部人员不能调查", "External persons cannot investigate")
+    zh = "外部人员只能担任决定人或复核人，调查须由案件专员进行。"
+    title = Text("外部人员不能担任调查人", "External persons cannot investigate")
 
 
 class CrossReport(Forbidden):
-    """You are handling an open case between the same two units with the roles reversed. Another officer must take this
-    case.
+    """You are handling an open case between the same two organizations with the roles reversed. A colleague must take
+    this case.
     """
 
-    zh = "您正在办理同样两个单位之间角色相反的未结案件，本案须由另一名人员办理。"
-    title = Text("正在办理相同双方的另一案件", "Already handling another case between these units")
+    zh = (
+        "您正在办理这两家单位之间的另一起案件（投诉人与被调查单位互换），本案须由其他案件专员办理。"
+    )
+    title = Text(
+        "您正在办理双方之间的另一起案件",
+        "You are already handling another case between these organizations",
+    )
 
 
 class SourceUnknown(Invalid):
     """The matter you referred to does not exist, is of the wrong kind or status, or is not visible to you."""
 
-    zh = "所引事项不存在、种类或状态不符，或者您无权查看。"
-    title = Text(
-        "所引事项不存在或不可引用", "The referenced matter does not exist or cannot be used"
-    )
+    zh = "所引用的事项不存在、类型或状态不符，或者您无权查看。"
+    title = Text("无法引用该事项", "The referenced matter does not exist or cannot be used")
     places = ("/follows", "/source_id", "/case_id")
 
 
 class OfferNotOpen(Conflict):
-    """The offer does not exist, its author has replaced it, or it was not made to your unit."""
+    """The settlement offer does not exist, has been replaced, or was not made to your organization."""
 
-    zh = "该方案不存在，已被提出者替换，或者不是向贵单位提出的。"
-    title = Text("该方案不存在或不再有效", "The offer does not exist or is no longer valid")
+    zh = "该和解方案不存在、已被提出方替换，或者不是向贵单位提出的。"
+    title = Text("和解方案不存在或已失效", "The offer does not exist or is no longer valid")
 
 
 class ActsForBothSides(Invalid):
-    """You have also acted for another party in this dispute. If your unit knows this and wants to accept, state in the
-    text who approved the acceptance.
+    """You have also acted for another party in this dispute. If your organization knows this and wants to accept, state
+    in the text who approved the acceptance.
 
     All parties can read the text.
     """
 
-    zh = "您在本争议中也曾为另一方办理。如贵单位知情并愿意接受，请在正文中写明由谁同意。"
-    title = Text("您也曾为另一方办理", "You have also acted for another party")
+    zh = "您在本争议中也曾代表另一方。如贵单位知情并同意接受，请在说明中写明由谁批准。"
+    title = Text("您也曾代表另一方", "You have also acted for another party")
 
 
 class DoneBefore(Conflict):
-    """Your unit has already done this. It can request an extension once per deadline, and take the other actions once
-    per matter.
+    """Your organization has already done this. It can request an extension once per deadline, and take the other
+    actions once per matter.
 
     This applies to challenges, objections, requests for reconsideration, consent to mediation and answers to an
     inspection.
     """
 
-    zh = "贵单位已办理过此事。申请延期在每个期限内可以提出一次，其他事项在一案中只能办理一次。"
-    title = Text("此事项只能办理一次", "Possible only once")
+    zh = "贵单位已办理过此项。每个期限只能申请延期一次，其他操作每案只能办理一次。"
+    title = Text("不能重复办理", "This can be done only once")
 
 
 class TermOver(Conflict):
     """The deadline for this action has passed. The last day was ``due_on``."""
 
-    zh = "办理此事的期限已过，最后一日为 ``due_on``。"
+    zh = "办理期限已于 ``due_on`` 届满。"
     title = Text("期限已过", "The deadline has passed")
 
 
 class DeadlineNotRunning(Conflict):
     """Only a running deadline can be extended, and only to a later date."""
 
-    zh = "只能延长正在计算的期限，且新的日期须更晚。"
-    title = Text("期限不能如此变更", "The deadline cannot be changed in this way")
+    zh = "只能延长尚在进行的期限，且新的截止日期须晚于原日期。"
+    title = Text("无法按此变更期限", "The deadline cannot be changed in this way")
 
 
 class TooMuchTime(Invalid):
     """The deadline can be extended until ``latest_on`` at the latest. This limit is set by the rule ``rule``."""
 
-    zh = "该期限最迟可延至 ``latest_on``，由规则 ``rule`` 规定。"
+    zh = "根据工作规则（``rule``），该期限最迟可延至 ``latest_on``。"
     title = Text("申请的延期过长", "The requested extension is too long")
     places = ("/until",)
 
@@ -122,7 +125,7 @@ class CaseWaits(Conflict):
     erased. A case officer can resume the case earlier.
     """
 
-    zh = "本案中止至 ``due_on``，此前不作决定、不公布，也不删除文件。案件官员可以提前恢复办理。"
+    zh = "本案中止至 ``due_on``，中止期间不能作出决定、公布结果或删除文件。案件专员可以提前恢复办理。"
     title = Text("案件已中止", "The case is suspended")
 
 
@@ -131,8 +134,8 @@ class WaitsTooLong(Invalid):
     total, another case officer must renew it.
     """
 
-    zh = "您最迟可将本案中止至 ``latest_on``。每次中止不超过一年；累计满一年的，须由另一名案件官员续期。"
-    title = Text("中止的时间过长", "The suspension is too long")
+    zh = "您最迟可将本案中止至 ``latest_on``。每次中止不得超过一年；累计满一年的，须由另一名案件专员续期。"
+    title = Text("中止期限过长", "The suspension is too long")
     places = ("/until",)
 
 
@@ -146,25 +149,25 @@ class NoRequestOpen(Conflict):
 
 
 class NobodyToAsk(Conflict):
-    """An officer recorded this report without the reporter's address, so nobody would receive the question
+    """A staff member recorded this complaint without the complainant's address, so no one would receive the question
     (Art. 22).
     """
 
-    zh = "本举报由官员登记，没有留下举报人的地址，无人能够看到该询问（第二十二条）。"
-    title = Text("没有可以询问的举报人", "The report has no reporter to ask")
+    zh = "该投诉由工作人员代为登记，未留投诉人的地址，询问无法送达（第二十二条）。"
+    title = Text("无法联系投诉人", "The complainant cannot be contacted")
 
 
 class NotDecided(Conflict):
-    """The case was discontinued without a decision, so there is nothing to reconsider."""
+    """The case was discontinued without a decision, so there is nothing to appeal against."""
 
-    zh = "本案未作决定即告终止，没有可以复议的内容。"
-    title = Text("没有可复议的决定", "There is no decision to reconsider")
+    zh = "本案未作出决定即已终止，不能申请复核。"
+    title = Text("没有可以复核的决定", "There is no decision to appeal against")
 
 
 class NotServed(Conflict):
     """The allegations have not been sent to the respondent yet (Art. 22)."""
 
-    zh = "指控尚未送达被调查单位（第二十二条）。"
+    zh = "涉嫌违反公约的事实尚未送达被调查单位（第二十二条）。"
     title = Text("尚未送达被调查单位", "The allegations have not been served")
 
 
@@ -175,7 +178,7 @@ class NotHeardYet(Conflict):
     The case continues after the deadline, with or without a statement.
     """
 
-    zh = "被调查单位的期限截至 ``due_on``，除非其提前声明陈述已经完毕。期限届满后，无论其是否陈述，案件均继续办理。"
+    zh = "被调查单位可陈述申辩至 ``due_on``，提前声明陈述完毕的除外。期限届满后，无论其是否陈述，案件均可继续办理。"
     title = Text("尚未听取被调查单位的陈述", "The respondent has not been heard yet")
 
 
@@ -184,7 +187,7 @@ class ConditionMissing(Conflict):
     (Art. 23).
     """
 
-    zh = "采取措施须有一项经核实既违反公约又造成不良影响的指控（第二十三条）。"
+    zh = "至少有一项涉嫌事实经查证违反公约且造成不良影响，方可采取处理措施（第二十三条）。"
     title = Text("不具备采取措施的条件", "The conditions for a measure are not met")
 
 
@@ -193,46 +196,47 @@ class HearingTermRuns(Conflict):
     already answered (Art. 23).
     """
 
-    zh = "即使被调查单位已经答复，取消成员资格也须待其陈述的期限于 ``due_on`` 届满之后（第二十三条）。"
+    zh = "取消成员资格须待陈述申辩期限于 ``due_on`` 届满后方可决定，被调查单位已提前答复的也不例外（第二十三条）。"
     title = Text("陈述申辩的期限尚未届满", "The hearing period has not ended")
 
 
 class FindingsIncomplete(Invalid):
     """Each served allegation needs exactly one finding (Art. 22). Served allegations: ``allegations``."""
 
-    zh = "每项已送达的指控须有且只有一项认定（第二十二条）。已送达的指控：``allegations``。"
-    title = Text("每项指控须有一项认定", "Each allegation needs a finding")
+    zh = "请对每项已送达的涉嫌事实各作出一项认定（第二十二条）。已送达的涉嫌事实：``allegations``。"
+    title = Text("每项涉嫌事实均须作出认定", "Each allegation needs a finding")
     places = ("/findings",)
 
 
 class EffectTooEarly(Invalid):
     """An effective date can be given only for a cancellation of membership, and it cannot be in the past (Art. 23)."""
 
-    zh = "只有除名可以写明生效日期，且该日期不得在过去（第二十三条）。"
+    zh = "只有取消成员资格的决定可以填写生效日期，且不得早于今天（第二十三条）。"
     title = Text("生效日期不符合规定", "The effective date is not allowed")
     places = ("/effective_on",)
 
 
 class EntriesUnconfirmed(Conflict):
-    """An officer who has stepped aside served the allegations or made the findings. Another officer must first confirm
+    """A staff member who has stepped aside served the allegations or made the findings. A colleague must first confirm
     or repeat them.
 
     ``entries`` lists the numbers of these entries.
     """
 
-    zh = "现已回避的人员办理过送达或认定，须先由另一人员确认或重新办理。"
+    zh = "本案的送达或认定由现已回避的人员办理，须先由其他工作人员确认或重新办理。"
     title = Text(
-        "回避人员所作记录尚待确认", "The work of an officer who stepped aside is not confirmed"
+        "回避人员办理的事项尚待确认",
+        "The work of a staff member who stepped aside has not been confirmed",
     )
 
 
 class HeavierOutcome(Conflict):
-    """A reconsideration requested by the respondent cannot lead to a harsher outcome. Unless it upholds the decision,
-    the outcome must change the findings or the measure.
+    """An appeal by the respondent cannot lead to a harsher outcome. Unless it upholds the decision, the outcome must
+    change the findings or the measure.
     """
 
-    zh = "被调查单位申请的复议不得加重处理。除维持原决定外，复议决定须改变认定或措施。"
-    title = Text("复议不得加重处理", "Reconsideration cannot make the outcome harsher")
+    zh = "被调查单位申请复核的，不得加重处理。除维持原决定外，复核决定须变更认定或处理措施。"
+    title = Text("复核不得加重处理", "An appeal cannot make the outcome harsher")
 
 
 class NotHeardOnThis(Conflict):
@@ -240,7 +244,7 @@ class NotHeardOnThis(Conflict):
     provision, return the case to the investigator.
     """
 
-    zh = "决定只能作有利于被调查单位的改动。如需加重或改用其他条款，请退回调查。"
+    zh = "处理决定与调查结论不一致的，只能有利于被调查单位。如需加重或改用其他条款，请退回调查。"
     title = Text("未就此听取被调查单位的陈述", "The respondent was not heard on this")
 
 
@@ -250,58 +254,60 @@ class MembershipUnclear(Invalid):
     Either the unit never ceased to be a member, or it is readmitted from a given date (Art. 23).
     """
 
-    zh = "撤销除名的结果须写明成员资格如何处理，其他结果不写。"
+    zh = "复核结果撤销“取消成员资格”的，须写明成员资格如何处理；其他情形无需填写。"
     title = Text("须写明成员资格的处理", "State what happens to the membership")
     places = ("/cancellation", "/readmitted_from")
 
 
 class NothingToChallenge(Conflict):
-    """No officer currently has this role in the case, or there is no pending challenge against that officer."""
+    """No one currently has this role in the case, or there is no pending challenge against that person."""
 
-    zh = "目前没有具有此身份的人员，或者没有针对该人员的回避申请。"
-    title = Text("没有可申请回避的人员", "No officer or challenge for this role")
+    zh = "本案目前没有担任该身份的人员，或者没有针对该人员的回避申请。"
+    title = Text("没有可申请回避的人员", "No one has this role, or no challenge is pending")
 
 
 class CapacityNotNeeded(Conflict):
-    """The case does not need an officer in this role at this stage.
+    """The case does not need anyone in this role at this stage.
 
     It needs an investigator until the decision, a decider at the hearing and a reviewer for the reconsideration.
     """
 
-    zh = "案件在此阶段不需要具有此身份的人员。"
+    zh = "案件现阶段无需指定该身份的人员。"
     title = Text("当前阶段不需要该身份", "This role is not needed at this stage")
 
 
 class NamesSecretUnit(Invalid):
-    """The text mentions ``names``. Its readers must not learn who made a report, which unit is the successor after a
-    merger, or which unit a case was about if no breach was found.
+    """The text mentions ``names``. Its readers must not learn who complained, which organization is the successor after
+    a merger, or which organization a case was about if no breach was found.
 
     Describe the unit in another way, for example as "the respondent" or "a competitor" (Art. 22). Other spellings and
     short forms of the name also count. ``errors`` shows where they occur in the request body.
     """
 
-    zh = "文字中出现 ``names``。读者不得获知举报人或承继单位，也不得获知未认定违约的案件涉及哪个单位。"
-    title = Text("文字中出现须保密的单位", "The text names a unit that must remain confidential")
+    zh = "文中出现了 ``names``。不得向读者透露投诉人、承继单位，或未被认定违反公约的被调查单位。"
+    title = Text(
+        "文中出现应保密的单位名称", "The text names an organization that must remain confidential"
+    )
 
 
 class DocumentNotYours(Invalid):
-    """You can only submit documents that you or your unit uploaded, or that you can see in the case history.
+    """You can only submit documents that you or your organization uploaded, or that you can see in the case history.
 
     ``errors`` identifies the rejected documents in the request body.
     """
 
-    zh = "您只能提交自己或本单位上传的文件，或者您在记录中可以看到的文件。"
+    zh = "只能提交您本人或贵单位上传的文件，或者您在办理记录中可以查看的文件。"
     title = Text("不能提交该文件", "The document cannot be submitted")
 
 
 class DocumentOfDispute(Conflict):
-    """A document from a dispute cannot be used in a report or a case, and vice versa (Art. 21).
+    """A document from a dispute cannot be used in a complaint or a case, and vice versa (Art. 21).
 
     If a document predates the dispute, upload it with ``existing=true`` before filing it in the dispute. You can then
     upload it again for a report.
     """
 
-    zh = "争议的文件不得用于举报或案件，反之亦然（第二十一条）。"
+    zh = "争议调解的文件不得用于投诉或案件，反之亦然（第二十一条）。"
     title = Text("争议调解文件不得用于其他事项", "Documents of a dispute cannot be used elsewhere")
 
 
@@ -319,7 +325,7 @@ class DayUnknown(Invalid):
     ones.
     """
 
-    zh = "您可以看到的记录中没有该约定事项。可选的事项见 ``watched_days``。"
+    zh = "您可以查看的办理记录中没有该约定事项。可选的事项见 ``watched_days``。"
     title = Text("没有该约定事项", "No such commitment in the case history")
     places = ("/watched_day",)
 

@@ -9,5 +9,5 @@ class RepresentsUnit(Forbidden):
     opened. Someone else must handle it (Art. 21, 22).
     """
 
-    zh = "您持有本事项所涉单位的授权，或在本事项开始后曾经持有，须由他人办理（第二十一条、第二十二条）。"
-    title = Text("您是有关单位的代表", "You represent an organization involved in this matter")
+    zh = "您现在是或在本事项开始后曾是相关单位的授权代表，应当回避，请由其他人员办理（第二十一条、第二十二条）。"
+    title = Text("您是相关单位的授权代表", "You represent an organization involved in this matter")

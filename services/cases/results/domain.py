@@ -14,8 +14,8 @@ from shared.kernel.text import shortened
 RULINGS = (Action.DECISION, Action.DISCONTINUANCE, Action.RECONSIDERATION)
 AWAITING_APPROVAL_TEXT = Publication(
     ResultText(
-        "所涉条款和措施见本结果。说明文字待另一名官员确认。",
-        "This result shows the provisions and the measure. Its words wait for a second officer.",
+        "所涉条款和处理措施如本通报所列，正文尚待另一名工作人员确认。",
+        "This result shows the provisions and the measure. The text is awaiting confirmation by a second staff member.",
     )
 )
 """The placeholder text that members see until a second officer has approved the text of a case result."""
@@ -61,8 +61,8 @@ def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -
 def blocked_text_notice(reasons: str) -> ResultText:
     """Return the notice that replaces the text of a blocked case result."""
     return ResultText(
-        f"本处理结果的文字系误发，已被屏蔽。理由：{reasons}",
-        f"The text of this result was published by mistake, and is blocked. Reason: {reasons}",
+        f"本通报的正文系误发，已撤回。理由：{reasons}",
+        f"The text of this result was published by mistake and has been withdrawn. Reason: {reasons}",
     )
 
 

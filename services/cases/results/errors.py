@@ -5,7 +5,7 @@ from shared.kernel.text import Text
 
 
 class NothingToBlock(Conflict):
-    """This edition of the result does not exist, or its text is already blocked."""
+    """This edition of the result does not exist, or its text has already been withdrawn."""
 
-    zh = "该处理结果没有这一版，或者其文字已被屏蔽。"
-    title = Text("没有可屏蔽的文字", "There is no text to block")
+    zh = "该案件通报没有这一版，或者其正文已撤回。"
+    title = Text("没有可以撤回的正文", "There is no text to withdraw")

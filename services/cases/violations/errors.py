@@ -9,14 +9,14 @@ from shared.kernel.text import Text
 class RespondentNotCovered(Conflict):
     """The organization was never a member, or it left longer ago than ``violation.after_exit_term`` (Art. 22)."""
 
-    zh = "该单位从未加入，或者退出已超过规定期限（第二十二条）。"
-    title = Text("该单位不在公约约束范围内", "This organization is not bound by the convention")
+    zh = "该单位从未加入公约，或者退出时间已超过可以立案的期限（第二十二条）。"
+    title = Text("该单位不受公约约束", "This organization is not bound by the convention")
 
 
 class UnknownProvision(Invalid):
     """No version of the convention has a provision with this id. ``GET /v1/convention`` lists the provisions."""
 
-    zh = "公约的任何版本都没有此编号的条款。"
+    zh = "公约的各个版本中均没有该编号的条款。"
     title = Text("公约中没有该条款", "The convention has no such provision")
     places = ("/allegations", "/findings")
     reasons: ClassVar = {
@@ -29,7 +29,7 @@ class ProvisionRepealed(Invalid):
     subject of an inspection.
     """
 
-    zh = "该条款已废止，不适用于 ``repealed_on`` 起的行为，也不能再就其开展检查。"
+    zh = "该条款已废止，不适用于 ``repealed_on`` 及以后的行为，也不能作为督促检查的依据。"
     title = Text("该条款已废止", "The provision was repealed")
     places = ("/allegations", "/findings", "/provisions")
 
@@ -39,6 +39,6 @@ class OutsideMembership(Invalid):
     (Art. 22).
     """
 
-    zh = "全部行为均发生在该单位的成员期间之外，或者在公约生效之前（第二十二条）。"
-    title = Text("行为不在成员期间或公约生效期间", "The conduct is not covered by the convention")
+    zh = "所述行为均发生在该单位不是成员期间，或者公约施行之前（第二十二条）。"
+    title = Text("所述行为不适用本公约", "The conduct is not covered by the convention")
     places = ("/allegations",)

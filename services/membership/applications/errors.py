@@ -5,25 +5,25 @@ from shared.kernel.text import Text
 
 
 class TooManyApplications(Conflict):
-    """You have ``most`` applications in progress, which is the limit. Retract one, or wait for a decision."""
+    """You have ``most`` applications in progress, which is the limit. Withdraw one, or wait for a decision."""
 
-    zh = "您的在办申请已达上限 ``most`` 件。请撤回一件或等待决定。"
+    zh = "您正在办理的申请已达上限（``most`` 件）。请撤回一件，或等待审核结果。"
     title = Text("在办申请过多", "Too many applications in progress")
 
 
 class TooManyDocuments(Conflict):
     """The application already has the maximum of ``most`` documents."""
 
-    zh = "该申请的材料已达上限 ``most`` 份。"
+    zh = "每份申请最多上传 ``most`` 份材料。"
     title = Text("材料过多", "Too many documents")
 
 
 class NotTheApplicant(Forbidden):
-    """Only the applicant can resubmit or retract the application, or add mandates to it."""
+    """Only the applicant can resubmit or withdraw the application, or add authorizations to it."""
 
-    zh = "只有申请人可以重新提交或撤回申请，或为其提交授权。"
+    zh = "只有申请人可以重新提交、撤回申请或添加授权。"
     title = Text("仅限申请人办理", "Only the applicant may do this")
-    who_can = Text("提交申请的人", "the person who applied")
+    who_can = Text("申请人本人", "the person who applied")
 
 
 class HandlerIsParty(Forbidden):
@@ -31,9 +31,9 @@ class HandlerIsParty(Forbidden):
     authorized signatory.
     """
 
-    zh = "登记人员不得办理自己作为申请人、法定代表人或受托签署人的申请。"
-    title = Text("经办人须与申请单位无关", "The registrar is a party to this application")
-    who_can = Text("另一名登记员", "another registrar")
+    zh = "会籍管理员是该申请的申请人、法定代表人或受托签署人的，应当回避。"
+    title = Text("您与该申请有利害关系，应当回避", "The registrar is a party to this application")
+    who_can = Text("另一名会籍管理员", "another registrar")
 
 
 class HandlerDecidedCancellation(Forbidden):
@@ -41,9 +41,13 @@ class HandlerDecidedCancellation(Forbidden):
     (Art. 23, 28).
     """
 
-    zh = "参与过除名决定的登记人员不得办理该单位的重新加入（第二十三条、第二十八条）。"
-    title = Text("曾参与除名决定者须回避", "The registrar took part in cancelling this membership")
-    who_can = Text("另一名登记员", "another registrar")
+    zh = (
+        "曾参与取消该单位成员资格的会籍管理员，不得办理其重新加入的申请（第二十三条、第二十八条）。"
+    )
+    title = Text(
+        "您曾参与取消其成员资格，应当回避", "The registrar took part in cancelling this membership"
+    )
+    who_can = Text("另一名会籍管理员", "another registrar")
 
 
 class MissingItemsUnnamed(Invalid):
@@ -57,19 +61,19 @@ class MissingItemsUnnamed(Invalid):
 class GroundNotLawful(Invalid):
     """An application can be refused only on one of these grounds (Art. 28): ``lawful_grounds``."""
 
-    zh = "拒绝申请只能依据规定的理由（第二十八条）：``lawful_grounds``。"
-    title = Text("拒绝理由不在规定之列", "This is not a lawful ground for refusal")
+    zh = "不予批准须依据规定的理由（第二十八条）：``lawful_grounds``。"
+    title = Text("不予批准的理由不符合规定", "This is not a lawful ground for refusal")
     places = ("/ground",)
 
 
 class ReasonsMissing(Invalid):
     """Please give reasons. They are required to refuse an application (Art. 28), to close an application because the
     applicant is not authorized, to issue an access code for a member that already has a representative, and to uphold a
-    termination to which a unit has objected.
+    termination to which a member has objected.
     """
 
-    zh = "请说明理由。拒绝申请（第二十八条）、因申请人未获委托而终结申请、为已有代表的成员签发启用码、维持单位已提出异议的终止登记，均须说明理由。"
-    title = Text("须说明理由", "Reasons are required")
+    zh = "请填写理由。不予批准申请（第二十八条）、因申请人未获授权而终止申请、为已有授权代表的成员单位签发启用码、收到异议后维持终止登记，均须说明理由。"
+    title = Text("请填写理由", "Reasons are required")
     places = ("/reasons",)
 
 
@@ -82,31 +86,32 @@ class RulesNotAccepted(Conflict):
     zh = "申请人尚未承诺遵守公约，不能批准申请（第二十八条）。"
     title = Text("申请人未承诺遵守公约", "The applicant has not accepted the rules")
     who_can = Text(
-        "登记员，但须先退回申请，由申请人承诺遵守公约",
+        "会籍管理员（须先退回申请，由申请人承诺遵守公约）",
         "a registrar, once the application has been returned and the applicant has accepted the rules",
     )
 
 
 class NotEntitledToSign(Forbidden):
-    """Only the legal representative or a person with a valid mandate can sign for the unit to join (Art. 26).
+    """Only the legal representative or a person with a valid authorization can sign for the organization to join (Art.
+    26).
 
     The mandate must be on file and valid at the time of signing. The application stays approved until an authorized
     person signs.
     """
 
-    zh = "只有法定代表人或持有效授权的人可以签署加入书（第二十六条）。"
-    title = Text("签署人无有效授权", "The signatory has no valid mandate")
+    zh = "只有法定代表人或持有效授权的人员可以签署加入书（第二十六条）。"
+    title = Text("签署人无有效授权", "The signatory is not authorized")
     who_can = Text(
-        "申请中写明的法定代表人，或者申请人提交了委托的人",
+        "申请中填写的法定代表人，或申请人已为其提交授权的签署人",
         "the legal representative named in the application, or a person whom the applicant has authorized to sign",
     )
 
 
 class HandledByRepresentative(Forbidden):
-    """Registrars who handled an application cannot sign for the unit to join, or receive a mandate from it."""
+    """Registrars who handled an application cannot sign for the organization to join, or become its representative."""
 
-    zh = "办理过该申请的登记人员不得签署加入书，也不得取得该单位的授权。"
+    zh = "办理过该申请的会籍管理员不得签署加入书，也不得担任该单位的授权代表。"
     title = Text(
-        "经办人不得代表申请单位",
-        "A registrar who handled the application cannot represent the unit",
+        "承办人不得代表申请单位",
+        "A registrar who handled the application cannot represent the organization",
     )

@@ -5,7 +5,7 @@ from shared.kernel.text import Text
 
 
 class EditionUnknown(NotFound):
-    """No bulletin has this number."""
+    """No list of membership changes has this number."""
 
-    zh = "没有此编号的成员通报。"
-    title = Text("没有该期通报", "Bulletin not found")
+    zh = "没有该期成员变动公告。"
+    title = Text("没有该期公告", "Membership changes not found")

@@ -30,6 +30,8 @@ class MemberListUnreadable(Invalid):
         "more than 100000 rows": Text(
             "名单超过100,000行。", "The list has more than 100,000 rows."
         ),
-        "not an XLSX workbook": Text("文件不是 XLSX 工作簿。", "The file is not an XLSX workbook."),
+        "not an XLSX workbook": Text(
+            "文件不是 Excel 文件（.xlsx）。", "The file is not an Excel file (.xlsx)."
+        ),
         "larger than a member list can be": Text("文件过大。", "The file is too large."),
     }

@@ -70,7 +70,7 @@ class Staffing:
         expected.check(before.version)
         after = before if office is None else self._with_office(before, office)
         after = replace(after, name=name or before.name, account=account or before.account)
-        title = Text("变更{}的登记", "Change the entry of {}")
+        title = Text("变更{}的信息", "Change the details of {}")
         return await self._apply_change(before, after, known, title)
 
     async def dismiss(self, officer_id: str) -> Officer:
@@ -82,7 +82,7 @@ class Staffing:
         before = find_officer(known, officer_id)
         roles = None if before.roles is None else frozenset[Role]()
         after = replace(before, roles=roles, only_case=None)
-        return await self._apply_change(before, after, known, Text("{}离任", "{} leaves"))
+        return await self._apply_change(before, after, known, Text("为{}办理离任", "Remove {}"))
 
     def _with_office(self, officer: Officer, office: Office) -> Officer:
         roles, only_case = office

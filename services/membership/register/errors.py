@@ -35,24 +35,24 @@ class IdentifierNotValid(Invalid):
             "The identifier contains characters that are not allowed",
         ),
         "check digit": Text(
-            "统一社会信用代码的校验码不符，请核对。如证照上确为此代码，可由登记员确认",
+            "统一社会信用代码的校验位不符，请核对。如证照上确为此代码，可由会籍管理员确认",
             "The check digit does not match. Check for typing errors. If the certificate shows this code, a registrar can confirm it",
         ),
     }
 
 
 class ParticularsNotValid(Invalid):
-    """Some of the unit's details are not valid.
+    """Some of the organization's details are not valid.
 
     ``errors`` lists the invalid fields and the problem with each.
     """
 
-    zh = "部分登记事项填写有误，详见 errors。"
-    title = Text("登记事项填写有误", "Some details are not valid")
+    zh = "部分登记信息填写有误，请核对所列各项。"
+    title = Text("登记信息填写有误", "Some details are not valid")
     reasons: ClassVar = {
         "missing": Text("必填", "This is required"),
-        "not an address": Text("须为电子邮件地址", "This must be an email address"),
-        "not a telephone number": Text("须为电话号码", "This must be a telephone number"),
+        "not an address": Text("请填写正确的电子邮箱", "Enter a valid e-mail address"),
+        "not a telephone number": Text("请填写正确的电话号码", "Enter a valid telephone number"),
         "starts like a spreadsheet formula": Text(
             "不得以 = + - @ 开头", "This cannot begin with = + - or @"
         ),
@@ -79,100 +79,100 @@ class DayInTheFuture(Invalid):
     """The date must not be later than ``latest_on``."""
 
     zh = "日期不得晚于 ``latest_on``。"
-    title = Text("日期尚未到来", "The date is in the future")
+    title = Text("日期不得晚于今天", "The date is in the future")
     places = ("?as_of",)
 
 
 class ParticularsBackDated(Conflict):
-    """New details cannot take effect before the unit's first entry in the register. The earliest date is
+    """New details cannot take effect before the member's first entry in the register. The earliest date is
     ``earliest_on``.
     """
 
-    zh = "新的登记事项不得早于首次登记生效，最早为 ``earliest_on``。"
+    zh = "变更的生效日期不得早于首次登记日期（``earliest_on``）。"
     title = Text("不得早于首次登记", "The date is before the first entry in the register")
 
 
 class NothingChanged(Conflict):
     """The register already shows these details."""
 
-    zh = "登记册所载事项与此相同。"
-    title = Text("登记事项没有变化", "The details are unchanged")
+    zh = "所填信息与名册一致，无需变更。"
+    title = Text("登记信息没有变化", "The details are unchanged")
 
 
 class NotMember(Conflict):
-    """The unit is not currently a member.
+    """The organization is not currently a member.
 
     ``ended_by`` and ``ended_on`` say how and when its membership ended (Art. 28).
     """
 
-    zh = "该单位目前不是成员。"
-    title = Text("该单位现非成员", "The unit is not a member now")
+    zh = "该单位目前不是成员单位。"
+    title = Text("该单位不是成员单位", "The organization is not a member")
 
 
 class AlreadyMember(Conflict):
-    """The unit is a member already. It can have only one membership at a time."""
+    """The organization is already a member. It can have only one membership at a time."""
 
-    zh = "该单位已经是成员，同一时间只能有一个成员资格。"
-    title = Text("该单位已是成员", "The unit is a member already")
+    zh = "该单位已是成员单位，不能重复加入。"
+    title = Text("该单位已是成员单位", "The organization is already a member")
 
 
 class PeriodsWouldOverlap(Conflict):
     """A membership cannot begin before the previous one ended. The earliest date is ``earliest_on``."""
 
-    zh = "新的成员资格不得早于前一成员资格终止之日，最早为 ``earliest_on``。"
-    title = Text("成员期间不得重叠", "Membership periods cannot overlap")
+    zh = "重新加入的日期不得早于上次成员资格终止之日，最早为 ``earliest_on``。"
+    title = Text("成员资格期间不得重叠", "Membership periods cannot overlap")
 
 
 class WithdrawalDayTooEarly(Invalid):
     """The withdrawal cannot take effect before ``earliest_on`` (Art. 28)."""
 
     zh = "退出最早于 ``earliest_on`` 生效（第二十八条）。"
-    title = Text("退出不得溯及既往", "A withdrawal cannot take effect that early")
+    title = Text("退出生效日期过早", "A withdrawal cannot take effect that early")
     places = ("/effective_on",)
 
 
 class NoWithdrawalPending(Conflict):
-    """The unit has no pending withdrawal that could be retracted."""
+    """The member has no pending withdrawal to cancel."""
 
-    zh = "该单位没有可以撤回的待生效退出通知。"
-    title = Text("没有待生效的退出通知", "No withdrawal is pending")
+    zh = "该单位没有尚未生效的退出声明，无需撤回。"
+    title = Text("没有待生效的退出声明", "No withdrawal is pending")
 
 
 class NoMergerPending(Conflict):
-    """The unit has no pending merger that could be retracted."""
+    """The member has no pending merger to cancel."""
 
-    zh = "该单位没有可以撤回的待生效合并。"
+    zh = "该单位没有尚未生效的合并登记，无需撤回。"
     title = Text("没有待生效的合并", "No merger is pending")
 
 
 class NoDissolutionPending(Conflict):
-    """The unit has no pending dissolution that could be retracted."""
+    """The member has no pending dissolution to cancel."""
 
-    zh = "该单位没有可以撤回的待生效终止。"
-    title = Text("没有待生效的终止", "No dissolution is pending")
+    zh = "该单位没有尚未生效的注销登记，无需撤回。"
+    title = Text("没有待生效的注销", "No dissolution is pending")
 
 
 class CaseEndedNoPeriod(Conflict):
     """This case did not end a membership, so there is nothing to annul."""
 
-    zh = "该案件没有终止成员资格，因此无可撤销。"
+    zh = "该案件未导致成员资格终止，无需撤销。"
     title = Text("该案未导致成员资格终止", "This case did not end a membership")
 
 
 class LeftAgainSince(Conflict):
-    """The unit rejoined after the cancellation and has since left again, so annulling the cancellation would not
-    restore its membership.
+    """The organization rejoined after the cancellation and has since left again, so annulling the cancellation would
+    not restore its membership.
     """
 
-    zh = "该单位除名后曾重新加入并再次退出，撤销除名不会恢复任何资格。"
-    title = Text("该单位其后已再次退出", "The unit has since rejoined and left again")
+    zh = "该单位被取消成员资格后曾重新加入并再次退出，撤销原决定也不能恢复其成员资格。"
+    title = Text("该单位其后已再次退出", "The organization has since rejoined and left again")
 
 
 class ReadmissionDayMissing(Invalid):
-    """A readmission must state the date from which the unit is a member again (Art. 23)."""
+    """A readmission must state the date from which the organization is a member again (Art. 23)."""
 
-    zh = "重新接纳须写明该单位恢复成员资格之日（第二十三条）。"
-    title = Text("须载明重新接纳之日", "The readmission date is missing")
+    zh = "重新接纳的，须写明恢复成员资格的日期（第二十三条）。"
+    title = Text("请填写恢复成员资格的日期", "The readmission date is missing")
 
 
 class ScopesNotOfKind(Invalid):
@@ -182,58 +182,58 @@ class ScopesNotOfKind(Invalid):
     representative at least one scope.
     """
 
-    zh = "授权范围与授权种类不符。"
-    title = Text(
-        "授权范围与授权种类不符", "The permissions do not match the kind of representative"
-    )
+    zh = "所选权限不适用于此类授权代表。"
+    title = Text("权限与代表类型不符", "The permissions do not match the kind of representative")
     places = ("/scopes",)
 
 
 class MandateTermNotValid(Invalid):
-    """A mandate must end after it begins, and it must not have ended already."""
+    """An authorization must end after it begins, and it must not have ended already."""
 
-    zh = "授权的终止时间须晚于开始时间，且不得已经过去。"
-    title = Text("授权期限有误", "The mandate's start or end date is not valid")
+    zh = "授权的到期时间须晚于生效时间，且不得早于当前时间。"
+    title = Text("授权期限有误", "The authorization's start or end date is not valid")
     places = ("/valid_until", "/entrusted")
 
 
 class SubjectHasMandate(Conflict):
-    """A person or system can hold only one mandate from a member at a time. To extend an expiring mandate, appoint its
-    holder again, starting when it expires. To change a mandate, remove it first.
+    """A person or system can hold only one authorization from a member at a time. To extend an expiring authorization,
+    appoint its holder again, starting when it expires. To change an authorization, remove it first.
     """
 
-    zh = "同一人或系统同一时间只能持有一成员单位的一项授权。如需延续将到期的授权，请再次任命，并将生效日期填为现有授权的到期时间。如需变更授权，请先解除现有授权。"
-    title = Text("该人已持有本单位授权", "This person or system represents the member already")
+    zh = "同一人员或系统在同一成员单位只能有一项有效授权。如需续期，请再次授权，并将生效日期填为现有授权的到期时间；如需变更权限，请先解除现有授权。"
+    title = Text("该人员或系统已获授权", "This person or system already represents the member")
 
 
 class LastFullMandate(Conflict):
-    """Removing this mandate would leave no representative who can act in all matters. Appoint a successor first."""
+    """Removing this authorization would leave no representative with full permissions. Appoint a successor first."""
 
-    zh = "解除后将没有代表具有全部授权。请先任命继任者。"
-    title = Text("须先任命继任者", "Appoint a successor first")
-    who_can = Text("具有全部授权的继任者", "a successor who can act in all matters")
+    zh = "解除后将没有拥有全部权限的代表，请先指定继任者。"
+    title = Text("请先指定继任者", "Appoint a successor first")
+    who_can = Text("拥有全部权限的继任者", "a successor with full permissions")
 
 
 class NotTheLegalRepresentative(Forbidden):
-    """Only the legal representative can end or hand over this mandate.
+    """Only the legal representative can end or hand over this authorization.
 
     If that person can no longer act, ask the registrar for an access code.
     """
 
     zh = "只有法定代表人本人可以终止或移交此授权。"
     title = Text("仅限法定代表人本人办理", "Only the legal representative may do this")
-    who_can = Text("法定代表人本人，或者两名登记员", "the legal representative, or two registrars")
+    who_can = Text(
+        "法定代表人本人，或两名会籍管理员", "the legal representative, or two registrars"
+    )
 
 
 class MandateUnknown(NotFound):
-    """The unit has no such mandate in its current membership."""
+    """The member has no such authorization in its current membership."""
 
-    zh = "该单位在当前成员期间没有此授权。"
-    title = Text("没有该授权", "No such mandate")
+    zh = "该单位本次加入以来没有此项授权。"
+    title = Text("没有该授权", "No such authorization")
 
 
 class MandateOver(Conflict):
-    """The mandate has already ended or been removed."""
+    """The authorization has already ended or been removed."""
 
-    zh = "该授权已经终止或被解除。"
-    title = Text("该授权已终止", "The mandate has ended")
+    zh = "该授权已到期或已解除。"
+    title = Text("该授权已终止", "The authorization has ended")

@@ -7,13 +7,13 @@ from shared.kernel.text import Text
 
 
 class SealRefused(Invalid):
-    """The seal must be a PNG or JPEG image of at most 500 kB.
+    """The logo must be a PNG or JPEG image of at most 500 kB.
 
     ``reason`` is ``format`` or ``size``.
     """
 
     zh = "会徽须为不超过 500 kB 的 PNG 或 JPEG 图片。"
-    title = Text("该文件不能用作会徽", "This file cannot be used as the seal")
+    title = Text("该文件不能用作会徽", "This file cannot be used as the logo")
     reasons: ClassVar = {
         "format": Text(
             "该文件不是完整的 PNG 或 JPEG 图片。请用看图软件打开，另存为其中一种格式。",

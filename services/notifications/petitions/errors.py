@@ -7,8 +7,8 @@ from shared.kernel.text import Text
 class PetitionsUnknown(Invalid):
     """Some of the selected requests do not exist."""
 
-    zh = "所列意见中有的不存在。"
-    title = Text("所列意见中有的不存在", "Some of the requests do not exist")
+    zh = "所选的意见或咨询中有的不存在。"
+    title = Text("部分意见或咨询不存在", "Some of the requests do not exist")
 
 
 class AnswerUnchanged(Invalid):

@@ -113,7 +113,7 @@ def _format_rule_value(rulebook: Rulebook, key: str) -> Text:
     value = rulebook.entries[key].value
     if key == TWO_PERSON_RULE or key.startswith(HOLIDAYS_PREFIX):
         is_on = rulebook.has_four_eyes if key == TWO_PERSON_RULE else value != Term()
-        return Text("是", "yes") if is_on else Text("否", "no")
+        return Text("已开启", "on") if is_on else Text("未开启", "off")
     if key.startswith(RETENTION_PREFIX) and value == Term():
         return Text("未设定", "not set")
     if isinstance(value, Ratio):

@@ -9,5 +9,5 @@ class HasResult(Conflict):
     violated the convention.
     """
 
-    zh = "已有公布的案件结果认定该单位违反公约，因此不能出具无违约记录证明。"
-    title = Text("该单位有违约记录", "This organization has a violation on record")
+    zh = "已有案件通报认定该单位违反公约，不能出具无违反公约记录证明。"
+    title = Text("该单位有违反公约的记录", "This organization has a violation on record")

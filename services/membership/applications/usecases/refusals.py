@@ -22,7 +22,7 @@ async def correct_refusal(
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
-    title = Text("更正不予批准{}的理由", "Correct the reasons for refusing {}")
+    title = Text("更正对{}不予批准的理由", "Correct the reasons for refusing {}")
     await _approve_and_save(tx, application, title)
     return application
 
@@ -38,7 +38,7 @@ async def reopen_application(
     refusals.reopen(application, by, reasons, unit, due_on, tx.now)
     await notify_registrars_of_application(tx, application, "submitted")
     await _approve_and_save(
-        tx, application, Text("撤回不予批准{}的决定", "Take back the refusal of {}")
+        tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}")
     )
     return application
 

@@ -35,7 +35,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     was, becomes = _last_particulars(former), application.particulars
     account = application.legal_representative_subject.sub
     question = ApprovalQuestion(
-        title=Text(f"让{was.legal_name_zh}重新加入", f"Let {was.legal_name_en} join again"),
+        title=Text(f"批准{was.legal_name_zh}重新加入", f"Readmit {was.legal_name_en}"),
         changes=(
             *(Change(name, getattr(was, name), getattr(becomes, name)) for name in COMPARED_FIELDS),
             Change("legal_representative_subject", _last_account(former), account),

@@ -5,7 +5,7 @@ from shared.kernel.text import Text
 
 
 class NeverLeft(Conflict):
-    """This unit has no past membership. A certificate of its current membership can be issued instead."""
+    """This organization has no past membership. A certificate of its current membership can be issued instead."""
 
-    zh = "该单位没有已经终止的成员资格，可以出具现在的成员资格证明。"
-    title = Text("没有已经终止的成员资格", "No past membership")
+    zh = "该单位没有已终止的成员资格，可以出具现有成员资格的证明。"
+    title = Text("没有已终止的成员资格", "No past membership")

@@ -123,14 +123,15 @@ async def _finish_blocking(
         await tx.publish(CircularBlocked(**about, members=batch))
     zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
     title = (
-        Text(f"屏蔽通函《{zh}》的附件“{file}”", f"Block the file “{file}” of the circular “{en}”")
+        Text(
+            f"撤回通知《{zh}》的附件“{file}”",
+            f"Withdraw the attachment “{file}” from the circular “{en}”",
+        )
         if file
-        else Text(f"屏蔽通函《{zh}》的正文", f"Block the text of the circular “{en}”")
+        else Text(f"撤回通知《{zh}》的正文", f"Withdraw the text of the circular “{en}”")
     )
     names = (f"{n.number or civil_day(n.issued_at, tx.zone)} {n.title.zh}" for n in sent)
-    changes = tuple(
-        Change(Text("所涉通函", "Blocked in the circular"), None, name) for name in names
-    )
+    changes = tuple(Change(Text("所涉通知", "Circulars affected"), None, name) for name in names)
     roles = frozenset({Role.SECRETARY, Role.REGISTRAR})
     await require_approval(tx, ApprovalQuestion(title=title, changes=changes, roles=roles))
 

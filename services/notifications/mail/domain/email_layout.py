@@ -22,7 +22,7 @@ from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
 
 ISSUED = "发布日期 Issued on: {day}"
-UNSUBSCRIBE_LABEL = "退订此类邮件 Unsubscribe from e-mail of this kind"
+UNSUBSCRIBE_LABEL = "退订此类邮件 Unsubscribe from these e-mails"
 _HTML = """<!doctype html>
 <html lang="zh-CN"><head><meta charset="utf-8"><title>{title}</title></head>
 <body style="max-width: 40em; margin: 2em auto; font-family: sans-serif; line-height: 1.6">
@@ -162,12 +162,11 @@ def deadline_sentence(notice: Notice) -> Text:
         return Text("", "")
     day = notice.acknowledge_by.on
     zh, en = (
-        ("填写回执", "Please reply")
-        if notice.questions
-        else ("确认收悉", "Please acknowledge receipt")
+        ("填写回执", "Please reply") if notice.questions else ("确认收悉", "Please confirm receipt")
     )
     return Text(
-        f"请最迟于{day.year}年{day.month}月{day.day}日{zh}。", f"{en} by {day.day} {day:%B %Y}."
+        f"请于{day.year}年{day.month}月{day.day}日前（含当日）{zh}。",
+        f"{en} by {day.day} {day:%B %Y}.",
     )
 
 
