@@ -28,7 +28,7 @@ reasons:
 
   - reason: >-
       Needs a field that the request did not have: `in_force_on` in a proposal, `provision` in a finding, `sector` in an import, a
-      `table` of founders, or the digest of the text in a signature.
+      `table` of founders, the digest of the text in a signature, or `subcategory` in a circular.
     codes:
       back_dated: [submit_proposal]
       in_force_too_late: [submit_proposal]
@@ -37,6 +37,7 @@ reasons:
       sector_unknown: [import_members]
       list_not_acceptable: [name_initiating_units]
       text_changed: [sign_convention]
+      subcategory_not_allowed: [draft_circular, edit_circular]
 
   - reason: >-
       These operations had no body. Only malformed JSON, or a wrong value for a new field, is refused.

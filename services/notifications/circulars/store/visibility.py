@@ -59,7 +59,9 @@ from shared.kernel.actor import Actor, Role, member_of, subject_of
 from shared.kernel.errors import NotFound
 
 _CATEGORY = func.json_extract_path_text(circulars.c.content, "category")
-_SUBCATEGORY = case((CircularCategory.SELF_DISCIPLINE.value == _CATEGORY, circulars.c.subcategory))
+_SUBCATEGORY = case(
+    {CircularCategory.SELF_DISCIPLINE.value: circulars.c.subcategory}, value=_CATEGORY
+)
 """SQL expression for a circular's subcategory. It ignores a value left over from an edit by an earlier release."""
 
 _NOTICE_OF_CIRCULAR = and_(notices.c.kind == CIRCULAR_ISSUED, notices.c.about_id == circulars.c.id)
