@@ -28,7 +28,7 @@ def download(
     Browsers save the file as ``name`` and never display it inline.
     """
     return StreamingResponse(
-        _stream_chunks(database, chunks, document_id),
+        stream_chunks(database, chunks, document_id),
         media_type=BYTES,
         headers={**download_headers(name), "Content-Length": str(size)},
     )
@@ -43,7 +43,7 @@ def download_headers(name: str) -> dict[str, str]:
     }
 
 
-async def _stream_chunks(
+async def stream_chunks(
     database: Database, chunks: Table, document_id: str
 ) -> AsyncIterator[bytes]:
     """Yield a stored document chunk by chunk.

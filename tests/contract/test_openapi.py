@@ -48,6 +48,7 @@ NOT_SENT_BY_ROUTES = {
 READS_WITH_A_CONFLICT = {
     "download_circular_document": ["content_blocked"],
     "download_document": ["document_erased"],
+    "download_reply_files": ["roster_not_ready"],
     "list_addressees": ["roster_not_ready"],
     "list_replies": ["roster_not_ready"],
     "preview_circular": ["not_allowed_now"],

@@ -63,6 +63,15 @@ async def read_reply_totals(world: World) -> Request:
     return get(replies.path.replace("/replies", "/reply-totals"), Who.SECRETARY)
 
 
+async def download_reply_files(world: World) -> Request:
+    upload = await enter_reply_file(world)
+    file = (await world.send(upload)).json()
+    path = upload.path.rpartition("/")[0]
+    answers = [{"是否参加": "参加", "盖章件": file["id"]}]
+    await world.send(Request("PUT", path, Who.SECRETARY, {"answers": answers}))
+    return get(f"{path.partition('/replies')[0]}/reply-files", Who.SECRETARY)
+
+
 REPLY_REQUESTS = (
     reply_to_notice,
     add_reply_file,
@@ -71,4 +80,5 @@ REPLY_REQUESTS = (
     enter_reply_file,
     list_replies,
     read_reply_totals,
+    download_reply_files,
 )

@@ -10,6 +10,7 @@ from sqlalchemy import Row
 from services.notifications.association.domain import MAX_UPLOAD_BYTES
 from services.notifications.circulars.api import DocumentId
 from services.notifications.circulars.domain.blocking import check_not_blocked
+from services.notifications.circulars.domain.file_names import ReplyFileNames
 from services.notifications.circulars.errors import (
     ContentBlocked,
     NoReplyAsked,
@@ -61,6 +62,7 @@ from services.notifications.notices.wording import OPEN_TYPES
 from shared.db.rows import from_row
 from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access, role
+from shared.http.archives import ZIP_RESPONSE, ArchiveEntry, download_archive
 from shared.http.bodies import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
@@ -417,6 +419,38 @@ async def read_reply_totals(notice_id: NoticeId, ctx: CurrentContext) -> ReplyTo
     """
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
     return ReplyTotalsOut.of(notice, await count_replies(ctx.db, notice_id, notice.questions or ()))
+
+
+@replies_router.get(
+    "/notices/{notice_id}/reply-files",
+    dependencies=[Depends(SECRETARY)],
+    summary="Download all files attached to the replies to a circular",
+    response_class=Response,
+    responses=ZIP_RESPONSE,
+)
+@declares(RosterNotReady)
+async def download_reply_files(
+    notice_id: NoticeId, ctx: CurrentContext, request: Request
+) -> Response:
+    """Returns a ZIP archive of the files attached to the latest reply of each addressee. Each file name starts with the
+    member's name, as in `北京甲公司_回执.pdf`. The archive is empty if there are no files.
+
+    The response is streamed and has no `Content-Length`. If a file is deleted while it is being sent, the connection is
+    closed before the archive is complete. Request it again in that case.
+    """
+    notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
+    names = ReplyFileNames()
+    entries = [
+        ArchiveEntry(
+            row.id,
+            names.add(row.legal_name_zh, row.title),
+            row.size,
+            row.uploaded_at.astimezone(ctx.db.zone),
+        )
+        for row in await ctx.db.rows(addressees.attached_reply_files(notice.audience), id=notice_id)
+    ]
+    name = f"{notice.number or notice.issued_at.astimezone(ctx.db.zone).date()}_回执附件.zip"
+    return download_archive(request.app.state.database, REPLY_FILES.chunks, entries, name)
 
 
 @replies_router.put(

@@ -1,0 +1,125 @@
+"""The secretary downloads the files of all replies to a circular as one streamed ZIP archive."""
+
+from collections.abc import Awaitable, Callable
+from io import BytesIO
+from random import Random
+from urllib.parse import unquote
+from zipfile import ZipFile
+
+import httpx
+import pytest
+from sqlalchemy import QueuePool
+from starlette.types import Message, Receive, Scope, Send
+
+from deploy.demo.caller import auth_headers
+from shared.db.files import CHUNK_BYTES
+from shared.http.archives import DocumentDeleted
+from shared.kernel.actor import Role
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
+from tests.integration.notifications.conftest import Office, to_members
+from tests.support.suite import token
+
+SLIP = "每人\n照片：文件"
+LARGE = Random(1).randbytes(2 * CHUNK_BYTES + 5)
+UTF8_FLAG = 0x800
+
+
+async def attach(form: ReplyForm, unit: str, *files: tuple[str, bytes]) -> None:
+    await form.reply(unit, *[{"照片": await form.upload(unit, *file)} for file in files])
+
+
+def contents(archive: bytes) -> dict[str, bytes]:
+    with ZipFile(BytesIO(archive)) as opened:
+        assert all(info.flag_bits & UTF8_FLAG for info in opened.infolist())
+        return {name: opened.read(name) for name in opened.namelist()}
+
+
+async def download(form: ReplyForm) -> httpx.Response:
+    return await form.office.secretary.request("GET", f"{form.path}/reply-files", expect=200)
+
+
+async def download_slowly(form: ReplyForm, on_piece: Callable[[bytes], Awaitable[None]]) -> bytes:
+    """Download the archive, and make the service wait for ``on_piece`` after each piece that it sends."""
+
+    async def app(scope: Scope, receive: Receive, send: Send) -> None:
+        async def observe(message: Message) -> None:
+            await send(message)
+            if message.get("body"):
+                await on_piece(message["body"])
+
+        await form.office.app.app(scope, receive, observe)
+
+    headers = auth_headers(token("secretary", Role.SECRETARY))
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(app), headers=headers) as http:
+        return (await http.get(f"http://suite.test{form.path}/reply-files")).content
+
+
+@pytest.mark.parametrize("named", [False, True])
+async def test_the_archive_has_the_files_of_the_latest_replies_named_after_their_members(
+    office: Office, *, named: bool
+) -> None:
+    first, second, silent = units = [await office.add_member() for _ in range(3)]
+    form = await ReplyForm.issue(office, SLIP, **{"audience": to_members(*units)} if named else {})
+    await attach(await ReplyForm.issue(office, SLIP), first, ("别的.pdf", b"other circular"))
+    await attach(form, first, ("旧.pdf", b"replaced"))
+    await attach(form, first, ("回执.pdf", LARGE), ("回执.pdf", b"same name"))
+    await attach(form, second, ("../../回执.pdf", b"path"))
+    for unit in (first, silent):
+        await form.upload(unit, "未提交.pdf")
+    await office.end_membership(second)
+
+    answer = await download(form)
+    replies = await office.secretary.list_all(f"{form.path}/replies")
+    names = {one["member_id"]: one["legal_name_zh"] for one in replies}
+    assert contents(answer.content) == {
+        f"{names[first]}_回执.pdf": LARGE,
+        f"{names[first]}_回执 (2).pdf": b"same name",
+        f"{names[second]}_回执.pdf": b"path",
+    }
+    assert answer.headers["Content-Type"] == "application/zip"
+    assert unquote(answer.headers["Content-Disposition"]).endswith("_回执附件.zip")
+    assert (await office.secretary.get(f"{form.path}/reply-totals"))["files"] == 3
+
+
+async def test_the_archive_of_a_blocked_circular_is_empty(office: Office) -> None:
+    unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
+    await attach(form, unit, ("回执.pdf", b"personal data"))
+    pending = await office.act(form.circular, "/blocking", {"reasons": "误发。"}, expect=202)
+    await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
+    assert contents((await download(form)).content) == {}
+
+
+async def test_the_archive_is_sent_in_chunks_without_holding_a_connection(office: Office) -> None:
+    unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
+    await attach(form, unit, ("回执.pdf", LARGE))
+    pool, sizes, connections = office.database.engine.pool, [], set()
+    assert isinstance(pool, QueuePool)
+
+    async def measure(piece: bytes) -> None:
+        sizes.append(len(piece))
+        connections.add(pool.checkedout())
+
+    assert list(contents(await download_slowly(form, measure)).values()) == [LARGE]
+    assert max(sizes) < CHUNK_BYTES + 1024
+    assert connections == {0}
+
+
+async def test_a_file_that_is_deleted_before_its_turn_is_left_out(office: Office) -> None:
+    unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
+    await attach(form, unit, ("一.pdf", b"first"), ("二.pdf", b"second"))
+
+    async def delete(_: bytes) -> None:
+        await office.execute("DELETE FROM reply_documents")
+
+    assert list(contents(await download_slowly(form, delete)).values()) == [b"first"]
+
+
+async def test_the_download_fails_if_a_file_is_deleted_while_it_is_sent(office: Office) -> None:
+    unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
+    await attach(form, unit, ("回执.pdf", LARGE))
+
+    async def delete(_: bytes) -> None:
+        await office.execute("DELETE FROM reply_documents")
+
+    with pytest.raises(DocumentDeleted):
+        await download_slowly(form, delete)
