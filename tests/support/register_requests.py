@@ -70,6 +70,10 @@ async def read_functions(_: World) -> Request:
     return get("/v1/register/functions", Who.SECRETARY)
 
 
+async def list_phone_contacts(world: World) -> Request:
+    return get(f"/v1/register/phone-contacts?id={world.own}", Who.SECRETARY)
+
+
 async def read_caller(_: World) -> Request:
     return get("/v1/register/caller", Who.STRANGER)
 
@@ -119,6 +123,7 @@ REGISTER_REQUESTS = (
     list_movements,
     count_deletable,
     read_functions,
+    list_phone_contacts,
     list_reported_changes,
     read_caller,
     list_bulletins,

@@ -240,7 +240,8 @@ class MembershipRecordOut(View):
 
 
 class ContactOut(View):
-    """A unit's contact details. Shown only to the member itself and to registrars.
+    """A unit's contact details. Shown only to the member itself and to registrars. Secretaries can get the phone
+    number from `GET /v1/register/phone-contacts`.
 
     `legal_representative` and `contact_email` are empty strings if the imported member list did not include them.
     """
