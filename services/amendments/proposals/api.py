@@ -1,6 +1,7 @@
 """Routes for ``/v1/proposals`` and ``/v1/votes``: proposals, ballots and members' voting history (Art. 27, 29)."""
 
 import asyncio
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Annotated, Any, Literal
 
@@ -69,7 +70,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, id_path
 from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batch
-from shared.http.paging import CurrentPager, Page
+from shared.http.paging import CurrentPager, Page, Pager
 from shared.http.route import ServiceRoute
 from shared.http.views import LONG_AGO, URL, SubjectOut, View, response_example
 from shared.http.withheld_actions import WithheldOut, bars_later_action
@@ -117,6 +118,17 @@ class ProposalsContext(AmendmentsContext):
         """Convert a page of proposal rows to response models."""
         items = [await self.proposal_from_row(row) for row in rows.items]
         return Page(items=items, next_cursor=rows.next_cursor)
+
+    async def page_of(self, pager: Pager, found: Sequence[Proposal]) -> Page[ProposalOut]:
+        """Return the requested page of the proposals in ``found``. The caller must be allowed to see all proposals."""
+        rows = await pager.page(
+            self.db,
+            views.proposals_query(decided=False, among=True),
+            lambda row: row,
+            **views.caller_params(self.actor),
+            ids=[proposal.id for proposal in found],
+        )
+        return await self.proposals(rows)
 
     async def proposal_from_row(self, row: Any) -> ProposalOut:
         """Convert a proposal's row to a response model that includes the caller's allowed and withheld actions."""
@@ -268,14 +280,7 @@ async def list_collisions(
     conflict and can all take effect.
     """
     rivals = await rivals_of(ctx.db, from_row(Proposal, await ctx.row(proposal_id)))
-    rows = await pager.page(
-        ctx.db,
-        views.proposals_query(decided=False, among=True),
-        lambda row: row,
-        **views.caller_params(ctx.actor),
-        ids=[rival.id for rival in rivals],
-    )
-    return await ctx.proposals(rows)
+    return await ctx.page_of(pager, rivals)
 
 
 @router.get(

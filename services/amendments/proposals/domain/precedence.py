@@ -9,6 +9,7 @@ from typing import Literal
 from zoneinfo import ZoneInfo
 
 from services.amendments.convention.domain.changes import Base
+from services.amendments.convention.errors import ChangesNotApplicable
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.rebasing import Amendment
@@ -36,6 +37,19 @@ def rivals_among(
     if mine.fits_after((of[one.id] for one in stronger), latest):
         return []
     return stronger
+
+
+def rivals_of_unsubmitted(
+    draft: Amendment, running: Sequence[Proposal], of: Mapping[str, Amendment], latest: Base
+) -> list[Proposal]:
+    """Return the proposals in ``running`` that conflict with a draft. ``of`` maps their ids to their amendments.
+
+    A draft that does not apply to the latest text has no conflicts. It must be updated before it can be submitted.
+    """
+    try:
+        return [one for one in running if draft.collides(of[one.id], latest)]
+    except ChangesNotApplicable:  # an import has changed which rules a ballot can set
+        return []
 
 
 def blocking_rival(

@@ -1,13 +1,15 @@
-"""Queries that find conflicts between unfinished proposals."""
+"""Queries that find conflicts between unfinished proposals, and between them and a draft."""
 
+import asyncio
 from collections.abc import Sequence
 
 from sqlalchemy import ARRAY, Integer, any_, bindparam, func, or_, select
 
-from services.amendments.convention.domain.changes import Base
+from services.amendments.convention.domain.changes import Base, Draft
+from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.convention.domain.version import Version
 from services.amendments.convention.tables import versions
-from services.amendments.proposals.domain.precedence import rivals_among
+from services.amendments.proposals.domain.precedence import rivals_among, rivals_of_unsubmitted
 from services.amendments.proposals.domain.proposal import Proposal
 from services.amendments.proposals.domain.rebasing import Amendment
 from services.amendments.proposals.store.proposals import IS_UNFINISHED
@@ -37,15 +39,36 @@ async def rivals_by_id(db: Reader, ids: Sequence[str]) -> dict[str, list[Proposa
 
     Proposals without conflicts may be missing from the result.
     """
-    rows = await db.rows(_UNFINISHED) if ids else []
-    running = [
-        one for row in rows if (one := from_row(Proposal, row)).status_at(row.now) != "lapsed"
-    ]
+    running = await _running_proposals(db) if ids else []
     requested = [one for one in running if one.id in ids]
     if not requested or len(running) == 1:
         return {}
-    rows = await db.rows(_THESE_AND_LATEST, numbers=[one.base_version for one in running])
-    texts = {row.number: from_row(Version, row).text for row in rows}
-    latest = Base(max(texts), texts[max(texts)], await newest_rulebook(db))
+    texts, latest = await _texts_and_latest(db, [one.base_version for one in running])
     of = {one.id: Amendment(one.draft, texts[one.base_version]) for one in running}
     return {one.id: rivals_among(one, running, of, latest) for one in requested}
+
+
+async def rivals_of_draft(db: Reader, draft: Draft, base_version: int) -> list[Proposal]:
+    """Return the unfinished proposals that would conflict with ``draft`` if it were submitted."""
+    running = await _running_proposals(db)
+    if not running:
+        return []
+    numbers = [base_version, *(one.base_version for one in running)]
+    texts, latest = await _texts_and_latest(db, numbers)
+    of = {one.id: Amendment(one.draft, texts[one.base_version]) for one in running}
+    mine = Amendment(draft, texts[base_version])
+    return await asyncio.to_thread(rivals_of_unsubmitted, mine, running, of, latest)
+
+
+async def _running_proposals(db: Reader) -> list[Proposal]:
+    rows = await db.rows(_UNFINISHED)
+    return [one for row in rows if (one := from_row(Proposal, row)).status_at(row.now) != "lapsed"]
+
+
+async def _texts_and_latest(
+    db: Reader, numbers: Sequence[int]
+) -> tuple[dict[int, ConventionText], Base]:
+    """Return the texts of the given versions by number, and the latest version with the latest rulebook."""
+    rows = await db.rows(_THESE_AND_LATEST, numbers=numbers)
+    texts = {row.number: from_row(Version, row).text for row in rows}
+    return texts, Base(max(texts), texts[max(texts)], await newest_rulebook(db))
