@@ -4,7 +4,7 @@ A route admits every caller who could take part in that kind of matter. The use 
 404 if the caller cannot see it, 403 if the caller's capacity does not allow the action.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Annotated, Any, Literal
@@ -21,7 +21,7 @@ from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.documents import DocumentOut
-from services.cases.docket.schemas.views import EntryOut, MatterOut
+from services.cases.docket.schemas.views import RESULT_READER_SCOPE, EntryOut, MatterOut
 from services.cases.docket.store.documents import get_document
 from services.cases.docket.store.views import (
     kind_params,
@@ -35,8 +35,10 @@ from services.cases.docket.usecases import docket, documents
 from services.cases.docket.usecases.docket import EMPTY
 from services.cases.settings import CasesSettings
 from shared.contracts.base import MemberId
+from shared.db.mandates import Represented
 from shared.db.officers import find_officer_copy
 from shared.db.rulebooks import find_rulebook
+from shared.db.transaction import Reader
 from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
 from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.context import RequestContext
@@ -45,7 +47,7 @@ from shared.http.dependencies import CurrentReader, id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.kernel.actor import Actor, Role, Scope, subject_of
+from shared.kernel.actor import Actor, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import civil_day
@@ -131,6 +133,24 @@ class CasesContext(RequestContext):
 
     settings: CasesSettings
 
+    def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
+        super().__init__(request, response, db, actor)
+        self._represented: Represented = request.app.state.service.represented
+
+    async def views_of(self, rows: Sequence[Any], procedure: Procedure) -> list[MatterOut]:
+        """Build the responses for rows of matters. The caller's mandate is checked only if a row has a result."""
+        member_id, has_scope = self.actor.member_id, False
+        if member_id and any(row.result_number for row in rows):
+            has_scope = bool(
+                await self._represented(
+                    self.db, self.own_subject, RESULT_READER_SCOPE, Former.LEFT, member_id
+                )
+            )
+        return [
+            MatterOut.of(row, procedure, self.actor, self.url, has_result_scope=has_scope)
+            for row in rows
+        ]
+
     async def enter(
         self,
         matter_id: str,
@@ -153,7 +173,7 @@ class CasesContext(RequestContext):
         """Load a matter and build its response for the caller."""
         procedure = procedure_of(matter_id)
         row = await read_matter(self.db, self.actor, procedure, matter_id)
-        view = MatterOut.of(row, procedure, self.actor, self.url)
+        (view,) = await self.views_of([row], procedure)
         if Action.DECISION in view.allowed_actions:
             rulebook = await find_rulebook(self.db, row.rulebook_version) or REFERENCE_RULEBOOK
             day = proposed_effective_date(rulebook, civil_day(row.now, self.db.zone))
@@ -248,16 +268,17 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
             "changed_since": changed_since,
         }
         given: dict[str, Any] = {name: value for name, value in filters.items() if value}
-        return await pager.page(
+        page = await pager.page(
             ctx.db,
             visible_matters(
                 CallerTraits.of(ctx.actor), frozenset(given), by_last_day=sort == "last_day"
             ),
-            lambda row: MatterOut.of(row, procedure, ctx.actor, ctx.url),
+            lambda row: row,
             **kind_params(procedure),
             **caller_params(ctx.actor, procedure.prefix),
             **given,
         )
+        return Page(items=await ctx.views_of(page.items, procedure), next_cursor=page.next_cursor)
 
     return list_matters
 
