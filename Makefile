@@ -50,10 +50,11 @@ up: $(INSTALLED) ## run all services locally until Ctrl-C (data in .gongyue)
 check: lint types imports test test-slow ## run everything that CI runs
 
 .PHONY: lint
-lint: $(INSTALLED) ## check style and formatting with ruff
+lint: $(INSTALLED) ## check style and formatting with ruff, and the templates with djlint
 	$(call step,lint)
 	@$(BIN)/ruff check --quiet .
 	@$(BIN)/ruff format --check --quiet .
+	@report=$$($(BIN)/djlint --lint services/portal/templates 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: types
 types: $(INSTALLED) ## check types with mypy --strict
@@ -110,6 +111,14 @@ contracts: $(INSTALLED) ## record the schemas of new events
 docs: $(INSTALLED) ## regenerate the generated pages in docs/, .env.example and the gateway's routes
 	@$(PYTHON) -m tests.architecture.generate_docs
 	@$(PYTHON) -m deploy.gateway.upstreams
+
+.PHONY: messages
+messages: $(INSTALLED) ## update the list of messages in the Chinese translation of the web pages
+	@mkdir -p .cache
+	@$(BIN)/pybabel -q extract -F services/portal/locale/babel.cfg -k _l -k _lp:1c,2 --no-location --sort-output \
+	    -o .cache/portal.pot services
+	@$(BIN)/pybabel -q update -D portal -i .cache/portal.pot -d services/portal/locale -w 120 \
+	    --ignore-obsolete --no-fuzzy-matching --ignore-pot-creation-date
 
 .PHONY: migration
 migration: $(INSTALLED) ## print a new Alembic migration for a service: `make migration service=cases`

@@ -22,7 +22,8 @@ GATEWAY = "http://gateway:8000"
 """Where the containers of a deployment reach the API."""
 
 UNREACHABLE = {
-    "title": "服务暂时不可用，请稍后再试。The service is unavailable. Please try again later."
+    "code": "unavailable",
+    "title": "服务暂时不可用，请稍后再试。The service is unavailable. Please try again later.",
 }
 
 
@@ -32,6 +33,15 @@ class Refused(Exception):
     def __init__(self, status: int, problem: Mapping[str, Any]) -> None:
         super().__init__(status, problem.get("code"))
         self.status, self.problem = status, problem
+
+    @property
+    def code(self) -> str:
+        return str(self.problem.get("code", ""))
+
+    @property
+    def is_temporary(self) -> bool:
+        """True if the same request may succeed later."""
+        return self.status == 429 or self.status >= 500
 
 
 @dataclass(frozen=True)
@@ -111,6 +121,12 @@ class Api:
     def as_public(self) -> "Api":
         """The same API without a token. A complaint about the organ must not show who sends it."""
         return Api(self._http, Visitor(), self._headers["Accept-Language"])
+
+    def with_headers(self, headers: Mapping[str, str]) -> "Api":
+        """The same API, with these headers added to every request."""
+        api = Api(self._http, self.visitor, self.language)
+        api._headers |= headers
+        return api
 
     def acting_for(self, member: str) -> "Api":
         """The same API for another member that the visitor represents."""

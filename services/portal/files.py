@@ -61,25 +61,25 @@ class Files:
         """The addresses of the files."""
         makers: dict[str, Make] = {
             "/files/{path:path}": self._file,
-            "/{language}/sheets/{path:path}.csv": partial(self._sheet, "csv"),
-            "/{language}/sheets/{path:path}.xlsx": partial(self._sheet, "xlsx"),
-            "/{language}/notices/{id}/replies.xlsx": self._replies,
-            "/{language}/members/{id}/record.xlsx": self._record,
-            "/{language}/calendar/{secret}.ics": self._calendar,
-            "/{language}/proposals/{id}/receipt.json": self._receipt,
-            "/{language}/my-data.json": self._my_data,
-            "/{language}/my-data.xlsx": self._my_workbook,
-            "/{language}/deletion-requests/{id}/data.xlsx": self._answer,
-            "/{language}/figures.csv": self._figures,
-            "/{language}/report.xlsx": self._report,
-            "/{language}/members.xlsx": self._empty_list,
+            "/sheets/{path:path}.csv": partial(self._sheet, "csv"),
+            "/sheets/{path:path}.xlsx": partial(self._sheet, "xlsx"),
+            "/notices/{id}/replies.xlsx": self._replies,
+            "/members/{id}/record.xlsx": self._record,
+            "/calendar/{secret}.ics": self._calendar,
+            "/proposals/{id}/receipt.json": self._receipt,
+            "/my-data.json": self._my_data,
+            "/my-data.xlsx": self._my_workbook,
+            "/deletion-requests/{id}/data.xlsx": self._answer,
+            "/figures.csv": self._figures,
+            "/report.xlsx": self._report,
+            "/members.xlsx": self._empty_list,
         }
         return [Route(path, partial(self._serve, make)) for path, make in makers.items()]
 
     async def _serve(self, make: Make, request: Request) -> Response:
         if self._sign_in and (renewal := self._sign_in.renewal(request)):
             return renewal
-        language = "en" if request.path_params.get("language") == "en" else "zh"
+        language = "en" if request.url.path.startswith("/en/") else "zh"
         visitor = self._sign_in.visitor(request) if self._sign_in else Visitor()
         try:
             return await make(

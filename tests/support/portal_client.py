@@ -7,9 +7,10 @@ import httpx
 from markupsafe import Markup
 
 from deploy.demo.caller import Caller, path_of
-from services.portal.app import DONE
 from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.web.page import DONE
 from shared.kernel.actor import Role
+from tests.support.html_form import Fields, HtmlForm
 from tests.support.topologies import Suite
 
 
@@ -52,6 +53,32 @@ class PortalClient:
         """Return the text of the page's ``<main>`` element, without HTML tags."""
         return Markup(await self.html(path, language)).striptags()
 
+    async def open_form(self, path: str, language: str = "en") -> HtmlForm:
+        """GET the page at ``path``, asserting status 200, and return its first form."""
+        page = await self.get_page(path, language)
+        assert page.status_code == 200, text_of(page)
+        return HtmlForm(page)
+
+    async def send(self, form: HtmlForm, fields: Fields | None = None) -> httpx.Response:
+        """Submit ``form`` as a browser would, after changing these ``fields``."""
+        return await self._http.post(headers=self._headers, **form.request(fields or {}))
+
+    async def submit(
+        self, path: str, fields: Fields | None = None, language: str = "en"
+    ) -> httpx.Response:
+        """Open the form at ``path``, fill in these ``fields`` and submit it."""
+        return await self.send(await self.open_form(path, language), fields)
+
+    async def follow(self, sent: httpx.Response) -> httpx.Response:
+        """Follow the redirect after an accepted form. The next page includes the confirmation."""
+        assert sent.status_code == 303, text_of(sent)
+        cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies.get(DONE, '')}"
+        return await self._http.get(sent.headers["location"], headers={"Cookie": cookies})
+
+    async def complete(self, path: str, fields: Fields | None = None, language: str = "en") -> str:
+        """Submit the form at ``path``, which must be accepted, and return the text of the next page."""
+        return text_of(await self.follow(await self.submit(path, fields, language)))
+
     async def submit_form(self, path: str, act: str, **fields: Any) -> httpx.Response:
         """Submit the form for the action ``act`` on the English page at ``path``."""
         form = {"act": act, **fields}
@@ -78,6 +105,11 @@ class PortalClient:
 def main_of(page: httpx.Response) -> str:
     """Return the HTML inside the page's ``<main>`` element, which excludes the menus."""
     return page.text.partition('<main id="content">')[2].partition("</main>")[0]
+
+
+def text_of(page: httpx.Response) -> str:
+    """Return the text of the page's ``<main>`` element, without HTML tags."""
+    return Markup(main_of(page)).striptags()
 
 
 def page_of(resource: Mapping[str, Any]) -> str:

@@ -5,6 +5,7 @@ import re
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from datetime import date
+from pathlib import Path
 from typing import TypeVar
 
 from playwright.async_api import Browser, FilePayload, Locator, Page, Request, expect
@@ -15,6 +16,7 @@ from tests.support.topologies import Suite
 TIMEOUT_MS = 60_000
 PATIENCE_SECONDS = 30
 PHONE, DESK = 390, 1440
+MAIN_BUTTON = "main form button.primary, main button.main"
 NOTHING: Mapping[str, str | bool] = {}
 
 
@@ -71,16 +73,27 @@ class Visitor:
     async def open(self, path: str) -> None:
         """Open a page in English."""
         await self.page.goto(f"{self.url}/en{path}")
+        await self.on_page()
+
+    async def on_page(self) -> None:
+        """Called after each page has loaded."""
+
+    async def on_submit(self, url: str) -> None:
+        """Called after a form has been accepted at ``url``."""
+
+    async def click(self, target: Locator) -> None:
+        """Click a link or button, and wait for the next page."""
+        async with self.page.expect_navigation():
+            await target.click()
+        await self.on_page()
 
     async def follow(self, name: str) -> None:
         """Click on the first link whose text contains ``name``."""
-        async with self.page.expect_navigation():
-            await self.page.locator("main").get_by_role("link", name=name).first.click()
+        await self.click(self.page.locator("main").get_by_role("link", name=name).first)
 
     async def follow_first(self, place: str = "tbody") -> None:
         """Click on the first link in the element ``place``, a CSS selector."""
-        async with self.page.expect_navigation():
-            await self.page.locator(f"main {place} a").first.click()
+        await self.click(self.page.locator(f"main {place} a").first)
 
     async def do(self, action: str, fields: Mapping[str, str | bool] = NOTHING) -> None:
         """Go to the page of an act, fill in its fields by their names, and send it. Fails if the API refuses.
@@ -89,15 +102,31 @@ class Visitor:
         """
         await self._send(await self._filled(action, fields))
 
+    async def refused(self, action: str, fields: Mapping[str, str | bool], error: str) -> None:
+        """Like ``do``, but the form must come back with this error."""
+        await self.click(await self._filled(action, fields))
+        await expect(self.page.get_by_role("alert")).to_contain_text(error)
+
+    async def press(self, button: str, fields: Mapping[str, str | bool] = NOTHING) -> None:
+        """Fill in fields, and press a button that shows the form again, such as one that adds a row."""
+        await self.click(await self._filled(button, fields))
+
+    async def download(self, action: str, fields: Mapping[str, str | bool] = NOTHING) -> bytes:
+        """Like ``do``, for a form that answers with a file."""
+        button = await self._filled(action, fields)
+        async with self.page.expect_download() as download:
+            await button.click()
+        await self.on_submit(self.page.url)
+        return await asyncio.to_thread(Path(await (await download.value).path()).read_bytes)
+
     async def choose(
         self, action: str, fields: Mapping[str, str | bool], typed: str, unit: str
     ) -> None:
         """Like ``do``, for a form in which ``typed`` is no whole name. The page asks which unit is meant."""
-        async with self.page.expect_navigation():
-            await (await self._filled(action, fields)).click()
-        question = self.page.get_by_role("group", name=f"Which unit is “{typed}”?")
+        await self.click(await self._filled(action, fields))
+        question = self.page.get_by_role("group", name=f"Which member is “{typed}”?")
         await question.get_by_role("radio", name=unit).check()
-        await self._send(await self._filled(action, NOTHING))
+        await self._send(self.page.locator(MAIN_BUTTON).first)
 
     async def attach(self, action: str, name: str, media_type: str, content: bytes) -> None:
         """Send a file with the form of an action. ``name``: of the file, and its title."""
@@ -110,9 +139,15 @@ class Visitor:
         await self._send(button)
 
     async def _send(self, button: Locator) -> None:
-        async with self.page.expect_navigation():
+        async with self.page.expect_navigation() as navigation:
             await button.click()
-        assert await self.page.get_by_role("alert").count() == 0, await self._text()
+        response = await navigation.value
+        assert response.ok, await self._text()
+        request = response.request
+        while request.redirected_from:
+            request = request.redirected_from
+        await self.on_submit(request.url)
+        await self.on_page()
 
     async def _filled(self, action: str, fields: Mapping[str, str | bool]) -> Locator:
         """The button of an act whose form is filled in. The text of the button, or of the link to its page, begins with ``action``."""
@@ -127,9 +162,11 @@ class Visitor:
             await closed.first.locator("summary").first.click()
         button = main.get_by_role("button", name=name).first
         if not await button.count():
-            async with self.page.expect_navigation():
-                await main.get_by_role("link", name=name).first.click()
-            button = main.locator("button.main")
+            link = main.get_by_role("link", name=name).first
+            assert await link.count(), f"no {action!r} in {await self._text()}"
+            await self.click(link)
+            button = self.page.locator(MAIN_BUTTON).first
+            assert await button.count(), f"no form in {await self._text()}"
         form = button.locator("xpath=ancestor::form")
         for field, value in fields.items():
             await self._fill(form, field, value)
@@ -148,16 +185,25 @@ class Visitor:
 
     @staticmethod
     async def _fill(form: Locator, name: str, value: str | bool) -> None:
-        """Fill in the first field with this name, or choose the option that begins with ``value``."""
+        """Fill in the first field with this name, or choose the option that begins with ``value``.
+
+        A file field gets a small PDF file with the name ``value``.
+        """
         fields = form.locator(f'[name="{name}"]')
+        assert await fields.count(), f"no field {name!r} in {await form.inner_text()}"
         closed = fields.first.locator("xpath=ancestor::details[not(@open)]")
         while await closed.count():
             await closed.first.locator("summary").first.click()
         if isinstance(value, bool):
             await fields.first.set_checked(value)
-        elif await fields.first.get_attribute("type") in ("checkbox", "radio"):
-            group = fields.first.locator("xpath=ancestor::fieldset[1]")
-            await group.get_by_label(re.compile(f"^{re.escape(value)}", re.I)).first.check()
+        elif (kind := await fields.first.get_attribute("type")) == "file":
+            file = FilePayload(
+                name=value, mimeType="application/pdf", buffer=b"%PDF-1.7 " + value.encode()
+            )
+            await fields.first.set_input_files(file)
+        elif kind in ("checkbox", "radio"):
+            labelled = form.get_by_label(re.compile(rf"^\s*{re.escape(value)}", re.I))
+            await fields.and_(labelled).first.check()
         elif await fields.first.evaluate("node => node.tagName") == "SELECT":
             options = await fields.first.locator("option").all_inner_texts()
             (chosen, *_) = (o for o in options if o.lower().startswith(value.lower()))
@@ -169,6 +215,7 @@ class Visitor:
         """Reload the page until it shows ``text``, because another service may still have to hear of it."""
         for _ in range(PATIENCE_SECONDS * 5):
             if text in await self._text():
+                await self.on_page()
                 return
             await asyncio.sleep(0.2)
             await self.page.reload()

@@ -1,0 +1,199 @@
+"""The calls that the layout and the shared form fields make."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Literal
+
+from services.portal.client.base import Endpoints
+from services.portal.client.models import Items, Listing, Model, Named, Service, Text
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class OwnMandate(Named):
+    """The visitor's authorization to act for a member."""
+
+    member_id: str
+    is_member: bool
+    kind: str
+    scopes: list[str]
+    may_read: list[str]
+    may_do: list[str]
+    valid_until: datetime | None
+
+
+class Me(Model):
+    name: str | None
+    mandates: list[OwnMandate]
+
+
+class InboxCounts(Model):
+    unread: int
+    unacknowledged: int
+
+
+class Association(Model):
+    """The association's name, logo and office. All are optional."""
+
+    name_zh: str | None = None
+    name_en: str | None = None
+    office_address: str | None = None
+    telephone: str | None = None
+    icp_number: str | None = None
+    seal_url: str | None = None
+
+    @property
+    def name(self) -> Text:
+        return Text(zh=self.name_zh, en=self.name_en)
+
+
+class OfficerName(Model):
+    """``digest`` is the SHA-256 hash of the officer's account."""
+
+    digest: str
+    name: str
+    has_left: bool
+
+
+class Register(Model):
+    """``as_of`` is today's date for the association, unless another date was asked for."""
+
+    as_of: date
+    members_count: int
+
+
+class MemberName(Named):
+    """The public part of an entry in the register."""
+
+    id: str
+    identifier: str
+    status: str
+
+
+class Provision(Model):
+    """A chapter, section, article, item or annex."""
+
+    id: str
+    kind: str
+    parent: str | None
+    label: Text
+    texts: Text
+    is_repealed: bool
+    changed_in: int
+
+
+class Version(Model):
+    version: int
+    in_force_on: date | None
+
+
+class Convention(Model):
+    """One version of the convention, with what is needed to cite it."""
+
+    version: Version
+    is_summary: bool
+    binding: str
+    titles: Text
+    provisions: list[Provision]
+
+
+class Sector(Model):
+    key: str
+    name_zh: str
+    name_en: str
+
+    @property
+    def name(self) -> Text:
+        return Text(zh=self.name_zh, en=self.name_en)
+
+
+class Ratio(Model):
+    numerator: int
+    denominator: int
+    inclusive: bool
+
+
+class Term(Model):
+    months: int
+    days: int
+
+
+class Rule(Model):
+    key: str
+    value: Ratio | Term
+    article: str
+    given_by: str
+    shortest_days: int | None = None
+
+
+class Rulebook(Model):
+    version: int
+    entries: list[Rule]
+    sectors: list[Sector]
+
+
+class PendingRequest(Model):
+    """A change that awaits a second officer's approval."""
+
+    url: str
+    title: Text
+
+
+class Upload(Model):
+    """A stored file that a later request can refer to."""
+
+    id: str
+
+
+class CommonApi(Endpoints):
+    async def me(self) -> Me:
+        return await self._get(Me, "me")
+
+    async def inbox_counts(self) -> InboxCounts:
+        return await self._get(InboxCounts, "inbox", "counts")
+
+    async def association(self, at: datetime | None = None) -> Association:
+        """A letter passes its date as ``at``, so that it keeps its letterhead."""
+        return await self._get(Association, "association", at=at)
+
+    async def officer_names(self) -> Items[OfficerName]:
+        return await self._get(Items[OfficerName], "officers", "names")
+
+    async def register(self, as_of: date | None = None) -> Register:
+        return await self._get(Register, "register", as_of=as_of)
+
+    async def members(
+        self,
+        cursor: str | None = None,
+        *,
+        q: str | None = None,
+        ids: Sequence[str] | None = None,
+        status: Literal["member", "ceased"] = "member",
+        as_of: date | None = None,
+    ) -> Listing[MemberName]:
+        return await self._get(
+            Listing[MemberName],
+            "members",
+            q=q,
+            id=ids,
+            status=status,
+            as_of=as_of,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
+
+    async def convention(self, version: int | None = None) -> Convention:
+        return await self._get(Convention, "convention", version=version)
+
+    async def rulebook(self, version: int | None = None) -> Rulebook:
+        return await self._get(Rulebook, "rulebook", version=version)
+
+    async def pending_requests(self, service: Service, about: str) -> Listing[PendingRequest]:
+        path = f"{service}-pending-acts"
+        return await self._get(Listing[PendingRequest], path, waiting=True, about=about)
+
+    async def proof(self, name: str) -> str:
+        return (await self._request("GET", "log", "proof", name=name)).text
+
+    async def upload(self, content: bytes) -> Upload:
+        """Upload a file for a complaint, case, dispute or inspection."""
+        return await self._send("POST", Upload, "documents", body=content)

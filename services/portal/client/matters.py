@@ -1,0 +1,72 @@
+"""The models that complaints, cases, disputes, inspections and self-assessments share."""
+
+from datetime import date, datetime
+from typing import Generic, TypeVar
+
+from services.portal.client.models import Input, Model, Named, Record, Subject
+
+D = TypeVar("D", bound=Model)
+
+
+class Participant(Named):
+    """An organization or an officer in a matter."""
+
+    capacity: str
+    member_id: str | None
+    subject: Subject | None
+    until: datetime | None
+
+
+class Deadline(Model):
+    rule: str
+    due_on: date
+    status: str
+
+
+class Commitment(Model):
+    """Something that a decision or a settlement requires by a date."""
+
+    id: str
+    text: str
+    due_on: date
+    status: str
+
+
+class Matter(Record):
+    id: str
+    version: int
+    status: str
+    next_action: str | None
+    participants: list[Participant]
+    deadlines: list[Deadline]
+    created_at: datetime
+
+
+class Exhibit(Model):
+    """A file in a docket."""
+
+    id: str
+    title: str
+    size: int
+    erased_at: datetime | None
+
+
+class Entry(Model, Generic[D]):
+    """One event in the history of a matter. The fields of ``details`` depend on the action."""
+
+    number: int
+    action: str
+    entered_at: datetime
+    capacity: str | None
+    member_id: str | None
+    subject: Subject | None
+    text: str | None
+    details: D
+    documents: list[Exhibit]
+
+
+class Attachment(Input):
+    """An uploaded file, and the name under which it is filed."""
+
+    id: str
+    title: str

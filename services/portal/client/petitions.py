@@ -1,0 +1,54 @@
+"""Members' questions and requests to the association."""
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Listing, Model, Record
+
+
+class Step(Model):
+    """A forwarding or an answer. Only secretaries see ``by``."""
+
+    kind: str
+    at: datetime
+    by: str | None
+    department: str | None
+    receipt: str | None
+    text: str | None
+    is_replaced: bool
+
+
+class Petition(Record):
+    id: str
+    status: str
+    member_id: str
+    title: str
+    text: str
+    steps: list[Step]
+    created_at: datetime
+
+
+class PetitionsApi(Endpoints):
+    async def listing(
+        self, cursor: str | None = None, *, status: str = "", q: str = "", limit: int = 50
+    ) -> Listing[Petition]:
+        return await self._get(
+            Listing[Petition], "petitions", status=status, q=q, cursor=cursor, limit=limit
+        )
+
+    async def get(self, id: str) -> Petition:
+        return await self._get(Petition, "petitions", id)
+
+    async def submit(self, title: str, text: str) -> Petition:
+        return await self._send("POST", Petition, "petitions", body={"title": title, "text": text})
+
+    async def forward(self, ids: Sequence[str], department: str, receipt: str, text: str) -> None:
+        body = given(petitions=ids, department=department, receipt=receipt, text=text)
+        await self._request("POST", "petitions", "forwarding", body=body)
+
+    async def answer(self, ids: Sequence[str], text: str) -> None:
+        await self._request("POST", "petitions", "answer", body={"petitions": ids, "text": text})
+
+    async def correct(self, id: str, text: str) -> None:
+        await self._request("POST", "petitions", id, "correction", body={"text": text})

@@ -1,0 +1,89 @@
+"""The client that view functions use."""
+
+from services.portal.api import Api
+from services.portal.client.agenda import AgendaApi
+from services.portal.client.applications import ApplicationsApi
+from services.portal.client.approvals import ApprovalsApi
+from services.portal.client.association import AssociationApi
+from services.portal.client.bulletins import BulletinsApi
+from services.portal.client.certificates import CertificatesApi
+from services.portal.client.circulars import CircularsApi
+from services.portal.client.claim_codes import ClaimCodesApi
+from services.portal.client.common import CommonApi
+from services.portal.client.convention import ConventionApi
+from services.portal.client.dashboard import DashboardApi
+from services.portal.client.days_off import DaysOffApi
+from services.portal.client.disputes import DisputesApi
+from services.portal.client.endings import EndingsApi
+from services.portal.client.figures import FiguresApi
+from services.portal.client.founding import FoundingApi
+from services.portal.client.imports import ImportsApi
+from services.portal.client.inbox import InboxApi
+from services.portal.client.inspections import InspectionsApi
+from services.portal.client.interpretations import InterpretationsApi
+from services.portal.client.mandates import MandatesApi
+from services.portal.client.member_record import MemberRecordApi
+from services.portal.client.members import MembersApi
+from services.portal.client.notices import NoticesApi
+from services.portal.client.officers import OfficersApi
+from services.portal.client.operations import OperationsApi
+from services.portal.client.oversight import OversightApi
+from services.portal.client.personal_data import PersonalDataApi
+from services.portal.client.petitions import PetitionsApi
+from services.portal.client.proposal_drafts import ProposalDraftsApi
+from services.portal.client.proposals import ProposalsApi
+from services.portal.client.public_log import PublicLogApi
+from services.portal.client.recusals import RecusalsApi
+from services.portal.client.reports import ReportsApi
+from services.portal.client.representatives import RepresentativesApi
+from services.portal.client.results import ResultsApi
+from services.portal.client.search import SearchApi
+from services.portal.client.violation_cases import ViolationCasesApi
+from services.portal.client.webhooks import WebhooksApi
+
+
+class Client:
+    """The public API, called with one visitor's token and language."""
+
+    def __init__(self, api: Api) -> None:
+        self.agenda = AgendaApi(api)
+        self.applications = ApplicationsApi(api)
+        self.approvals = ApprovalsApi(api)
+        self.association = AssociationApi(api)
+        self.bulletins = BulletinsApi(api)
+        self.certificates = CertificatesApi(api)
+        self.circulars = CircularsApi(api)
+        self.claim_codes = ClaimCodesApi(api)
+        self.common = CommonApi(api)
+        self.convention = ConventionApi(api)
+        self.dashboard = DashboardApi(api)
+        self.days_off = DaysOffApi(api)
+        self.disputes = DisputesApi(api)
+        self.endings = EndingsApi(api)
+        self.figures = FiguresApi(api)
+        self.founding = FoundingApi(api)
+        self.imports = ImportsApi(api)
+        self.inbox = InboxApi(api)
+        self.inspections = InspectionsApi(api)
+        self.interpretations = InterpretationsApi(api)
+        self.mandates = MandatesApi(api)
+        self.member_record = MemberRecordApi(api)
+        self.members = MembersApi(api)
+        self.notices = NoticesApi(api)
+        self.officers = OfficersApi(api)
+        self.operations = OperationsApi(api)
+        self.oversight = OversightApi(api)
+        self.personal_data = PersonalDataApi(api)
+        self.petitions = PetitionsApi(api)
+        self.proposal_drafts = ProposalDraftsApi(api)
+        self.proposals = ProposalsApi(api)
+        self.public_log = PublicLogApi(api)
+        self.recusals = RecusalsApi(api)
+        self.reports = ReportsApi(api)
+        self.representatives = RepresentativesApi(api)
+        self.results = ResultsApi(api)
+        self.search = SearchApi(api)
+        self.violation_cases = ViolationCasesApi(api)
+        self.webhooks = WebhooksApi(api)
+        # Public data is read without the token, so that it does not count against the visitor's rate limit.
+        self.public = CommonApi(api.as_public())

@@ -1,0 +1,5 @@
+from services.portal.client.base import Endpoints
+
+
+class WebhooksApi(Endpoints):
+    pass

@@ -1,0 +1,5 @@
+"""Complaints, violation cases and their published results."""
+
+from fastapi import APIRouter
+
+ROUTERS: list[APIRouter] = []

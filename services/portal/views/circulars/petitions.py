@@ -1,0 +1,179 @@
+"""Members' questions and requests, and the secretary's answers."""
+
+import asyncio
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.models import Text
+from services.portal.client.petitions import Petition
+from services.portal.web.fields import CheckboxesField, Option, TextAreaField, TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp, localized, pgettext
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.progress import Stage, progress_line
+
+router = APIRouter(prefix="/petitions")
+
+NEW = Action(
+    _l("Contact the office"),
+    _l("The secretariat will answer, or pass it on to the right department. You will be notified."),
+    _l("Your message has been sent to the secretariat."),
+    button=_l("Send"),
+)
+ACTIONS = {
+    "answer": Action(
+        _lp("petition", "Answer"),
+        _l(
+            "The member is notified. Correcting the answer later needs a second secretary’s approval."
+        ),
+        _l("Your answer has been sent."),
+        button=_l("Send the answer"),
+    ),
+    "forwarding": Action(
+        _l("Record that it was passed on"),
+        _l(
+            "Use this after you have passed the request on to a department. The member is notified."
+        ),
+        _l("Recorded as passed on. The member has been notified."),
+        button=_l("Save"),
+    ),
+    "correction": Action(
+        _l("Correct the answer"),
+        _l("A second secretary must approve it. The earlier answer stays in the history."),
+        _l("The answer has been corrected."),
+        button=_l("Submit for approval"),
+    ),
+}
+
+
+class PetitionForm(Form):
+    title = TextField(_l("Subject"), _l("One line that says what it is about."))
+    text = TextAreaField(_l("Your question or request"), rows=8)
+
+
+def _others_field() -> CheckboxesField:
+    return CheckboxesField(
+        _l("Include other requests"), _l("Tick those on the same subject."), required=False
+    )
+
+
+class AnswerForm(Form):
+    text = TextAreaField(_l("Your answer"), rows=8)
+    petitions = _others_field()
+
+
+class ForwardingForm(Form):
+    department = TextField(_l("Passed on to"), _l("The name of the department or authority."))
+    receipt = TextField(_l("Proof of receipt"), _l("Its reference number, or where it is filed."))
+    text = TextAreaField(_l("Note to the member"), required=False, rows=3)
+    petitions = _others_field()
+
+
+class CorrectionForm(Form):
+    text = TextAreaField(_l("Corrected answer"), _l("It replaces the whole answer."), rows=8)
+
+
+@router.get("")
+async def petition_list(
+    page: CurrentPage, status: str = "", q: str = "", cursor: str | None = None
+) -> Response:
+    petitions = await page.api.petitions.listing(cursor, status=status, q=q)
+    senders = [one.member_id for one in petitions.items] if page.has_role("secretary") else []
+    names = await page.member_names(senders)
+    return await page.render("petitions/list.html", petitions=petitions, names=names, new=NEW)
+
+
+@router.api_route("/new", methods=FORM)
+async def new_petition(page: CurrentPage) -> Response:
+    page.require("member")
+    form = await page.form(PetitionForm)
+    if await form.is_valid():
+        with form.sending() as api:
+            petition = await api.petitions.submit(form.title.value, form.text.value)
+            return page.redirect(f"petitions/{petition.id}", NEW.done)
+    return await page.render_form(form, NEW, Back("petitions", _("Questions and requests")))
+
+
+@router.get("/{id}")
+async def petition_page(page: CurrentPage, id: str) -> Response:
+    petition, _pending = await asyncio.gather(
+        page.api.petitions.get(id), page.load_pending("notifications", f"petitions/{id}")
+    )
+    return await page.render(
+        "petitions/petition.html",
+        petition=petition,
+        stages=stages_of(petition),
+        names=await page.member_names([petition.member_id]),
+        officers=await page.officer_names(step.by for step in petition.steps if step.by),
+        actions=ACTIONS,
+    )
+
+
+@router.api_route("/{id}/answer", methods=FORM)
+async def answer_petition(page: CurrentPage, id: str) -> Response:
+    petition = await page.api.petitions.get(id)
+    form = await page.form(AnswerForm, petition, "answer")
+    await _offer_others(page, form.petitions, id)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.petitions.answer([id, *form.petitions.value], form.text.value)
+            return page.redirect(f"petitions/{id}", ACTIONS["answer"].done)
+    return await _render_form(page, form, "answer", petition)
+
+
+@router.api_route("/{id}/forwarding", methods=FORM)
+async def forward_petition(page: CurrentPage, id: str) -> Response:
+    petition = await page.api.petitions.get(id)
+    form = await page.form(ForwardingForm, petition, "forwarding")
+    await _offer_others(page, form.petitions, id)
+    if await form.is_valid():
+        with form.sending() as api:
+            ids = [id, *form.petitions.value]
+            await api.petitions.forward(
+                ids, form.department.value, form.receipt.value, form.text.value
+            )
+            return page.redirect(f"petitions/{id}", ACTIONS["forwarding"].done)
+    return await _render_form(page, form, "forwarding", petition)
+
+
+@router.api_route("/{id}/correction", methods=FORM)
+async def correct_answer(page: CurrentPage, id: str) -> Response:
+    petition = await page.api.petitions.get(id)
+    answer = petition.steps[-1].text if petition.steps else ""
+    form = await page.form(CorrectionForm, petition, "correction", text=answer)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.petitions.correct(id, form.text.value)
+            return page.redirect(f"petitions/{id}", ACTIONS["correction"].done)
+    return await _render_form(page, form, "correction", petition)
+
+
+def stages_of(petition: Petition) -> list[Stage]:
+    dates = {"submitted": petition.created_at} | {step.kind: step.at for step in petition.steps}
+    labels = {
+        "submitted": pgettext("stage", "Submitted"),
+        "forwarding": pgettext("stage", "Passed on"),
+        "answer": pgettext("stage", "Answer"),
+    }
+    if "forwarding" not in dates:
+        del labels["forwarding"]
+    return progress_line(labels, None if petition.status == "answered" else "answer", dates)
+
+
+async def _offer_others(page: Page, field: CheckboxesField, id: str) -> None:
+    """Offer the other unanswered petitions, which can be handled in the same step."""
+    lists = (page.api.petitions.listing(status=status) for status in ("submitted", "forwarded"))
+    found = await asyncio.gather(*map(page.optional.items, lists))
+    others = [one for petitions in found for one in petitions if one.id != id]
+    names = await page.member_names(one.member_id for one in others)
+    field.choices = {
+        one.id: Option(one.title, localized(names.get(one.member_id, Text()))) for one in others
+    }
+    field.is_omitted = not others
+
+
+async def _render_form(page: Page, form: Form, action: str, petition: Petition) -> Response:
+    back = Back(f"petitions/{petition.id}", petition.title)
+    return await page.render_form(
+        form, ACTIONS[action], back, "petitions/form.html", petition=petition
+    )

@@ -1,0 +1,5 @@
+"""Draft proposals, proposals and ballots."""
+
+from fastapi import APIRouter
+
+ROUTERS: list[APIRouter] = []

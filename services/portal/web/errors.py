@@ -1,0 +1,99 @@
+"""Error pages. A form that cannot be shown again keeps its input on a page of its own."""
+
+from difflib import get_close_matches
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import urlencode
+
+from fastapi import FastAPI, Request
+from fastapi.exceptions import RequestValidationError
+from fastapi.responses import RedirectResponse, Response
+from starlette.exceptions import HTTPException
+
+from services.portal.api import Refused
+from services.portal.client.base import AwaitsApproval
+from services.portal.sign_in import TRIED
+from services.portal.web.fields import UploadsField
+from services.portal.web.i18n import _
+from services.portal.web.menu import MENU
+from services.portal.web.page import Page, Redirect, page_of
+from services.portal.web.refusals import ActionUnavailable, message_of
+from shared.logs import get_logger, request_id
+
+log = get_logger(__name__)
+
+_MENU_PATHS = sorted({link.path for section in MENU for link in section.links})
+
+
+def install(app: FastAPI) -> None:
+    @app.exception_handler(Redirect)
+    async def redirect(_request: Request, error: Redirect) -> Response:
+        return RedirectResponse(error.to, HTTPStatus.SEE_OTHER)
+
+    @app.exception_handler(AwaitsApproval)
+    async def awaits_approval(request: Request, pending: AwaitsApproval) -> Response:
+        done = _("Submitted for approval. It takes effect once a second staff member approves it.")
+        return page_of(request).redirect(pending.path, done)
+
+    @app.exception_handler(Refused)
+    async def refused(request: Request, refusal: Refused) -> Response:
+        page = page_of(request)
+        is_token_rejected = refusal.status == HTTPStatus.UNAUTHORIZED and page.visitor.token
+        if is_token_rejected and page.formdata is None and TRIED not in request.cookies:
+            to = f"/sign-in?{urlencode({'to': page.address})}"
+            return RedirectResponse(to, HTTPStatus.SEE_OTHER)
+        return error_page(page, refusal)
+
+    @app.exception_handler(RequestValidationError)
+    async def invalid_address(request: Request, error: RequestValidationError) -> Response:
+        if any(one["loc"][0] == "path" for one in error.errors()):
+            return missing_page(page_of(request))
+        refusal = Refused(HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "invalid_request"})
+        return error_page(page_of(request), refusal)
+
+    @app.exception_handler(HTTPException)
+    async def http_error(request: Request, error: HTTPException) -> Response:
+        if error.status_code == HTTPStatus.NOT_FOUND:
+            return missing_page(page_of(request))
+        refusal = Refused(error.status_code, {"code": "invalid_request"})
+        response = error_page(page_of(request), refusal)
+        response.headers.update(error.headers or {})
+        return response
+
+    @app.exception_handler(Exception)
+    async def crashed(request: Request, error: Exception) -> Response:
+        log.error("page failed", exc_info=error)
+        problem = {"detail": _("Something went wrong on our side.")}
+        return error_page(page_of(request), Refused(HTTPStatus.INTERNAL_SERVER_ERROR, problem))
+
+
+def error_page(page: Page, refusal: Refused) -> Response:
+    id = refusal.problem.get("request_id") or request_id.get()
+    if refusal.is_temporary and "request_id" not in refusal.problem and not page.is_offline:
+        log.warning("page unavailable", status=refusal.status)  # no service has logged this id
+    context = {"refusal": refusal, "message": message_of(refusal), "request_id": id}
+    if page.formdata:
+        return page.render_now("unsent.html", refusal.status, typed=_input_of(page), **context)
+    if isinstance(refusal, ActionUnavailable):
+        return page.render_now("unavailable.html", refusal.status, **context)
+    return page.render_now("error.html", refusal.status, **context)
+
+
+def missing_page(page: Page) -> Response:
+    similar = get_close_matches(page.path[:50].lower(), _MENU_PATHS, 1, 0.7)
+    return page.render_now(
+        "missing.html", HTTPStatus.NOT_FOUND, similar=similar, request_id=request_id.get()
+    )
+
+
+def _input_of(page: Page) -> list[tuple[str, Any]]:
+    """Return the submitted fields, in which files that have been uploaded since are replaced by their ids."""
+    fields = page.current_form.walk() if page.current_form else ()
+    uploads = {field.name: field.uploaded for field in fields if isinstance(field, UploadsField)}
+    stored = {(name, file.title) for name, files in uploads.items() for file in files}
+    typed = [
+        (name, value)
+        for name, value in (page.formdata.multi_items() if page.formdata else ())
+        if (name not in uploads if isinstance(value, str) else (name, value.filename) not in stored)
+    ]
+    return typed + [(name, f"{f.id} {f.title}") for name, files in uploads.items() for f in files]

@@ -1,0 +1,85 @@
+"""Dates, numbers and bilingual texts as a page shows them. Templates use these methods as filters."""
+
+import re
+from collections.abc import Iterator
+from datetime import date, datetime, timedelta
+from functools import lru_cache
+from urllib.parse import quote, urlencode
+from zoneinfo import ZoneInfo
+
+from babel import Locale, dates, numbers
+from markupsafe import Markup, escape
+
+from services.portal.client.models import Text
+from services.portal.web.i18n import LANGUAGES, choose
+
+LOCALES = {"zh": Locale("zh"), "en": Locale("en", "GB")}
+
+
+@lru_cache(4096)
+def _format_date(day: date, pattern: str, language: str) -> str:
+    return dates.format_date(day, pattern, LOCALES[language])
+
+
+class Formats:
+    """The formats of one language. Times are shown in ``zone``."""
+
+    def __init__(self, language: str, zone: ZoneInfo) -> None:
+        self._language, self._zone = language, zone
+
+    def url(self, *path: object, **query: object) -> str:
+        """The address of a page in this language. Query parameters that are None or empty are left out."""
+        address = "/".join(["", self._language, *(quote(str(part)) for part in path or [""])])
+        params = {name: value for name, value in query.items() if value not in (None, "")}
+        return f"{address}?{urlencode(params, doseq=True)}" if params else address
+
+    def day(self, value: date) -> str:
+        """2027年5月6日, or 6 May 2027."""
+        return _format_date(self.local_date(value), "long", self._language)
+
+    def month_day(self, value: date) -> str:
+        """5月6日, or 6 May."""
+        pattern = "M月d日" if self._language == "zh" else "d MMM"
+        return _format_date(self.local_date(value), pattern, self._language)
+
+    def last_day(self, end: datetime) -> str:
+        """The last day of a period that ends at the instant ``end``."""
+        return self.day(end - timedelta(seconds=1))
+
+    def moment(self, value: datetime) -> str:
+        return f"{self.day(value)} {value.astimezone(self._zone):%H:%M}"
+
+    def local_date(self, value: date) -> date:
+        return value.astimezone(self._zone).date() if isinstance(value, datetime) else value
+
+    def number(self, value: float) -> str:
+        return numbers.format_decimal(value, locale=LOCALES[self._language])
+
+    def filesize(self, size: int) -> str:
+        if size >= 2**20:
+            return f"{self.number(round(size / 2**20, 1))} MB"
+        return f"{max(1, round(size / 2**10))} KB"
+
+    def localized(self, text: Text | str) -> Markup:
+        """The text in this language. If there is none, the other language, marked as such."""
+        if not isinstance(text, Text):
+            return escape(text)
+        language, words = choose(text, self._language)
+        if language == self._language or not words:
+            return escape(words)
+        return Markup('<span lang="{}">{}</span>').format(LANGUAGES[language], words)
+
+    def plain(self, text: Text) -> str:
+        """Like ``localized``, for attributes and options, which cannot contain markup."""
+        return choose(text, self._language)[1]
+
+    def paragraphs(self, text: Text) -> Iterator[tuple[str, str, str]]:
+        """Split a letter into paragraphs: each with its language tag, its style and its words."""
+        language, words = choose(text, self._language)
+        for number, line in enumerate(filter(None, map(str.strip, words.splitlines()))):
+            if number == 0 and line.endswith(("：", ":", ",")) and len(line) < 40:
+                yield LANGUAGES[language], "salutation", line
+            elif re.fullmatch("[一二三四五六七八九十]+、[^。]{1,24}", line):
+                yield LANGUAGES[language], "heading", line
+            else:
+                yield LANGUAGES[language], "text", line

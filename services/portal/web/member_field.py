@@ -1,0 +1,96 @@
+"""A field in which people type the names of members."""
+
+import re
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from services.portal.client.base import all_pages
+from services.portal.client.common import CommonApi, MemberName
+from services.portal.client.root import Client
+from services.portal.web.fields import TextAreaField
+from services.portal.web.i18n import _
+from shared.kernel.credit_code import normalize_code
+from shared.kernel.names import comparison_key, normalize_pasted
+
+MAX_CANDIDATES = 20
+_SEPARATORS = re.compile(r"[\s()\[\]【】〔〕]+")
+_IDENTIFIER = re.compile(r"[0-9A-Z]{2}[0-9]{6}[0-9A-Z]{10}")
+_MEMBER_ID = re.compile("mem_[0-9a-f]{32}")
+
+
+@dataclass(frozen=True)
+class Question:
+    """Which of the ``candidates`` does ``typed`` mean? ``chosen`` is the id of the selected one."""
+
+    typed: str
+    candidates: list[MemberName]
+    chosen: str
+
+
+class MemberField(TextAreaField):
+    """The name of a present or former member, or several names on separate lines.
+
+    Only a whole name that no other member has is accepted at once. For part of a name or an identifier, the form asks
+    which member is meant. ``excluded`` is the id of a member that is never offered.
+    """
+
+    kind = "member"
+
+    def __init__(
+        self, label: str, hint: str = "", *, multiple: bool = False, **options: Any
+    ) -> None:
+        super().__init__(label, hint, **{"rows": 3, **options})
+        self.multiple = multiple
+        self.excluded: str | None = None
+        self.questions: list[Question] = []
+        self.ids: list[str] = []
+        self._answers: dict[str, str] = {}
+
+    def process(self, formdata: Any, *args: Any, **kwargs: Any) -> None:
+        super().process(formdata, *args, **kwargs)
+        prefix = f"{self.name}:"
+        names = (name for name in formdata or () if name.startswith(prefix))
+        self._answers = {name.removeprefix(prefix): str(formdata[name]) for name in names}
+
+    @property
+    def member_id(self) -> str:
+        """The id of the only member, or an empty string if the field is empty."""
+        return self.ids[0] if self.ids else ""
+
+    async def prepare(self, api: Client) -> None:
+        for typed in dict.fromkeys(self.lines):
+            id = typed if _MEMBER_ID.fullmatch(typed) else await self._resolve(api.public, typed)
+            if id and id not in self.ids:
+                self.ids.append(id)
+
+    async def _resolve(self, api: CommonApi, typed: str) -> str | None:
+        matches, key = await find_members(api, typed), comparison_key(typed)
+        named = [
+            m for m in matches if key in (comparison_key(n or "") for n in (m.name.zh, m.name.en))
+        ]
+        if len(named) == 1:
+            return named[0].id
+        others = [m for m in matches if m not in named and m.id != self.excluded]
+        candidates = [*named, *others][:MAX_CANDIDATES]
+        if not candidates:
+            error = _("No member is called “%(name)s”. Try part of the name.", name=typed)
+            self.process_errors = [*self.process_errors, error]
+            return None
+        answer = next((m.id for m in candidates if m.id == self._answers.get(typed)), None)
+        likely = next((m.id for m in candidates if m.identifier == normalize_code(typed)), "")
+        self.questions.append(Question(typed, candidates, answer or likely))
+        if answer is None:
+            error = _("Choose the member that you mean by “%(name)s”.", name=typed)
+            self.process_errors = [*self.process_errors, error]
+        return answer
+
+
+async def find_members(api: CommonApi, typed: str) -> list[MemberName]:
+    """Find the present and former members with these words in their name, or with this identifier."""
+    code = normalize_code(typed)
+    words = code if _IDENTIFIER.fullmatch(code) else _SEPARATORS.sub(" ", normalize_pasted(typed))
+    if not (q := words.strip()[:200]):
+        return []
+    present = await all_pages(partial(api.members, q=q))
+    return present + await all_pages(partial(api.members, q=q, status="ceased"))

@@ -1,0 +1,12 @@
+"""Types for query parameters. A filter form sends its empty fields too, and these count as absent."""
+
+from datetime import date
+from typing import Annotated
+
+from pydantic import BeforeValidator
+
+_BLANK_IS_NONE = BeforeValidator(lambda value: value or None)
+
+OptionalDate = Annotated[date | None, _BLANK_IS_NONE]
+OptionalInt = Annotated[int | None, _BLANK_IS_NONE]
+OptionalBool = Annotated[bool | None, _BLANK_IS_NONE]

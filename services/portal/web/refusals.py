@@ -1,0 +1,53 @@
+"""The messages for API errors. Most are the API's own; those written for programmers are replaced."""
+
+from services.portal.api import Refused
+from services.portal.client.models import Withheld
+from services.portal.web.i18n import _, _l
+
+MESSAGES = {
+    "acts_for_another": _l(
+        "You switched organization after opening this form, perhaps in another window. Nothing was sent."
+    ),
+    "body_too_slow": _l("The connection was too slow or was interrupted. Please try again."),
+    "cross_site_form": _l("This form came from another website, so it was not accepted."),
+    "cursor_invalid": _l("This link has expired. Open the list again."),
+    "forbidden": _l("You can view this, but you do not have permission to change it."),
+    "internal_fault": _l("Something went wrong on our side. Nothing was changed."),
+    "invalid_request": _l("Something in the form or in the address is not valid. Please check it."),
+    "key_used_differently": _l(
+        "This form has already been sent once. To send it a second time, press the button again."
+    ),
+    "media_type_unsupported": _l("This type of file is not accepted. Please use another format."),
+    "member_not_named": _l("You represent several organizations. Choose one first."),
+    "not_allowed_now": _l(
+        "This cannot be done at this stage. Somebody else may have done it already."
+    ),
+    "not_found": _l("It does not exist, or you do not have access to it."),
+    "outdated": _l(
+        "Somebody changed this record while you had it open, so the form was not sent. "
+        "Check what has changed, then send it again."
+    ),
+    "precondition_required": _l("This page was out of date. Check it, then send the form again."),
+    "role_missing": _l("Only staff with the required role can do this."),
+    "sign_in_required": _l("Please sign in first."),
+    "still_running": _l("Your form is still being processed. Please check again in a moment."),
+    "unavailable": _l("The service is unavailable. Please try again in a few minutes."),
+    "wrong_capacity": _l("You can view this, but somebody else must take this step."),
+}
+
+
+class ActionUnavailable(Refused):
+    """The visitor has opened the form of an action that the record does not allow them."""
+
+    def __init__(self, withheld: Withheld | None) -> None:
+        super().__init__(403, {"code": "action_unavailable"})
+        self.withheld = withheld
+
+
+def message_of(refusal: Refused) -> str:
+    """Explain an error in the current language."""
+    problem = refusal.problem
+    if refusal.code == "body_too_large":
+        return _("This is too large. The limit is %(size)s KB.", size=problem["most_kilobytes"])
+    own = problem.get("detail") or problem.get("title") or MESSAGES["unavailable"]
+    return str(MESSAGES.get(refusal.code, own))

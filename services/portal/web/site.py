@@ -1,0 +1,96 @@
+"""The settings and caches that all requests share."""
+
+import time
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Generic, TypeVar
+from zoneinfo import ZoneInfo
+
+import httpx
+
+from services.portal.api import Api, Refused, Visitor
+from services.portal.association import CACHE_SECONDS, KnownAssociation
+from services.portal.client.common import CommonApi, Convention, Rulebook
+from services.portal.client.models import Text
+from services.portal.officers import KnownOfficers
+from services.portal.sign_in import SignIn
+from services.portal.web.citations import Citation, citations_of
+
+T = TypeVar("T")
+People = Sequence[tuple[str, str, str]]
+
+
+class _VersionCache(Generic[T]):
+    """Caches each version for a minute, and for longer while the service is unavailable. None is today's version."""
+
+    def __init__(self, read: Callable[[int | None], Awaitable[T]]) -> None:
+        self._read = read
+        self.entries: dict[int | None, tuple[float, T]] = {}
+
+    async def get(self, version: int | None) -> T:
+        expires_at, value = self.entries.get(version, (0, None))
+        if value is None or expires_at < time.monotonic():
+            try:
+                value = await self._read(version)
+            except Refused as refusal:
+                if value is None or not refusal.is_temporary:
+                    raise
+            self.entries[version] = time.monotonic() + CACHE_SECONDS, value
+        return value
+
+
+class PublicTexts:
+    """The convention and the rulebook, for labels and choices. They are public, so all visitors share the cache."""
+
+    def __init__(self, http: httpx.AsyncClient) -> None:
+        self._api = CommonApi(Api(http, Visitor(), "en"))
+        self._conventions = _VersionCache(self._read_convention)
+        self._rulebooks = _VersionCache(self._api.rulebook)
+
+    async def _read_convention(self, version: int | None) -> tuple[Convention, dict[str, Citation]]:
+        convention = await self._api.convention(version)
+        return convention, citations_of(convention)
+
+    async def convention(self, version: int | None = None) -> Convention:
+        return (await self._conventions.get(version))[0]
+
+    async def rulebook(self, version: int | None = None) -> Rulebook:
+        return await self._rulebooks.get(version)
+
+    async def cite(self, provision: str, version: int | None = None) -> Citation:
+        """Look up a provision. If the text lacks it or cannot be read, its id is shown instead."""
+        try:
+            return (await self._conventions.get(version))[1][provision]
+        except (Refused, KeyError):
+            return Citation(provision, version or 1, Text(zh=provision, en=provision), Text())
+
+    async def sectors(self) -> dict[str, Text]:
+        """Return the names of the sectors by key, or nothing if they cannot be read."""
+        try:
+            return {sector.key: sector.name for sector in (await self.rulebook()).sectors}
+        except Refused:
+            return {}
+
+    def forget(self) -> None:
+        """Empty the cache, because the text or the rules have just changed."""
+        self._conventions.entries.clear()
+        self._rulebooks.entries.clear()
+
+
+@dataclass
+class Site:
+    """See ``Portal`` for the settings."""
+
+    http: httpx.AsyncClient
+    url: str
+    zone: ZoneInfo
+    sign_in: SignIn | None = None
+    people: People = ()
+    example: Mapping[str, str] = field(default_factory=dict)
+    signs_in_by_mail: bool = False
+    takes_complaints: bool = True
+
+    def __post_init__(self) -> None:
+        self.association = KnownAssociation(self.http)
+        self.officers = KnownOfficers()
+        self.texts = PublicTexts(self.http)

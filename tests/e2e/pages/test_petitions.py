@@ -1,0 +1,37 @@
+"""Questions and requests, in a browser."""
+
+import pytest
+
+from services.portal.views.circulars import petitions
+from tests.e2e.pages.coverage import covering
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_a_member_asks_and_the_secretary_answers(browser, suite, office, screenshots):
+    async with covering(browser, suite, [petitions.router], screenshots) as they:
+        for member, title in ("member-b", "建议举办数据合规培训"), ("member-a", "请统一备案接口"):
+            await they.become(member)
+            await they.open("/petitions")
+            text = "各地要求不一，成员单位重复投入较大，请协会向主管部门反映。"
+            await they.do("Contact the office", {"title": title, "text": text})
+        await they.sees("The secretariat will answer")
+        path = they.path
+
+        await they.become("secretary")
+        await they.open("/petitions")
+        await they.follow("请统一备案接口")
+        await they.refused(
+            "Record that it was passed on", {"department": "市通信管理局"}, "Fill in"
+        )
+        await they.do("Save", {"receipt": "收文第7号", "petitions": "建议举办"})
+        await they.sees("Passed on to 市通信管理局")
+        await they.do("Answer", {"text": "已转达，预计下月答复。"})
+        await they.sees("Your answer has been sent.")
+        await they.keep_snapshot("answered")
+        await they.do("Correct the answer", {"text": "已书面转达。"})
+        assert "pending-acts" in they.path
+
+        await they.become("member-a")
+        await they.open(path)
+        await they.sees("已转达，预计下月答复。")
