@@ -1,0 +1,47 @@
+"""Passes on a file of the API. A link cannot point to the API itself, because the token is in a cookie."""
+
+from codecs import BOM_UTF8
+from http import HTTPStatus
+from urllib.parse import quote, unquote
+
+import httpx
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.views.downloads.file_names import with_extension
+from services.portal.web.page import PublicPage
+from shared.http.files import BYTES, download_headers
+from shared.http.spreadsheet import CSV, XLSX
+from shared.kernel.headers import media_type_in
+
+router = APIRouter()
+"""Mounted at ``/files``, outside the languages."""
+
+SPREADSHEETS = {"csv": CSV, "xlsx": XLSX}
+
+
+@router.get("/{path:path}")
+async def api_file(page: PublicPage, path: str) -> Response:
+    """Download the resource at ``path`` below ``/v1``. A list with ``.csv`` or ``.xlsx`` comes in that format."""
+    if not {"", ".", ".."}.isdisjoint(path.split("/")):
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    resource, _, extension = path.rpartition(".")
+    found = await page.connection.raw(
+        "GET",
+        quote(resource if extension in SPREADSHEETS else path),
+        headers={"Accept": SPREADSHEETS.get(extension, "*/*")},
+        params=dict(page.request.query_params),
+    )
+    return _as_file(found)
+
+
+def _as_file(found: httpx.Response) -> Response:
+    passed_on = ("content-type", "content-disposition")
+    headers = {name: found.headers[name] for name in passed_on if name in found.headers}
+    content, media_type = found.content, media_type_in(headers.get("content-type"))
+    if media_type == CSV and not content.startswith(BOM_UTF8):
+        content = BOM_UTF8 + content  # for Excel
+    if media_type == BYTES and (title := headers.get("content-disposition", "").partition("''")[2]):
+        name = with_extension(unquote(title), content)
+        headers = {"content-type": media_type, **download_headers(name)}
+    return Response(content, headers={**headers, "Content-Security-Policy": "sandbox"})

@@ -1,0 +1,94 @@
+"""Downloads a whole list as a spreadsheet, with the filters of its page."""
+
+import asyncio
+import re
+from collections.abc import Sequence
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Api, Refused
+from services.portal.client.models import Text
+from services.portal.views.downloads.cells import (
+    CUSTOM,
+    MEMBER_FIELDS,
+    Format,
+    Json,
+    SheetWriter,
+    custom_columns,
+)
+from services.portal.views.downloads.columns import ADDRESSEES, BY_POST, SHEETS
+from services.portal.web.page import Page, PublicPage
+from shared.http.spreadsheet import CSV, XLSX
+
+router = APIRouter(prefix="/sheets")
+
+
+@router.get("/{path:path}.{format}")
+async def export_list(page: PublicPage, path: str, format: Format) -> Response:
+    key = re.sub(r"/[a-z]+_[0-9a-f]+/", "/*/", path)
+    if key not in SHEETS or "*" in path:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    api, name = page.connection, str(SHEETS[key].file_name)
+    if key == BY_POST:
+        items = await _without_email(api, path)
+    else:
+        items = await api.every(path, dict(page.request.query_params))
+    if key == ADDRESSEES:
+        items = [_with_status(addressee) for addressee in items]
+        name = f"{name} {(await api.get(f'{path}?limit=1'))['number'] or ''}".strip()
+    columns = await _columns(page, key, items)
+    names = await _names(page, columns, items)
+    writer = SheetWriter(key, "zh" if page.language == "zh" else "en", page.site.zone, names)
+    content = await asyncio.to_thread(writer.write, columns, items, format)
+    return page.download(content, f"{name}.{format}", XLSX if format == "xlsx" else CSV)
+
+
+def _with_status(addressee: Json) -> Json:
+    status = "acknowledged" if addressee["acknowledged_at"] else "not_acknowledged"
+    return {**addressee, "status": status}
+
+
+async def _without_email(api: Api, path: str) -> list[Json]:
+    addressees = await api.every(f"{path.rpartition('/')[0]}/addressees", {})
+    ids = {one["member_id"] for one in addressees}
+    members = await api.every("members", {"lacks": "contact_email"})
+    return [member for member in members if member["id"] in ids]
+
+
+async def _columns(page: Page, key: str, items: Sequence[Json]) -> list[str]:
+    # An import treats an empty cell as a deletion, so contact data that the visitor cannot see has no columns.
+    hidden = tuple(f"{p}." for p in ("contact", "extras") if not all(i.get(p) for i in items))
+    columns = [field for field in SHEETS[key].fields.split() if not field.startswith(hidden)]
+    if key == "members":
+        position = columns.index("id")
+        columns[position:position] = await _custom_columns_in_order(page, items)
+    return columns
+
+
+async def _custom_columns_in_order(page: Page, members: Sequence[Json]) -> list[str]:
+    """Order the office's columns as its imported lists had them, then by name. Only registrars can read imports."""
+    used = {name for member in members for name in custom_columns(member)}
+    imports = (
+        await page.connection.every("imports", {}) if used and page.has_role("registrar") else []
+    )
+    done = sorted((one for one in imports if one["status"] == "done"), key=lambda one: one["id"])
+    listed = [CUSTOM + name for one in done for name in one["extra_columns"]]
+    return [name for name in dict.fromkeys((*listed, *sorted(used))) if name in used]
+
+
+async def _names(page: Page, columns: Sequence[str], items: Sequence[Json]) -> dict[str, Text]:
+    """Look up the names of the members, sectors, provisions and event types in the list."""
+    fields = [field for field in MEMBER_FIELDS if field in columns]
+    names = await page.member_names(item[f] for item in items for f in fields if item.get(f))
+    if page.optional.failed:  # a file with ids instead of names would look complete
+        raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
+    if any(column.endswith("sectors") for column in columns):
+        names |= await page.site.texts.sectors()
+    if "provisions" in columns:
+        for id in {id for item in items for id in item["provisions"]}:
+            names[id] = (await page.site.texts.cite(id)).label
+    if "type" in columns:
+        types = (await page.connection.as_public().get("event-types"))["items"]
+        names |= {one["type"]: Text.model_validate(one["description"]) for one in types}
+    return names
