@@ -1,5 +1,14 @@
-from services.portal.client.base import Endpoints
+"""Becoming a member's representative."""
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Model
+
+
+class Claimed(Model):
+    member_id: str
 
 
 class MandatesApi(Endpoints):
-    pass
+    async def claim(self, code: str, name: str) -> Claimed:
+        """Redeem an access code or an invitation code."""
+        return await self._send("POST", Claimed, "claims", body=given(code=code, name=name))

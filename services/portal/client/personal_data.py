@@ -1,5 +1,59 @@
-from services.portal.client.base import Endpoints
+"""The data that the services store about a person, and requests to delete it."""
+
+from datetime import date, datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Listing, Model, Named, Record, Service
+
+
+class Place(Named):
+    """The personal data in one record. It can be deleted if ``kept_because`` is None.
+
+    It has all the fields of the API, because the JSON download contains them.
+    """
+
+    place: str
+    about_url: str | None
+    data: dict[str, str]
+    kept_because: str | None
+    kept_until: date | None
+    explanation: dict[str, str] | None
+
+
+class PersonalData(Model):
+    places: list[Place]
+
+
+class DeletionRequest(Record):
+    """``places`` is the answer. While the request is open, only registrars get it, as a preview."""
+
+    id: str
+    status: str
+    person_account: str | None
+    person_email: str | None
+    created_at: datetime
+    due_on: date
+    ended_at: datetime | None
+    reasons: str | None
+    places: list[Place]
 
 
 class PersonalDataApi(Endpoints):
-    pass
+    async def own(self, service: Service) -> PersonalData:
+        return await self._get(PersonalData, f"{service}-personal-data")
+
+    async def requests(self, cursor: str | None = None) -> Listing[DeletionRequest]:
+        return await self._get(Listing[DeletionRequest], "deletion-requests", cursor=cursor)
+
+    async def request(self, id: str) -> DeletionRequest:
+        return await self._get(DeletionRequest, "deletion-requests", id)
+
+    async def submit(self, email: str, account: str) -> DeletionRequest:
+        body = given(person_email=email, person_account=account)
+        return await self._send("POST", DeletionRequest, "deletion-requests", body=body)
+
+    async def delete(self, id: str) -> None:
+        await self._request("POST", "deletion-requests", id, "deletion")
+
+    async def close(self, id: str, reasons: str) -> None:
+        await self._request("POST", "deletion-requests", id, "closing", body={"reasons": reasons})

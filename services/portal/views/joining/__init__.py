@@ -2,4 +2,6 @@
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.joining import mandates
+
+ROUTERS: list[APIRouter] = [mandates.router]

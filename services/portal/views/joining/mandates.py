@@ -1,0 +1,90 @@
+"""Choosing the organization to act for, and using an access code or an invitation."""
+
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+from fastapi.responses import RedirectResponse
+
+from services.portal.api import NO_MEMBER
+from services.portal.client.common import OwnMandate
+from services.portal.sign_in import own_path
+from services.portal.web.fields import TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, Page, PublicPage
+from services.portal.web.refusals import message_of
+
+router = APIRouter()
+
+CLAIM = Action(
+    _l("Use an access code or invitation"),
+    _l("The code links your account to a member, so that you can act for it. It works only once."),
+    _l("The code was accepted. You now represent this organization."),
+    button=_l("Use the code"),
+)
+
+
+class ClaimForm(Form):
+    code = TextField(
+        _l("Access code or invitation code"),
+        _l("From the association’s letter, or from a colleague. Spaces and case do not matter."),
+        render_kw={"autocomplete": "off", "spellcheck": "false"},
+    )
+    name = TextField(
+        _l("Your name"),
+        _l("Leave blank to use the name in the invitation or in the register."),
+        required=False,
+    )
+
+
+@router.get("/mandates")
+async def mandate_list(page: PublicPage, to: str = "") -> Response:
+    mandates = await _mandates_of(page)
+    return await page.render("mandates/list.html", mandates=mandates, to=to, claim=CLAIM)
+
+
+@router.post("/mandates")
+async def choose_mandate(page: PublicPage, to: str = "") -> Response:
+    chosen = page.formdata.get("act_for") if page.formdata else None
+    is_held = chosen == NO_MEMBER or any(m.member_id == chosen for m in await _mandates_of(page))
+    if not (page.site.sign_in and is_held):
+        return RedirectResponse(page.address, HTTPStatus.SEE_OTHER)
+    response = RedirectResponse(own_path(to or page.formats.url()), HTTPStatus.SEE_OTHER)
+    page.site.sign_in.act_for(response, str(chosen))
+    return response
+
+
+@router.api_route("/claims/new", methods=FORM)
+async def use_code(page: PublicPage) -> Response:
+    page.require("signed-in")
+    form = await page.form(ClaimForm)
+    if await form.is_valid():
+        with form.sending() as api:
+            claimed = await api.mandates.claim(form.code.value, form.name.value)
+            return redirect_as_representative(page, claimed.member_id, "", CLAIM.done)
+    if form.refusal and form.refusal.code in ("not_found", "claim_code_not_valid"):
+        unknown = _("This code is not known. Check it for typing mistakes.")
+        form.form_errors = []
+        form.code.add_error(
+            unknown if form.refusal.code == "not_found" else message_of(form.refusal)
+        )
+    return await page.render_form(form, CLAIM, Back("mandates", _("My organizations")))
+
+
+def redirect_as_representative(page: Page, member_id: str, path: str, done: str) -> Response:
+    """Go to ``path``, acting for the member that the visitor has just begun to represent.
+
+    Staff, and visitors who act for another member, go to the list of their organizations instead. Their choice stays,
+    because a form for the other member may still be open.
+    """
+    if page.visitor.roles or (page.company and page.company.member_id != member_id):
+        return page.redirect("mandates", done)
+    response = page.redirect(path, done)
+    if page.site.sign_in:
+        page.site.sign_in.act_for(response, member_id)
+    return response
+
+
+async def _mandates_of(page: Page) -> list[OwnMandate]:
+    """Return the visitor's mandates. Unlike ``page.me``, this fails if they cannot be read."""
+    return (page.me or await page.api.common.me()).mandates if page.visitor.token else []

@@ -1,0 +1,116 @@
+"""Describes the places where personal data is stored, for a page and for a workbook."""
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from services.portal.client.models import Text
+from services.portal.client.personal_data import Place
+from services.portal.web.formats import Formats
+from services.portal.web.i18n import _, _l, _lp, localized
+
+COUNTED = ("act", "matter")
+"""There can be thousands of these, so a page shows only their number."""
+
+INSTANTS = ("at", "valid_from", "valid_until", "read_at", "acknowledged_at")
+
+PLACES = {
+    "account": _l("The account in the register, in votes, in cases and in the audit log"),
+    "act": _l("Actions taken with this account"),
+    "application": _l("Personal data in an application"),
+    "backup": _l("Backups"),
+    "contact": _l("An organization’s contact e-mail and phone number"),
+    "elsewhere": _l("Actions in cases and ballots, and messages received"),
+    "founding": _l("The list of founding members"),
+    "free_text": _l(
+        "Free text and files in cases, questions, replies, reasons and the office’s own columns "
+        "(not searched or deleted, although they may name the person)"
+    ),
+    "invitation": _l("The name or e-mail address in an invitation"),
+    "legal_representative": _l("A legal representative’s name in the register"),
+    "letter": _l("E-mails from the association, if any"),
+    "mandate": _l("A representative’s name"),
+    "matter": _l("Participation in cases and disputes"),
+    "officer": _l("The staff record, including its copy in the sign-in service"),
+    "sender": _l("The name and address of a complainant who wrote or phoned (not searched)"),
+    "unread_message": _l("Internal messages that could not be processed (not searched)"),
+}
+FIELDS = {
+    "account": _lp("personal data", "Account"),
+    "acknowledged_at": _lp("personal data", "Receipt confirmed"),
+    "action": _lp("personal data", "Action"),
+    "at": _lp("personal data", "Time"),
+    "capacity": _lp("personal data", "Role"),
+    "contact_email": _lp("personal data", "Contact e-mail"),
+    "contact_phone": _lp("personal data", "Contact phone"),
+    "documents": _lp("personal data", "Documents"),
+    "email": _lp("personal data", "E-mail"),
+    "id": _lp("personal data", "Reference"),
+    "legal_representative": _lp("personal data", "Legal representative"),
+    "name": _lp("personal data", "Name"),
+    "operation": _lp("personal data", "Action"),
+    "read_at": _lp("personal data", "Read"),
+    "remark": _lp("personal data", "Note"),
+    "sha256": _lp("personal data", "File checksum"),
+    "title": _lp("personal data", "Subject"),
+    "valid_from": _lp("personal data", "Valid from"),
+    "valid_until": _lp("personal data", "Valid until"),
+}
+
+
+@dataclass(frozen=True)
+class PlaceEntry:
+    """A place in words. ``retention`` is empty if the data can be deleted. ``count`` is set for counted places."""
+
+    title: str
+    member: Text
+    values: list[tuple[str, str]]
+    retention: str
+    count: int = 0
+
+
+def place_entries(places: Sequence[Place], formats: Formats) -> list[PlaceEntry]:
+    """Describe ``places`` for the macro ``place_list``. The data that can be deleted comes first."""
+    listed = [one for one in distinct(places) if one.place not in COUNTED]
+    entries = [entry_of(one, formats) for one in sorted(listed, key=lambda p: bool(p.kept_because))]
+    counts = Counter(one.place for one in places)
+    for kind, one in {one.place: one for one in places if one.place in COUNTED}.items():
+        entries.append(PlaceEntry(PLACES[kind], Text(), [], _retention(one, formats), counts[kind]))
+    return entries
+
+
+def entry_of(place: Place, formats: Formats) -> PlaceEntry:
+    values = [
+        (
+            FIELDS.get(name, name),
+            formats.moment(datetime.fromisoformat(text)) if name in INSTANTS else text,
+        )
+        for name, text in place.data.items()
+    ]
+    title = PLACES.get(place.place, place.place)
+    return PlaceEntry(title, place.name, values, _retention(place, formats))
+
+
+def distinct(places: Sequence[Place]) -> list[Place]:
+    """Leave out the places without data whose description would repeat that of another."""
+    seen, found = {_description(one) for one in places if one.data}, []
+    for one in places:
+        if one.data or _description(one) not in seen:
+            seen.add(_description(one))
+            found.append(one)
+    return found
+
+
+def _description(place: Place) -> tuple[object, ...]:
+    return place.place, place.legal_name_zh, place.kept_because, place.kept_until
+
+
+def _retention(place: Place, formats: Formats) -> str:
+    if not place.kept_because:
+        return ""
+    reason = localized(Text.model_validate(place.explanation or {}))
+    if place.kept_until:
+        until = formats.day(place.kept_until)
+        return _("Retained until %(date)s. %(reason)s", date=until, reason=reason)
+    return reason or _("Retained")
