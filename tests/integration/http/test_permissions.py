@@ -138,9 +138,8 @@ async def check_rejected_callers(world: World, operation: Operation, request: Re
 
 async def not_found_response(world: World, request: Request) -> tuple[Any, ...]:
     """Return the response that an authorized caller gets for a resource that does not exist."""
-    elsewhere, ids = ID.subn("f" * 32, request.path)
-    if not ids:
-        elsewhere = request.path.partition("?")[0] + "/nothing/here"
+    path = request.path.partition("?")[0]  # an id in the query is only a filter
+    elsewhere = ID.sub("f" * 32, request.path) if ID.search(path) else f"{path}/nothing/here"
     return comparable(await world.send(replace(request, path=elsewhere, own="")))
 
 

@@ -18,6 +18,7 @@ UNPAGINATED = {
     "list_application_documents",
     "list_officer_names",
     "list_own_votes",
+    "list_phone_contacts",
     "list_circular_documents",
     "list_events",
 }
