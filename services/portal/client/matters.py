@@ -32,6 +32,13 @@ class Commitment(Model):
     status: str
 
 
+class Conflict(Model):
+    """An assigned officer or mediator whom a member in the matter has appointed as its representative."""
+
+    subject: Subject
+    member_id: str
+
+
 class Matter(Record):
     id: str
     version: int
@@ -42,6 +49,14 @@ class Matter(Record):
     created_at: datetime
 
 
+class ErasureRequest(Model):
+    """A case officer's request to erase a file, which a second one must approve."""
+
+    requested_by: Subject
+    reason: str | None
+    waits_until: datetime
+
+
 class Exhibit(Model):
     """A file in a docket."""
 
@@ -49,6 +64,8 @@ class Exhibit(Model):
     title: str
     size: int
     erased_at: datetime | None
+    erased_because: str | None
+    erasure_request: ErasureRequest | None = None
 
 
 class Entry(Model, Generic[D]):
@@ -63,6 +80,7 @@ class Entry(Model, Generic[D]):
     text: str | None
     details: D
     documents: list[Exhibit]
+    unwatched_lines: list[str] = []
 
 
 class Attachment(Input):
