@@ -166,11 +166,15 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     assert "have changed since you read them" in stale
     assert "产地" in stale
     assert "1 of 3 units" in await industry.click(li, sign)
-    assert "earlier signatures do not count" in await industry.wait_for_email(WANG, "请重新阅读")
+    assert "earlier signatures are no longer valid" in await industry.wait_for_email(
+        WANG, "请重新阅读"
+    )
 
     assert "1 of 2 units" in await industry.paste(lin, list_in(ENGLISH).rpartition("\n")[0])
-    assert "has dropped your unit" in await industry.wait_for_email(ZHAO, "不在发起单位名单上")
-    assert "Dropped: 白云茶庄有限公司" in await industry.wait_for_email(LI, "名单有改动")
+    assert "has removed your organization" in await industry.wait_for_email(
+        ZHAO, "不在发起单位名单上"
+    )
+    assert "Removed: 白云茶庄有限公司" in await industry.wait_for_email(LI, "名单有变动")
     await wang.reload()
     assert "All units have signed" in await industry.click(wang, sign, sign)
 

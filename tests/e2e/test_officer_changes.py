@@ -177,7 +177,9 @@ async def appoint_with_approval(office: Office) -> None:
     assert (await office.signed_in(HE)).roles == set()
     wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
     shown = await wang.text(waiting, "zh")
-    assert all(words in shown for words in ("任命He Ping", HE, "秘书、案件官员", "Li Min"))
+    assert all(
+        words in shown for words in ("任命He Ping", HE, "秘书处工作人员、案件专员", "Li Min")
+    )
     await li.api.post(f"/v1{waiting}/agreement", expect=403)
     await wang.api.post(f"/v1{waiting}/agreement")
     await office.wait_for_email(HE, "set up an authenticator app")
@@ -248,13 +250,15 @@ async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
         assert await office.renewed_roles(WANG) == set()
         await dismiss(office, HE, office.as_("zhou@office.example", Role.REGISTRAR))
         await office.wait_for_status(copied, 401, *IN_EACH_SERVICE)
-        await office.wait_for_email(HE_NEW, "An officer has left: He Ping")
+        await office.wait_for_email(HE_NEW, "Staff member removed: He Ping")
         assert (await office.signed_in(WANG)).roles == set()
     await asyncio.to_thread(office.postgres.server.drop_databases, ["amendments"])
     async with office.running(f"{FIRST}, {XU} mediator"):
         for address in (LI, XU):
-            await office.wait_for_email(address, XU, "changed in the settings")
-        await office.wait_for_email(LI, "An officer has left: zhou@", "changed in the settings")
+            await office.wait_for_email(address, XU, "made in the server settings")
+        await office.wait_for_email(
+            LI, "Staff member removed: zhou@", "made in the server settings"
+        )
         assert (await office.entry_of(WANG))["status"] == "left"
         await office.wait_for_status(
             office.as_("zhou@office.example", Role.REGISTRAR), 401, "inbox"
@@ -331,4 +335,4 @@ async def test_customer_is_emailed_about_an_officers_question(office: Office) ->
         question = {"text": "哪一天？"}
         await office.as_(HE, Role.CASE_OFFICER).post(f"{path_of(report)}/question", question)
         await office.suite.advance(4)
-        await office.wait_for_email(XU, "read it on the page below", page_of(report))
+        await office.wait_for_email(XU, "To read it, follow the link", page_of(report))

@@ -87,7 +87,7 @@ async def assert_takeover_notified(
 
     await eventually(has_notice)
     await scenario.advance_days(10)  # Long enough to pass any public holidays.
-    await office.wait_for_email(former, "has taken over one of your matters", matter["id"])
+    await office.wait_for_email(former, "has taken over one of your cases", matter["id"])
 
 
 async def test_colleague_takes_over_a_case_with_unchanged_deadlines(

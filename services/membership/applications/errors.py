@@ -37,7 +37,7 @@ class HandlerIsParty(Forbidden):
 
 
 class HandlerDecidedCancellation(Forbidden):
-    """Registrars who took part in cancelling a unit's membership cannot handle its application to rejoin
+    """Registrars who took part in expelling a member cannot handle its application to rejoin
     (Art. 23, 28).
     """
 

@@ -141,14 +141,14 @@ async def change_a_house_rule(they: Visitor) -> None:
     await they.become("secretary")
     await they.open("/interpretations")
     text = {"provision_id": "Article 19", "text.zh": "三十五日。", "reasons.zh": "原期限过短。"}
-    rule = {"rule_changes.0.key": "Answer to the inspection", "rule_changes.0.value.days": "35"}
+    rule = {"rule_changes.0.key": "Self-assessment", "rule_changes.0.value.days": "35"}
     await they.do("Issue an interpretation", {**text, **rule})
     await they.sees("35 days")
     await agree_as(they, "registrar")
     await they.open("/convention")
     await they.sees("三十五日。")
     await they.open("/rulebook")
-    await they.sees("Answer to the inspection: 35 days")
+    await they.sees("Self-assessment: 35 days")
 
 
 async def enter_days_off(they: Visitor) -> None:
@@ -163,7 +163,7 @@ async def enter_days_off(they: Visitor) -> None:
     await they.open(f"/days-off?year={year}")
     await they.follow("Take back")
     await they.do("Save the days")
-    await they.sees("as if never entered")
+    await they.sees("the usual calendar applies")
     await agree_as(they, "registrar")
 
 

@@ -9,7 +9,11 @@ answers:
       - "/v1/wordings body.items.builtin.*"
       - "/v1/event-types body.items.description.*"
       - "/v1/event-types body.items.payload_schema.*.description:*"
-      - "*.withheld_actions.reason.en:*"
+      - "*.withheld_actions.reason.*"
+      - "*.withheld_actions.who_can.*"
+      - "/v1/*-personal-data body.places.explanation.*"
+      - "/v1/proposals/{proposal_id}/effect body.rules.sentence.*"
+      - "/v1/inbox/unsubscriptions/{token} body: *"
   - releases: *all
     reason: New event types, rules and figures were added.
     where:
@@ -84,8 +88,8 @@ answers:
 
 scenarios:
   - releases: [1e62f0d]
-    reason: The promises do not cover wording. The title of a calendar entry now ends with the reference of its matter.
-    where: ["calendars test_calendar_feed_lists_a_members_deadlines: *'Last day: Answer to the dispute #*"]
+    reason: The promises do not cover wording. The deadline has another name, and its calendar entry ends with the reference of its matter.
+    where: ["calendars test_calendar_feed_lists_a_members_deadlines: *Answer to the dispute*"]
   - releases: [1e62f0d]
     reason: In the upgrade notes. Under the two-person rule, one officer's request does not erase a filed document.
     where: ["evidence test_evidence_does_not_reveal_the_reporter: *GET /v1/documents/doc_*: 200 *"]

@@ -104,13 +104,13 @@ class Office:
         return [
             ("From which address", "office@association.cn"),
             ("SMTP", MAIL_HOST),
-            ("signs in there", ""),
+            ("登录名", ""),
             ("password", password),
         ]
 
     def verification_code(self) -> Dialogue:
         """Return the answer to the prompt for the verification code, read from the latest e-mail."""
-        return [("Type its number", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
+        return [("垃圾邮件", lambda _: str(self.mails.to(LI)[-1]["Subject"])[:6])]
 
     def backup_destination(self, password: str = sftp_server.PASSWORD) -> Dialogue:
         """Return the answers to the prompts for the SFTP backup destination."""

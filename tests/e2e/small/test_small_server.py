@@ -95,7 +95,7 @@ async def install_with_mistakes(office: Office) -> None:
     begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
     await office.run_documented("/install", begun, status=1)
     await office.run(f"echo GONGYUE_ZONE={zone_at_noon()} | sudo tee --append /etc/gongyue/env")
-    people = [("Your e-mail address", LI), ("second officer", WANG)]
+    people = [("Your e-mail address", LI), ("second staff member", WANG)]
     screen = await office.run_documented(
         "/install",
         [
@@ -175,7 +175,7 @@ async def change_every_setting(office: Office, place: SftpServer) -> None:
     )
     officers = f"{LI} secretary registrar operator， {WANG} mediator"
     await office.run_documented(
-        "change officers", [("all officers", f"{LI} boss"), ("be read", officers)]
+        "change officers", [("all staff", f"{LI} boss"), ("be read", officers)]
     )
     await office.run_documented(
         "change authority", [("authority", f"CASES_AUTHORITY_KEY={'ab' * 32}")]
@@ -187,7 +187,7 @@ async def change_every_setting(office: Office, place: SftpServer) -> None:
     await office.run_documented("change password", office.backup_password())
     assert office.sheet != first_sheet
     place.change_host_key()
-    assert "another fingerprint" in await office.run_documented("server backup", status=1)
+    assert "The fingerprint of" in await office.run_documented("server backup", status=1)
     await office.run_documented("change backups", office.backup_destination())
     await office.run_documented("change upgrades", [("at night", "yes")])
 
@@ -199,7 +199,7 @@ async def miss_a_backup(office: Office, place: SftpServer) -> None:
     await office.run(NIGHT)
     await office.run(MORNING, status=1)
     warning = office.mails.to(LI)[-1]
-    assert "The last backup has not left this server" in warning.get_content()
+    assert "The last backup was not created or not uploaded" in warning.get_content()
     place.on = True
     before = set(place.files.glob("gongyue/*"))
     await office.run(NIGHT)
@@ -215,7 +215,7 @@ async def kill_and_stop_caddy(office: Office) -> None:
     await office.wait_until_ready()
     assert "max-age=" in (await office.http.get("/livez")).headers["strict-transport-security"]
     await office.run("sudo systemctl stop caddy")
-    assert "Caddy does not run" in await office.run_documented("server check", status=1)
+    assert "(Caddy) is not running" in await office.run_documented("server check", status=1)
     await office.run("sudo systemctl start caddy")
     await office.wait_until_ready()
 
@@ -229,7 +229,7 @@ async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: byt
     assert "is not encrypted" in await office.run_documented("server restore", [chosen], status=1)
     other.write_bytes(real.read_bytes().replace(b"-> X25519 ", b"-> \x01\x02 ", 1))
     screen = await office.run_documented(
-        "server restore", [chosen, ("your sheet", office.sheet)], status=1
+        "server restore", [chosen, ("that you wrote down", office.sheet)], status=1
     )
     assert "The file is damaged" in screen
     other.unlink()
@@ -291,8 +291,8 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
         [
             # The backup from before the broken release.
             ("Which one", lambda s: backup_numbers(s, "another")[-2]),
-            ("from your sheet", office.sheet),
-            ("password of other backups", mistyped),
+            ("that you wrote down", office.sheet),
+            ("belongs to other backups", mistyped),
             ("typing mistake", sheet.lower()),
             CONFIRM,
         ],

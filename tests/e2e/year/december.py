@@ -12,7 +12,7 @@ async def december_the_secretary_is_reminded_of_next_year(they: People) -> None:
     await they.wait_until(12, 6)
     year = they.year + 1
     await they.go(LIN, "收件箱")
-    await they.reads(f"请登记{year}年的休息日")
+    await they.reads(f"请录入{year}年节假日安排")
     await they.go(LIN, "首页", f"登记休息日：{year}年")
     saturday = await paste_the_notice(they, year)
     await they.agrees(WANG, "休息日")

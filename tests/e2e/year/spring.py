@@ -45,7 +45,7 @@ async def june_a_mediator_is_ill(they: People) -> None:
     await they.go("chen", "争议")
     await they.do("提出争议", {"parties": NEW_NAME, "text": DISPUTE})
     await they.do("申请或同意调解")
-    await they.go("liu", "首页", "答复争议")
+    await they.go("liu", "首页", "答复调解申请")
     await they.do("申请或同意调解")
     await they.go(WANG, "首页", "调解")
     await they.do("承办调解", {"no_conflict": True})
@@ -71,7 +71,7 @@ async def july_a_holiday_is_announced_late(they: People) -> None:
     await they.do("保存日期", {"days_off": f"{holiday.month}月{holiday.day}日"})
     await they.agrees(ZHAO, "休息日")
     await they.go("chen", "收件箱")
-    await they.reads("休息日有变更", f"期限截至{moved}")
+    await they.reads("节假日安排有调整", f"截止日期：{moved}")
     await they.go(ZHAO, "首页")
     await they.reads(moved, never=format_date(holiday))
 

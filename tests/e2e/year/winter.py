@@ -44,7 +44,7 @@ async def january_the_office_sets_up_the_system(they: People) -> None:
     await they.go(LIN, "内部规则")
     await they.follow("变更：期限在工作日届满")
     await they.do("提交变更", {"rule_changes.0.value.days": "是", "reasons.zh": "避开节假日。"})
-    await they.agrees(WANG, "修改内部规则")
+    await they.agrees(WANG, "修改工作规则")
     await they.go(LIN, "休息日")
     await they.reads("顺延至下一个工作日", f"{they.year}年的休息日")
     if "还不知道" in await they.page.inner_text("main"):

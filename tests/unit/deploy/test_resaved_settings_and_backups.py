@@ -32,7 +32,7 @@ def test_a_small_server_reads_settings_and_writes_them_for_systemd(
     file.write_bytes(content)
     assert settings.read(file) == VALUES
     (warning,) = checks.check_settings(file)
-    assert f"{file} was saved in a format of Windows" in str(warning)
+    assert f"{file} was saved in a Windows format" in str(warning)
     settings.write(VALUES, file)
     assert (file.read_bytes(), list(checks.check_settings(file))) == (TEXT.encode(), [])
     assert file.stat().st_mode & 0o777 == 0o600

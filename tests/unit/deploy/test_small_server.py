@@ -186,5 +186,5 @@ def test_unresponsive_git_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch)
         run("git", "init", tmp_path)
         remote = f"git://127.0.0.1:{silent.getsockname()[1]}/gongyue"
         run("git", "-C", tmp_path, "remote", "add", "origin", remote)
-        with pytest.raises(Stop, match="git has not finished"):
+        with pytest.raises(Stop, match="git did not finish"):
             releases.find_newer_release()

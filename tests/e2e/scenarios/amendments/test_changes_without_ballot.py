@@ -80,7 +80,7 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
         assert "Object, and ask for a ballot" in await member.text(page)
         assert "unless enough members object" in await member.text("/agenda")
         await registrar.api.approve(await secretary.api.post("/v1/days-off", days, 202))
-        assert "object until that day" in (await notice("last_day_moved"))["en"]
+        assert "object until that date" in (await notice("last_day_moved"))["en"]
         await scenario.advance_days(
             (date.fromisoformat(entered["due_on"]) - date.fromisoformat(today)).days + 1
         )

@@ -81,7 +81,7 @@ async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
     secretary: PortalClient,
 ) -> None:
     rules = await secretary.text("/rulebook")
-    assert "Answer to the dispute: 20 days Rule 2 · stated in the convention" in rules
+    assert "Response to a dispute: 20 days Rule 2 · stated in the convention" in rules
     assert "at least 3/4 of the members Rule 3 · stated in the convention" in rules
     assert "at least 1/10 of the members changed by a ballot" in rules
     again = await check_import(secretary, TEXT)
@@ -130,7 +130,7 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
     page = await second.text(waiting)
     assert "Rule 1 (b) rest. sleep." in page
     assert "(i) before the trip;" in page
-    assert "Answer to the dispute: 20 days" in page
+    assert "Response to a dispute: 20 days" in page
     await secretary.api.post(f"/v1{waiting}/retraction", expect=200)
 
 

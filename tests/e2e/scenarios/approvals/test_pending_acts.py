@@ -92,7 +92,7 @@ async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     assert await officers_named(first_officer, "Anna") == []
     for place in ("/", "/agenda", "/officers", "/pending-acts"):
         assert f'href="/en{page}"' in await second_officer.html(place), place
-    await wait_for_notice(second_officer.api, "Waits for a decision", "Anna")
+    await wait_for_notice(second_officer.api, "Approval needed", "Anna")
     await first_officer.api.post(f"/v1{page}/agreement", expect=403)
 
     assert "Done: Agree" in await second_officer.submit_and_get_message(
@@ -100,7 +100,7 @@ async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     )
     (made,) = await officers_named(first_officer, "Anna")
     assert f'href="/en{page}"' not in await second_officer.html("/")
-    await wait_for_notice(first_officer.api, "Agreed", "Anna")
+    await wait_for_notice(first_officer.api, "Approved", "Anna")
     record = await first_officer.api.list_all(
         f"/operations/membership/acts?resource={path_of(made)}"
     )
@@ -215,7 +215,7 @@ async def test_an_undecided_request_expires_and_its_body_is_later_deleted(
     await suite.advance(11)
     assert (await first_officer.api.get(path_of(pending)))["status"] == "waiting"
     await suite.advance(4)
-    await wait_for_notice(first_officer.api, "Lapsed", "Fang")
+    await wait_for_notice(first_officer.api, "Expired", "Fang")
     await second_officer.api.approve(pending, 409)
     assert (await first_officer.api.get(path_of(pending)))["entered"]["name"] == "Fang"
     await suite.advance(30)
@@ -239,8 +239,8 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
     assert (await only.post(OFFICERS, lawyer("Han"), 202))["alone_from"] is None
     await set_roles("only", "secretary")
     pending = await only.post(OFFICERS, lawyer("Ida"), 202)
-    await wait_for_notice(scenario.unit(0), "Announced", "Ida")
-    await wait_for_notice(scenario.with_role(Role.MEDIATOR), "Announced", "Ida")
+    await wait_for_notice(scenario.unit(0), "Advance notice", "Ida")
+    await wait_for_notice(scenario.with_role(Role.MEDIATOR), "Advance notice", "Ida")
     declined = await only.post(OFFICERS, lawyer("Kong"), 202)
     await scenario.with_role(Role.AUTHORITY).act(
         declined, "declining", {"reasons": "Under suspicion."}
@@ -256,4 +256,4 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
     await only.approve(pending, 403)
     await set_roles("colleague")
     await only.approve(pending)
-    await wait_for_notice(scenario.unit(0), "Agreed", "Ida")
+    await wait_for_notice(scenario.unit(0), "Approved", "Ida")

@@ -61,12 +61,12 @@ async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_value
         assert (await rule(scenario, key))["days"] == 30
         second = PortalClient(suite, "second", Role.REGISTRAR)
         page = await second.text(page_of(pending))
-        assert all(words in page for words in ("Answer to the dispute", "30 days", "20 days"))
+        assert all(words in page for words in ("Response to a dispute", "30 days", "20 days"))
 
         await second.api.approve(pending)
         assert (await rule(scenario, key))["days"] == 20
         (notice,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
-        assert "Answer to the dispute (Art. 21): “30 days” becomes “20 days”" in notice
+        assert "Response to a dispute (Art. 21): “30 days” becomes “20 days”" in notice
 
 
 async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
@@ -80,11 +80,12 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
         assert refused["earliest_on"] == f"{today + timedelta(days=10)}"
         pending = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
         (entered,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
-        assert entered.startswith("Rules may change")
+        assert entered.startswith("Proposed change to the rules of procedure")
         await second.approve(pending)
         _, decided = await wait_for_notices(scenario.unit(A), "amendments.rules.", 2)
-        assert decided.startswith(f"Rules change on {refused['earliest_on']}")
-        assert "One officer alone can then decide" in decided
+        earliest = date.fromisoformat(refused["earliest_on"])
+        assert decided.startswith(f"Rules of procedure change on {earliest.day} {earliest:%B %Y}")
+        assert "a single staff member can change" in decided
 
         other = rule_change("inspection.answer_term", days=35)
         await second.approve(await secretary.post("/v1/interpretations", other, expect=409))
@@ -164,7 +165,7 @@ async def test_registrars_are_notified_of_requests_but_cannot_approve_for_own_un
             len(await wait_for_notices(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
         )
         page = await PortalClient(suite, "second", Role.REGISTRAR).text("/agenda")
-        assert page.count(f"A second officer must agree: {unit['legal_name_en']}") == 4
+        assert page.count(f"Two-person approval: {unit['legal_name_en']}") == 4
 
         for thing, action, body, concerned in waiting:
             seen = await concerned.get(path_of(thing))

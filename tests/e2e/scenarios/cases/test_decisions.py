@@ -149,11 +149,11 @@ async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: 
         first, *_, last = notices = await scenario.inbox(C)
         assert {notice["kind"] for notice in notices} == {"cases.matter.updated.v1"}
         assert first["title"]["en"].startswith("Answer an allegation by 20")
-        assert any(n["title"]["en"].startswith("Comment on the findings") for n in notices)
+        assert any("on the findings in case" in n["title"]["en"] for n in notices)
         assert "decided; you can ask for reconsideration until 20" in last["title"]["en"]
         assert "已作出决定；可于" in last["title"]["zh"]
         body = (await scenario.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
-        assert body["en"].startswith("Decided: internal circular.")
+        assert body["en"].startswith("Decision: internal circular.")
 
 
 async def test_only_representatives_with_cases_scope_see_the_allegation(
@@ -176,8 +176,8 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
         assert "Response: " in await people["cases"].text("/")
         assert "Response: " not in await people["circulars"].text("/")
         for page in ("/inbox", f"/inbox/{notice['id']}"):
-            assert "Answer an allegation" in await people["cases"].text(page)
-        assert "Answer an allegation" not in await people["circulars"].text("/inbox")
+            assert "to the allegations in case" in await people["cases"].text(page)
+        assert "to the allegations in case" not in await people["circulars"].text("/inbox")
 
 
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:

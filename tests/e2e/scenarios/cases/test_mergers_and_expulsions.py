@@ -91,7 +91,7 @@ async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite:
                 scenario.officer(2), case, "decision", 409, measure=None, **STATEMENT
             )
             assert early["code"] == "not_heard_yet"
-        assert "Comment on the findings" in str(await scenario.inbox(C))
+        assert "on the findings in case" in str(await scenario.inbox(C))
         await scenario.advance_days(HEARING_DAYS)
         await scenario.do(
             scenario.officer(2), case, "decision", measure="cancellation", **STATEMENT
@@ -118,7 +118,7 @@ async def test_each_successor_gets_a_hearing_but_is_not_named_or_expelled(suite:
         pack = await scenario.unit(C).get(f"/v1/case-results/{result['number']}/supervision-pack")
         assert not any(buyer in str((result, pack)) for buyer in scenario.units[B:])
         await scenario.advance_days(1)
-        assert "cancellation of the membership" not in str(await scenario.inbox(C))
+        assert "membership cancelled" not in str(await scenario.inbox(C))
 
 
 async def test_unit_is_the_respondent_again_after_its_merger_is_reversed(suite: Suite) -> None:

@@ -29,10 +29,10 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         cookies = {"Cookie": f"{TOKEN}={token}; {MEMBER}={scenario.units[B]}"}
 
         page = await suite.http.get("/en/agenda", headers=cookies)
-        assert "Answer to the dispute" in page.text
+        assert "Response to a dispute" in page.text
         assert "then the ballot opens" in page.text
         home = await suite.http.get("/en/", headers=cookies)
-        assert "Answer to the dispute" in home.text
+        assert "Response to a dispute" in home.text
         made = await suite.http.post("/en/agenda", data={"calendar": "new"}, headers=cookies)
         address = made.text.partition("<code>")[2].partition("</code>")[0]
 
@@ -40,7 +40,7 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         assert answer.headers["content-type"].startswith("text/calendar")
         events = Calendar.from_ical(answer.text).walk("VEVENT")
         assert [str(e["summary"]) for e in events] == [
-            f"Last day: Answer to the dispute {short_id(dispute['id'])}",
+            f"Last day: Response to a dispute {short_id(dispute['id'])}",
             "Last day: Vote",
         ]
         (second_opinion,) = vobject.readComponents(answer.text)

@@ -172,7 +172,9 @@ async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(sui
     await change(unit, path, f"PATCH {path[1:]}", contact_person="赵新")
     report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar.text(report)
-    assert all(text in message for text in ("entered something else itself", "赵新", row["联系人"]))
+    assert all(
+        text in message for text in ("entered different details itself", "赵新", row["联系人"])
+    )
     gaps = dict.fromkeys(("联系人", "备注", "联系电话")) | {"会内职务": "会长"}
     await import_list(suite, workbook([row | gaps]), has_changes="true")
     member = await member_of(suite, row)
@@ -200,7 +202,7 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar_of(suite).text(report)
     assert all(
-        text in message for text in ("the list may be older", "010-69999999", row["联系电话"])
+        text in message for text in ("the list may be out of date", "010-69999999", row["联系电话"])
     )
     seen = report.rpartition("/")[2]
     assert f"/en/imports?seen={seen}" in await registrar_of(suite).html(report)

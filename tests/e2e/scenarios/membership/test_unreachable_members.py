@@ -210,7 +210,7 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
 
 @pytest.mark.parametrize(
     ("ending", "last"),
-    [("dissolution", "不再登记终止"), ("withdrawal", "收回退出声明")],
+    [("dissolution", "注销登记已取消"), ("withdrawal", "撤回退出声明")],
     ids=["by a registrar", "by the unit"],
 )
 async def test_termination_submitted_and_undone_three_times_sends_one_email(

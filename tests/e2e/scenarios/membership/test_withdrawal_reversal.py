@@ -53,7 +53,7 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         await unit.submit_and_get_message(page, f"POST {page[1:]}/withdrawal")
         await eventually(cannot_vote)
         received = await wait_for_notice(scenario, "legal_representative_acted")
-        assert "by midnight" in received["body"]["en"]
+        assert "until the end of" in received["body"]["en"]
         assert "You can take back the withdrawal until midnight" in await unit.text("/")
         assert "Take back the withdrawal" in await unit.text(page)
         assert "Take back the withdrawal" not in await PortalClient.of_unit(
@@ -67,7 +67,7 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         received = await wait_for_notice(scenario, "ending_notified")
         assert "never left" in received["body"]["en"]
         assert received["title"]["zh"].endswith("：收回退出声明")
-        assert received["body"]["zh"].startswith("退出声明已收回。")
+        assert received["body"]["zh"].startswith("退出声明已撤回。")
         assert (await unit.api.get(received["link"][received["link"].index("/v1/") :]))[
             "outcome"
         ] == "annulled"

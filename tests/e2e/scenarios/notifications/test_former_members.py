@@ -112,9 +112,7 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
             await scenario.decide(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
-        decided = await wait_for_email(
-            scenario, mails, address, "A case about your unit was decided"
-        )
+        decided = await wait_for_email(scenario, mails, address, "Decision made")
         assert "internal circular" not in decided, "e-mail has only the title"
         (result,) = await unit.list_all("/v1/case-results")
         assert page_of(result) in await wait_for_email(
@@ -153,7 +151,7 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
         await answer_petition(scenario, petition, "已转请研究。")
         await wait_for_email(scenario, mails, address, "已转请研究。")
         await wait_for_email(
-            scenario, mails, await address_of(scenario, B), "Your request was answered"
+            scenario, mails, await address_of(scenario, B), "Your request has been answered"
         )
         assert "已转请研究。" in await PortalClient.of_unit(suite, scenario.units[B]).text(
             page_of(petition)
@@ -172,7 +170,7 @@ async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor
 
         async def registrars_know() -> bool:
             await scenario.advance_days(1)
-            return "An answer does not reach" in str(await registrar.list_all("/v1/inbox"))
+            return "An answer cannot be delivered" in str(await registrar.list_all("/v1/inbox"))
 
         await eventually(registrars_know)
         await scenario.unit(C).get(path_of(petition), expect=404)

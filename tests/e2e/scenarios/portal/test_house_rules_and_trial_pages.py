@@ -40,8 +40,8 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
     )
     text = await PortalClient(suite).text("/rulebook")
     assert text.count("Art. ") == len(REFERENCE_RULEBOOK.entries)
-    assert "A second officer must agree: yes" in text
-    assert "Majority for an amendment: at least 2/3 of the members" in text
+    assert "Two-person approval: yes" in text
+    assert "Majority needed for an amendment: at least 2/3 of the members" in text
     house = {e.key for e in REFERENCE_RULEBOOK.entries.values() if e.given_by == "house"}
     assert set(re.findall(r'\?rule=([^"]+)', await secretary.html("/rulebook"))) == house
     assert "?rule=" not in await registrar.html("/rulebook")
@@ -53,7 +53,7 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
 @pytest.mark.parametrize(
     ("key", "value", "text"),
     [
-        ("dispute.answer_term", {"days": 20}, "Answer to the dispute” becomes: 20 days"),
+        ("dispute.answer_term", {"days": 20}, "Response to a dispute” becomes: 20 days"),
         ("holidays.CN", {"days": 1}, "(China)” becomes: yes"),
         ("keeping.contacts", {"months": 36}, "out of use” becomes: 36 months"),
         ("organ.four_eyes", {"numerator": 1}, "must agree” becomes: no"),
@@ -72,7 +72,7 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
     act = sent.headers["location"].removeprefix("/en")
     assert "You entered this" in await author.text(act)
     assert act not in await author.html("/agenda?mine=true")
-    assert "You entered this. It waits" in await author.text("/agenda")
+    assert "You submitted this request" in await author.text("/agenda")
     assert act in await second.html("/agenda?mine=true")
     assert act in await second.html("/rulebook")
     page = await second.html(act)

@@ -45,7 +45,7 @@ async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any
 
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
     """Before she submits it, on her home page, and on the proposal."""
-    who = "Who can: a secretary who neither proposed nor supported it."
+    who = "Who can: a secretary who neither proposed nor seconded it."
     async with association(suite) as scenario:
         she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
         base = (await she.api.get("/v1/convention"))["version"]["version"]
@@ -78,7 +78,7 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
             assert "Not for you: Publish the amendment." in await she.text(place)
             assert who in await she.text(place)
             assert "Not for you" not in await other.text(place)
-        assert "可以办理的人：未提议、未附议的秘书。" in await she.text(page, "zh")
+        assert "可以办理的人：未提出、未附议该提案的秘书处工作人员。" in await she.text(page, "zh")
         assert "then it is published by itself" in await other.text("/")
         (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
         assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
@@ -187,7 +187,7 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     application = await apply(colleague, 3, legal_representative_subject={"sub": "boss"})
     await PortalClient(suite, "first", Role.REGISTRAR).api.act(application, "approval")
     term, waits = (
-        "Signature to join: Newcomer 3 Ltd. by ",
+        "Signing to join: Newcomer 3 Ltd. by ",
         "Not for you: Sign and join",
     )
     assert term in await boss.text("/")

@@ -144,9 +144,12 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await scenario.dispute(A, B)
 
         *late, running = await lines(unit)
-        assert sorted(line.partition(":")[0] for line in late) == ["Acknowledgement", "Response"]
+        assert sorted(line.partition(":")[0] for line in late) == [
+            "Confirmation of receipt",
+            "Response",
+        ]
         assert all("Overdue · was due on" in line for line in late)
-        assert running.startswith("Answer to the dispute")
+        assert running.startswith("Response to a dispute")
         assert "Overdue" not in running
         assert "Read me" not in " ".join(await lines(unit, "Unread news"))
         for reader in (officer, authority):
@@ -176,7 +179,7 @@ async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -
         await scenario.advance_days(16)
         await issue_circular(scenario, kind="members", members=[scenario.units[A]])
         found = await lines(PortalClient.of_unit(suite, scenario.units[A]))
-        late = ["Overdue" in line for line in found if line.startswith("Acknowledgement")]
+        late = ["Overdue" in line for line in found if line.startswith("Confirmation of receipt")]
         assert late == [True] * MOST_DUTIES + [False]
 
 
@@ -189,7 +192,7 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
 
         text = await second.submit_and_get_message(page, f"POST {page[1:]}/response", text=TEXT)
-        assert text.count("Answer to the dispute") == 1  # and not that of the other dispute
+        assert text.count("Response to a dispute") == 1  # and not that of the other dispute
         assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", text)
         assert "You can do so several times" not in text
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]

@@ -215,9 +215,11 @@ async def test_ballot_page_and_notice_explain_the_effect_of_a_vote(
     ballot = await ballots.proposal_with_open_ballot(world)
     await world.advance_clock(timedelta(seconds=1))
     notice, *_ = await notices(world, "proposal.opened")
-    for words in (await read_page(path_of(ballot)), notice["body"]["en"]):
-        assert "bstaining or not voting has the effect of a “no”" in words
-        assert "After the close, everybody can see how" in words
+    page = await read_page(path_of(ballot))
+    assert "bstaining or not voting has the effect of a “no”" in page
+    assert "After the close, everybody can see how" in page
+    assert "not voting has the same effect as voting against" in notice["body"]["en"]
+    assert "will be made public when the ballot closes" in notice["body"]["en"]
 
 
 async def test_a_unit_sees_its_vote_after_the_close(world: World, read_page: Read) -> None:

@@ -151,6 +151,6 @@ async def test_effect_of_a_longer_notice_period_is_reported_as_unknown(office: O
     proposal = await office.propose(draft=draft)
     (answer,) = (await office.secretary.get(f"{path_of(proposal)}/effect"))["rules"]
     assert (answer["looked_at"], answer["changed"]) == (None, None)
-    assert answer["sentence"]["en"].startswith("The record cannot tell")
+    assert answer["sentence"]["en"].startswith("There are no records")
     text_only = await office.propose()
     assert (await office.secretary.get(f"{path_of(text_only)}/effect"))["rules"] == []

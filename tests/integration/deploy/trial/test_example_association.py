@@ -24,8 +24,12 @@ pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 DOWNTIME = timedelta(days=31)
 TASKS = {
-    "member-a": ("Vote: Tell users", "Acknowledgement: ", "copies our product data"),
-    "member-b": ("Acknowledgement: ", "copies our product data"),
+    "member-a": (
+        "Voting period: Tell users",
+        "Confirmation of receipt: ",
+        "copies our product data",
+    ),
+    "member-b": ("Confirmation of receipt: ", "copies our product data"),
     "applicant": (": Hangzhou Example 1",),
     "secretary": ("Answer a member: ",),
     "secretary-2": ("Answer a member: ",),

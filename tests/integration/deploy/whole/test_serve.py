@@ -166,10 +166,10 @@ async def test_overloaded_server_shows_an_error_page_and_recovers(
                 for n in range(MAX_WAITING_CLIENTS + 3 * MAX_CONCURRENT_REQUESTS)
             ]
             for next_answer in asyncio.as_completed(crowd):
-                if "Too many people" in (refused := await next_answer).text:
+                if "The site is busy" in (refused := await next_answer).text:
                     break
             assert (refused.status_code, refused.headers["retry-after"]) == (503, "5")
-            assert "现在访问的人太多" in refused.text
+            assert "当前访问人数过多" in refused.text
             alive = await http.get("/livez", headers={"X-Forwarded-For": "198.18.0.6"})
             assert alive.status_code == 200
         await asyncio.gather(*crowd)

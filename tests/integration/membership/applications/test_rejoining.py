@@ -138,7 +138,7 @@ async def test_import_readmits_a_former_member_only_if_two_person_approval_is_of
     file = member_list_csv(unit, acceded_on=f"{await office.today()}")
     job = await office.import_file(file)
     (row,) = await office.registrar.list_all(f"{path_of(job)}/rows")
-    assert (job["status"], row["reasons"][0]["zh"][:7]) == ("refused", "该单位已经退出")
+    assert (job["status"], row["reasons"][0]["zh"][:6]) == ("refused", "该单位已退出")
     assert await office.published_events(ReturnRequested) == []
     await one_registrar_decides(office)
     assert (await office.import_file(file))["status"] == "done"

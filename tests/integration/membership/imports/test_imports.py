@@ -297,7 +297,7 @@ async def test_row_errors_use_the_column_names_of_the_file(office: Office) -> No
     (row,) = await office.registrar.list_all(f"/v1/imports/{job['id']}/rows")
     assert [(one["column"], one["zh"]) for one in row["reasons"]] == [
         ("信用代码", "统一社会信用代码须为18位"),
-        ("入会时间", "无法确定是哪一天。请写成 2026-03-09。"),
+        ("入会时间", "无法识别日期，请按 2026-03-09 的格式填写。"),
     ]
 
 

@@ -28,7 +28,7 @@ async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
         4: ["ceased_on: a list cannot change this: record the ending of the member"],
     }
     (reason,) = (await rows_of(office, job))[1]["reasons"]
-    assert (reason["column"], "更正名册登记" in reason["zh"]) == ("member_since", True)
+    assert (reason["column"], "更正登记信息" in reason["zh"]) == ("member_since", True)
 
 
 @pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])

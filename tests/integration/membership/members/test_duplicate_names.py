@@ -49,7 +49,7 @@ async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
         assert box not in (await registrar.get(page)).text
         asked = (await registrar.post(page, data=form)).text
         assert box in asked
-        assert f"The unit with the identifier {first.identifier} has this name" in asked
+        assert f"The organization with the identifier {first.identifier} has this name" in asked
         assert (await registrar.post(page, data=form | CONFIRMED)).status_code == 303
 
 

@@ -77,8 +77,8 @@ async def test_register_before_the_first_entry_is_empty_with_an_explanation(offi
     assert register["members_count"] == 0
     assert register["members_digest"] == roll_digest([])
     assert register["explanation"] == {
-        "zh": "该日尚无成员登记",
-        "en": "The register had no entry on that day",
+        "zh": "该日期尚无成员登记记录",
+        "en": "The register has no entries for that date",
     }
     assert await office.public.list_all("/v1/members?as_of=2001-12-31") == []
 

@@ -66,7 +66,7 @@ async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
     (email,) = mail_server.to(ADDRESS)
     assert str(email["Subject"]).startswith("加入申请：")
     text, _ = (part.get_content() for part in email.iter_parts())
-    assert "Your application was returned" in text
+    assert "has been returned" in text
     assert f"{SUITE.public_url}/zh/applications/{event.data['application_id']}" in text
 
 
@@ -198,5 +198,5 @@ async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
     (email,) = mail_server.received
     assert email["To"] == "old@unit.example"
     text, _ = (part.get_content() for part in email.iter_parts())
-    assert "no longer come to this address" in text
+    assert "no longer be sent to this address" in text
     assert "new@unit.example" not in text

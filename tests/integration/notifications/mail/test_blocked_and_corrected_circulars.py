@@ -80,7 +80,7 @@ async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(offic
         box.refusals.clear()
         await owners.make_due()
         (email,) = box.received
-        assert "已被屏蔽" in text_of(email)
+        assert "已撤回" in text_of(email)
         assert "工资表" not in text_of(email)
 
 

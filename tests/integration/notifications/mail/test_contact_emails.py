@@ -222,8 +222,8 @@ async def test_the_unsubscribe_link_opens_a_confirmation_page(
         http, muted = office.app.http, "/v1/inbox/muted"
         page = await http.get(link)
         assert page.headers["content-type"] == "text/html; charset=utf-8"
-        assert "成员加入和退出" in page.text
-        assert "members that join or leave" in page.text
+        assert "成员变动邮件" in page.text
+        assert "about membership changes" in page.text
         assert (await owners.of(unit).get(muted))["email"] == []
         (button,) = re.findall('action="([^"]+)"', page.text)
         for _ in range(2):

@@ -78,15 +78,20 @@ async def test_a_representative_appointed_by_email_address_gets_one_email(
     office.register.appoint(unit, machine, Scope.CIRCULARS, kind=MandateKind.MACHINE)
     assert await send(office) == 2
     (email,) = mail_server.to("zhang@unit.example")
-    assert str(email["Subject"]).startswith("您可以代表")
+    assert str(email["Subject"]).startswith("您已成为")
     text, html = (part.get_content() for part in email.iter_parts())
-    for words in ("office@association.example", SUITE.public_url, "in all matters", "一切事项"):
+    for words in (
+        "office@association.example",
+        SUITE.public_url,
+        "Your permissions: all",
+        "您的权限：全部",
+    ):
         assert words in text
         assert words in html
     (email,) = mail_server.to("li@unit.example")
     text, _ = (part.get_content() for part in email.iter_parts())
-    assert ": vote, read and acknowledge circulars." in text
-    assert "：投票、阅读和确认通函。" in text
+    assert ": vote, read circulars and confirm receipt." in text
+    assert "：投票、查阅通知并确认收悉。" in text
 
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
@@ -209,7 +214,7 @@ async def test_officers_get_a_morning_email_about_unread_notices(
     assert await morning_email_recipients(office, mail_server, 2) == [address]
     (email,) = mail_server.received
     text, _ = (part.get_content() for part in email.iter_parts())
-    assert "unread notices" in text
+    assert "unread messages" in text
     assert await morning_email_recipients(office, mail_server, 3) == [], "told once"
 
     await notify_officers(office, Role.CASE_OFFICER)
@@ -247,7 +252,7 @@ async def test_a_representative_gets_an_email_when_the_mandate_is_revoked(
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
     _, email = mail_server.to("zhang@unit.example")
-    assert str(email["Subject"]).startswith("您不再代表")
+    assert str(email["Subject"]).startswith("您已不再是")
 
 
 async def test_promotion_to_legal_representative_sends_no_revocation_email(
@@ -266,9 +271,9 @@ async def test_promotion_to_legal_representative_sends_no_revocation_email(
         await consume_events(office.database, office.service.handlers, [change])
     await office.go_to_office_hours(2)
     assert await office.run_timer("send_letters") == 1
-    assert [str(email["Subject"])[:5] for email in mail_server.received] == [
-        "您可以代表",
-        "您可以代表",
+    assert [str(email["Subject"])[:4] for email in mail_server.received] == [
+        "您已成为",
+        "您已成为",
     ]
 
 

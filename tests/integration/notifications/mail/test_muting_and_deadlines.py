@@ -63,5 +63,5 @@ async def test_text_and_html_parts_state_the_acknowledgement_deadline(office: Of
         day = date.fromisoformat(notice["acknowledge_by"]["on"])
         for part in ("plain", "html"):
             text = box.received[0].get_body((part,)).get_content()
-            assert f"{day.year}年{day.month}月{day.day}日确认收悉" in text
-            assert f"acknowledge receipt by {day.day} {day:%B %Y}" in text
+            assert f"{day.year}年{day.month}月{day.day}日前（含当日）确认收悉" in text
+            assert f"confirm receipt by {day.day} {day:%B %Y}" in text

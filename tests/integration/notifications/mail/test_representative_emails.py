@@ -233,7 +233,7 @@ async def test_the_legal_representative_is_emailed_about_a_withdrawal_even_at_ni
     await unit.deliver_events(example_event(MemberRecordChanged, unit.id, changes=["withdrawal"]))
     assert await unit.mail() == {"boss": [RECORD], "colleague": [RECORD]}
     (email,) = unit.box.to("boss@unit.example")
-    assert "the withdrawal from the convention" in next(email.iter_parts()).get_content()
+    assert "withdrawal from the convention" in next(email.iter_parts()).get_content()
 
 
 async def test_deferred_email_is_not_sent_if_the_mandate_is_revoked_overnight(unit: Unit) -> None:
@@ -303,7 +303,7 @@ async def test_holder_unit_and_registrars_are_notified_of_an_expiring_mandate(un
     await announce(is_over=False)
     assert list((await unit.inbox("agent")).values()) == [kind]
     (notice,) = (await office.app.as_("agent@unit.example").get("/v1/inbox"))["items"]
-    assert notice["title"]["zh"].startswith("李敏的代表授权将于")
+    assert notice["title"]["zh"].startswith("李敏的授权将于")
     assert await unit.inbox("voter") == {}
     assert await unit.mail() == {"agent": [kind], "boss": [kind]}
     await office.go_to_office_hours(15)
@@ -312,11 +312,11 @@ async def test_holder_unit_and_registrars_are_notified_of_an_expiring_mandate(un
     await office.go_to_office_hours(25)
     assert await unit.mail() == {"agent": [kind], "boss": [kind, kind]}
     given, _, ended = unit.box.to("agent@unit.example")
-    assert "The mandate runs out on" in next(given.iter_parts()).get_content()
-    assert str(ended["Subject"]).startswith("您不再代表")
+    assert "Your authorization expires on" in next(given.iter_parts()).get_content()
+    assert str(ended["Subject"]).startswith("您已不再是")
     notices = (await office.app.as_("registrar", Role.REGISTRAR).get("/v1/inbox"))["items"]
     titles = [notice["title"]["en"].partition(":")[0] for notice in notices]
-    assert titles == ["A mandate has run out", "A mandate runs out"]
+    assert titles == ["Authorization expired", "Authorization about to expire"]
 
 
 async def test_registrars_are_notified_once_if_an_address_no_longer_exists(unit: Unit) -> None:
@@ -388,7 +388,7 @@ async def test_changes_after_a_withdrawal_alert_are_merged_into_one_email(unit: 
     await unit.office.go_to_office_hours(2)
     assert await emails_after() == 3
     text, _ = (part.get_content() for part in unit.box.received[-1].iter_parts())
-    assert "the withdrawal was taken back" in text
+    assert "withdrawal cancelled" in text
 
 
 @pytest.mark.parametrize(("contact", "notices"), [(None, 1), ("gone", 1), ("office", 0)])

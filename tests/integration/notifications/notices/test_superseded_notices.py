@@ -63,7 +63,7 @@ async def test_a_deferred_email_is_dropped_when_a_later_notice_supersedes_it(uni
     )
     for name in names:
         (only,) = await emails_after_flush(unit, name)
-        assert "the withdrawal was taken back" in only
+        assert "withdrawal cancelled" in only
 
 
 async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_other(
@@ -75,8 +75,8 @@ async def test_a_request_retracted_three_times_sends_one_email_and_hides_no_othe
         *(approval_event(id, ids[0], stage) for id in ids for stage in ("waiting", "retracted"))
     )
     announcement, last = await emails_after_flush(unit, "boss")
-    assert "Announced: " in announcement
-    assert "Taken back: " in last
+    assert "Advance notice: " in announcement
+    assert "Withdrawn: " in last
 
 
 async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_request(
@@ -86,4 +86,4 @@ async def test_a_late_event_of_an_earlier_request_does_not_supersede_a_newer_req
     await unit.deliver_events(
         approval_event(second, first, "waiting"), approval_event(first, first, "retracted")
     )
-    assert any("Announced: " in text for text in await emails_after_flush(unit, "boss"))
+    assert any("Advance notice: " in text for text in await emails_after_flush(unit, "boss"))

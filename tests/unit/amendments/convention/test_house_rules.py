@@ -52,9 +52,9 @@ def test_only_the_changed_rule_is_listed_with_a_readable_value(
     assert (change.name, change.new) == (key, shown)
 
 
-def test_two_person_approval_is_shown_as_yes_or_no() -> None:
+def test_two_person_approval_is_shown_as_on_or_off() -> None:
     assert changes_between(TWO, ONE) == (
-        Change(TWO_PERSON_RULE, Text("是", "yes"), Text("否", "no")),
+        Change(TWO_PERSON_RULE, Text("已开启", "on"), Text("未开启", "off")),
     )
 
 

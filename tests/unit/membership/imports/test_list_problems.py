@@ -13,11 +13,11 @@ from services.membership.register.domain.particulars import check_name
         (
             "identifier: twice in the file, first on line 3",
             "identifier",
-            "名单中重复，首次出现在第 3 行。",
+            "该单位重复，首次出现在第 3 行。",
         ),
         ("contact_email: missing", "contact_email", "必填"),
         ("more than 100000 rows", None, "名单超过 100000 行。"),
-        ("already_member", None, "该单位已是成员"),
+        ("already_member", None, "该单位已是成员单位"),
         ("legal_name_zh: longer than 200 characters", "legal_name_zh", "最多200个字符"),
     ],
 )

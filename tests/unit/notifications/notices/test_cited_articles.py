@@ -16,9 +16,9 @@ TWO_ARTICLE_RULEBOOK = Rulebook(
 @pytest.mark.parametrize(
     ("source", "zh", "en"),
     [
-        ("'inspection.answer_term' | article", "协会规则", "rules of the association"),
-        ("basis | rule", "规则第2版", "rulebook version 2"),
-        ("'art_901' | provision", "无编号的条款", "a provision without a number"),
+        ("'inspection.answer_term' | article", "工作规则", "rules of procedure"),
+        ("basis | rule", "工作规则第2版", "rules of procedure version 2"),
+        ("'art_901' | provision", "无编号的条款", "an unnumbered provision"),
         ("'art_2-1_3_1' | provision", "第2条之1第3项第1项", "Art. 2-1(3)(1)"),
     ],
 )

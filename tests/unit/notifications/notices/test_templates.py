@@ -127,9 +127,9 @@ def test_times_are_shown_in_the_time_zone_of_the_organ() -> None:
     in_shanghai, in_utc = (
         render_announcement(event, zone).body for zone in (ZONE, ZoneInfo("UTC"))
     )
-    assert in_shanghai.zh.startswith("可投票至2026年4月25日00:00。")
-    assert in_shanghai.en.startswith("You can vote until 2026-04-25 00:00 (Asia/Shanghai).")
-    assert in_utc.en.startswith("You can vote until 2026-04-24 16:00 (UTC).")
+    assert in_shanghai.zh.startswith("投票截止时间为2026年4月25日00:00。")
+    assert in_shanghai.en.startswith("You can vote until 25 April 2026 at 00:00 (Asia/Shanghai).")
+    assert in_utc.en.startswith("You can vote until 24 April 2026 at 16:00 (UTC).")
 
 
 @pytest.mark.parametrize("value", [None, date(2026, 1, 1), ["art_27"], True])
