@@ -1,5 +1,7 @@
-"""Complaints, violation cases and their published results."""
+"""Violation cases and their published results."""
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.cases import erasure, opening, results
+
+ROUTERS: list[APIRouter] = [opening.router, erasure.router, results.router]

@@ -1,0 +1,37 @@
+"""The provisions that cases and results cite. They apply as they read at the time of the conduct."""
+
+from dataclasses import dataclass
+
+from services.portal.web.citations import Citation, full_labels, provision_choices
+from services.portal.web.i18n import _, localized
+from services.portal.web.page import Page
+
+
+@dataclass(frozen=True)
+class Applied:
+    """A provision in the version that applied. ``is_amended`` is true if it reads differently today."""
+
+    citation: Citation
+    is_amended: bool
+
+
+async def cite(page: Page, provision: str, version: int | None) -> Applied:
+    citation = await page.site.texts.cite(provision, version)
+    today = await page.site.texts.cite(provision)
+    return Applied(citation, citation.text != today.text)
+
+
+async def citable_provisions(page: Page) -> dict[str, str]:
+    """Return the choices for a form. An amended provision says since when it has today's wording."""
+    convention = await page.optional(page.site.texts.convention())
+    if convention is None:
+        return {}
+    choices, labels = provision_choices(convention), full_labels(convention.provisions)
+    for one in convention.provisions:
+        if one.id in choices and one.changed_in > 1:
+            label = localized(labels[one.id])
+            since = _(
+                "%(article)s (since version %(version)s)", article=label, version=one.changed_in
+            )
+            choices[one.id] = choices[one.id].replace(label, since, 1)
+    return choices

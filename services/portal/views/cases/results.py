@@ -1,0 +1,164 @@
+"""The published results of cases, each as an official notice (通报).
+
+The message in the inbox carries no content. Its page shows the current edition, so a correction reaches every reader.
+"""
+
+import asyncio
+from functools import partial
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.client.base import all_pages
+from services.portal.client.models import Text
+from services.portal.client.results import Result
+from services.portal.views.cases import labels
+from services.portal.views.cases.provisions import Applied, citable_provisions, cite
+from services.portal.web.fields import RadioField, TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.params import OptionalInt
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter(prefix="/case-results")
+
+BLOCKING = Action(
+    _l("Withdraw the text"),
+    _l(
+        "Use this if the text was published by mistake. Once a second case officer approves, members are notified "
+        "and see your reason instead. The member’s name, the provisions and the sanction remain visible, and the "
+        "text stays in the case file."
+    ),
+    _l("The text has been withdrawn. To publish a new one, correct the result on the case’s page."),
+)
+ALL_EDITIONS = "all"
+
+
+class BlockingForm(Form):
+    edition = RadioField(_l("Which edition?"), default=ALL_EDITIONS)
+    reasons = TextAreaField(
+        _l("Reason"), _l("All members can read it. Do not quote the withdrawn text."), rows=3
+    )
+
+
+@router.get("")
+async def result_list(
+    page: CurrentPage,
+    q: str = "",
+    provision: str = "",
+    measure: str = "",
+    unit: str = "",
+    year: OptionalInt = None,
+    cursor: str | None = None,
+) -> Response:
+    results, provisions = await asyncio.gather(
+        page.api.results.listing(
+            cursor, q=q, provision=provision, measure=measure, unit=unit, year=year
+        ),
+        citable_provisions(page),
+    )
+    return await page.render(
+        "results/list.html",
+        results=results,
+        names=await page.member_names(one.member_id for one in results.items if one.member_id),
+        applied={one.number: await _applied(page, one) for one in results.items},
+        provisions=provisions,
+        labels=labels,
+    )
+
+
+@router.get("/{number}")
+async def result_page(
+    page: CurrentPage, number: int, view: str = "", edition: OptionalInt = None
+) -> Response:
+    if view != "handling":
+        return await render_result(page, number, edition=edition)
+    editions, handling = await asyncio.gather(
+        _editions(page, number), page.api.results.handling(number)
+    )
+    return await page.render(
+        "results/handling.html", result=editions[0], handling=handling, labels=labels
+    )
+
+
+@router.api_route("/{number}/blocking", methods=FORM)
+async def withdraw_text(page: CurrentPage, number: int) -> Response:
+    editions = await _editions(page, number)
+    offered = [one for one in editions if "blocking" in one.allowed_actions]
+    form = await page.form(BlockingForm)
+    if not (offered or form.is_posted):
+        raise ActionUnavailable(None)
+    form.edition.choices = {ALL_EDITIONS: _("All editions")} | {
+        str(one.edition): _("Edition %(number)s", number=one.edition)
+        for one in (editions if form.is_posted else offered)
+    }
+    form.edition.is_omitted = len(editions) == 1
+    back = Back(f"case-results/{number}", editions[0].reference)
+    if await form.is_valid():
+        with form.sending() as api:
+            edition = int(form.edition.value) if form.edition.value.isdecimal() else None
+            await api.results.block(number, form.reasons.value, edition)
+            return page.redirect(back.path, BLOCKING.done)
+    return await page.render_form(form, BLOCKING, back, "results/blocking.html", editions=offered)
+
+
+async def render_result(
+    page: Page,
+    number: int | str,
+    notice_id: str | None = None,
+    is_unread: bool = False,
+    edition: int | None = None,
+) -> Response:
+    """Render a result, by default in its current edition. ``notice_id`` is the inbox message that announced it."""
+    editions, _pending = await asyncio.gather(
+        _editions(page, int(number)), page.load_pending("cases", f"case-results/{number}")
+    )
+    result = next((one for one in editions if edition in (None, one.edition)), None)
+    if result is None:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    version = max((one.convention_version for one in result.applied), default=None)
+    issuer, convention, company = await asyncio.gather(
+        page.optional(page.api.public.association(at=result.published_at)),
+        page.optional(page.site.texts.convention(version)),
+        _name_when_published(page, result),
+    )
+    cleared = {one.provision for one in result.findings} - {one.provision for one in result.applied}
+    return await page.render(
+        "results/result.html",
+        result=result,
+        editions=editions,
+        issuer=issuer or page.association,
+        convention=convention,
+        company=company,
+        applied=await _applied(page, result),
+        cleared=[await page.site.texts.cite(one, version) for one in sorted(cleared)],
+        notice_id=notice_id,
+        is_unread=is_unread,
+        proof=await page.proof_link(f"notice/{notice_id}") if notice_id else None,
+        blocking=BLOCKING if any("blocking" in one.allowed_actions for one in editions) else None,
+    )
+
+
+async def _editions(page: Page, number: int) -> list[Result]:
+    """Return the editions of a result, newest first."""
+    editions = await all_pages(partial(page.api.results.editions, number))
+    if not editions:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    return editions
+
+
+async def _applied(page: Page, result: Result) -> list[Applied]:
+    return [await cite(page, one.provision, one.convention_version) for one in result.applied]
+
+
+async def _name_when_published(page: Page, result: Result) -> Text | None:
+    """A notice keeps the name of its date after the member is renamed. A former member has its last name."""
+    if not result.member_id:
+        return None
+    day = page.formats.local_date(result.published_at)
+    then = await page.optional.items(page.api.public.members(ids=[result.member_id], as_of=day))
+    if then:
+        return then[0].name
+    return (await page.member_names([result.member_id])).get(result.member_id)
