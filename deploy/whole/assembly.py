@@ -17,6 +17,7 @@ from deploy.service_definitions import accepts_complaints
 from deploy.sign_in_provider import create_sign_in
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
+from deploy.whole.transport import InProcessTransport
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import People, Portal
 from services.signin.by_mail import SignInByMail
@@ -65,7 +66,7 @@ class SingleProcessSuite:
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
         self.api = httpx.AsyncClient(
-            transport=httpx.ASGITransport(self._handle_internal),
+            transport=InProcessTransport(self._handle_internal),
             base_url=INTERNAL_URL,
             headers={"Accept-Encoding": "identity"},  # in-process compression only wastes time
         )

@@ -21,6 +21,9 @@ NO_MEMBER = "none"
 GATEWAY = "http://gateway:8000"
 """Where the containers of a deployment reach the API."""
 
+STREAMED = "gongyue.streamed"
+"""The httpx request extension that asks an in-process transport not to buffer the response."""
+
 UNREACHABLE = {
     "code": "unavailable",
     "title": "服务暂时不可用，请稍后再试。The service is unavailable. Please try again later.",
@@ -166,10 +169,27 @@ class Api:
             )
         except httpx.HTTPError:
             raise Refused(503, UNREACHABLE) from None
-        if response.is_error:
-            problem = response.json() if _is_json(response) else UNREACHABLE
-            raise Refused(response.status_code, problem)
-        return response
+        return _checked(response)
+
+    async def stream(self, path: str) -> httpx.Response:
+        """GET ``path`` below ``/v1`` without reading the body. The caller closes the response. Raises Refused."""
+        request = self._http.build_request(
+            "GET", f"/v1/{path}", headers=self._headers, extensions={STREAMED: True}
+        )
+        try:
+            response = await self._http.send(request, stream=True)
+            if response.is_error:
+                await response.aread()
+        except httpx.HTTPError:
+            raise Refused(503, UNREACHABLE) from None
+        return _checked(response)
+
+
+def _checked(response: httpx.Response) -> httpx.Response:
+    if response.is_error:
+        problem = response.json() if _is_json(response) else UNREACHABLE
+        raise Refused(response.status_code, problem)
+    return response
 
 
 def _is_json(response: httpx.Response) -> bool:
