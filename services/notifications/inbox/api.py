@@ -127,6 +127,10 @@ async def list_inbox(
             description="Search for words in the title, or for the notice's number in any common format."
         ),
     ] = None,
+    about_id: Annotated[
+        Line | None,
+        Query(description="Only notices about the object with this id, such as a circular."),
+    ] = None,
 ) -> Page[HeadingOut]:
     """Lists your notices, newest first. An officer sees the notices addressed to their roles. A unit sees the notices
     issued while it was a member, and can still read them for a limited time after leaving.
@@ -149,6 +153,7 @@ async def list_inbox(
         "category": category,
         "wanted": category is None and not ctx.actor.roles,
         "q": q,
+        "about_id": about_id,
     }
     filters = visibility.inbox_access_filters(ctx.actor) | {
         name for name, value in wanted.items() if value
@@ -159,6 +164,7 @@ async def list_inbox(
         lambda row: row,
         **visibility.inbox_parameters(ctx.actor),
         category=category,
+        about_id=about_id,
         **search_parameters(q),
     )
     items = await load_headings(ctx.db, page.items, ctx.url)

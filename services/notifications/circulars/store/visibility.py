@@ -179,6 +179,7 @@ INBOX_FILTERS = {
     "unacknowledged": _IS_UNACKNOWLEDGED,
     "owed": or_(_IS_UNACKNOWLEDGED, IS_UNANSWERED),
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
+    "about_id": notices.c.about_id == bindparam("about_id"),
     "covered": is_covered(earlier=False),
     "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
     "q": matches_search(notices),

@@ -181,6 +181,15 @@ async def test_notices_can_be_found_by_category_and_title(office: Office) -> Non
     assert await office.numbers_in(unit, "?q=节日&category=regulation") == []
 
 
+async def test_a_member_finds_its_own_notice_of_a_circular(office: Office) -> None:
+    unit = await office.add_member()
+    found = await office.issue()
+    await office.issue()
+    later = await office.add_member()
+    assert await office.numbers_in(unit, f"?about_id={found['id']}") == [found["number"]]
+    assert await office.numbers_in(later, f"?about_id={found['id']}") == []
+
+
 async def test_a_notice_past_its_deadline_is_overdue_until_acknowledged(office: Office) -> None:
     unit = await office.add_member()
     await office.add_member()
