@@ -2,6 +2,13 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.cases import erasure, opening, results
+from services.portal.views.cases import cases, erasure, opening, procedure, results, rulings
 
-ROUTERS: list[APIRouter] = [opening.router, erasure.router, results.router]
+ROUTERS: list[APIRouter] = [
+    opening.router,
+    cases.router,
+    rulings.router,
+    procedure.router,
+    erasure.router,
+    results.router,
+]

@@ -1,0 +1,193 @@
+"""The words of the actions in a violation case, in the order in which its page lists them."""
+
+from services.portal.web.forms import Action
+from services.portal.web.i18n import _l, _lp
+
+ACTIONS = {
+    "response": Action(
+        _l("Write your response"),
+        _l(
+            "The association’s case officers read your response. You can send several before the deadline, but you "
+            "cannot edit them."
+        ),
+        _l("Your response has been sent."),
+        button=_l("Send the response"),
+    ),
+    "extension-request": Action(
+        _l("Ask for more time"),
+        _l(
+            "You can ask once for each deadline. The date that you ask for applies until the association answers."
+        ),
+        _l("Your request has been sent. The new date applies unless the association refuses it."),
+        button=_l("Send the request"),
+    ),
+    "reconsideration-request": Action(
+        _l("Appeal against the decision"),
+        _l(
+            "You can appeal once, and the outcome cannot be harsher. An officer who has had no part in the case "
+            "decides. The sanction stays in force meanwhile, but a cancellation of membership that has not taken "
+            "effect is put on hold."
+        ),
+        _l("Your appeal has been sent. You will be notified of the outcome."),
+        button=_l("Send the appeal"),
+    ),
+    "challenge": Action(
+        _l("Object to an officer"),
+        _l(
+            "Use this if an officer has a conflict of interest. The officer loses access to the case at once, and a "
+            "colleague examines your objection. You can object once for each role."
+        ),
+        _l("Your objection has been sent. The officer has been removed from the case."),
+        button=_l("Send the objection"),
+    ),
+    "findings": Action(
+        _l("Record the findings"),
+        _l(
+            "The member reads your findings and is given time to comment on them. Then a different officer decides."
+        ),
+        _l("The findings have been sent to the member for comments."),
+        button=_l("Send the findings"),
+    ),
+    "decision": Action(
+        _l("Decide the case"),
+        _l(
+            "The member is notified at once and can appeal once. Afterwards, the decision can be changed only on "
+            "appeal or by reopening the case."
+        ),
+        _l("The decision has been sent to the member. The result must be published next."),
+        button=_l("Issue the decision"),
+    ),
+    "reconsideration": Action(
+        _l("Decide the appeal"),
+        _l(
+            "The member is notified at once. The outcome can be harsher only if the association reopened the case "
+            "and the member has been heard."
+        ),
+        _l("The appeal decision has been sent to the member. The result must be published next."),
+        button=_l("Issue the decision"),
+    ),
+    "publication": Action(
+        _l("Publish the result"),
+        _l(
+            "All members receive the result, even if no breach was found. It can be corrected afterwards, but not "
+            "recalled. If the decision is a colleague’s and you change its wording, a second case officer may have "
+            "to approve your text."
+        ),
+        _l("The result has been published to all members."),
+    ),
+    "addendum": Action(
+        _l("Correct the published result"),
+        _l(
+            "All members receive a new edition under the same number. If the decision is a colleague’s, a second "
+            "case officer may have to approve your text."
+        ),
+        _l("The text has been published."),
+        button=_l("Publish the correction"),
+    ),
+    "confirmation": Action(
+        _l("Confirm a predecessor’s work"),
+        _l(
+            "An officer who served the allegations or recorded the findings has been removed from the case. It can "
+            "be decided only after you confirm or repeat those steps. The member can read your confirmation."
+        ),
+        _l("You have confirmed your predecessor’s work."),
+        button=_lp("case", "Confirm"),
+    ),
+    "rejection": Action(
+        _l("Reject the objection to an officer"),
+        _l(
+            "The officer regains access to the case, and is assigned again unless somebody has taken over. All "
+            "members can read your reasons once the result is published."
+        ),
+        _l("The objection has been rejected."),
+        button=_l("Reject the objection"),
+    ),
+    "extension-refusal": Action(
+        _l("Refuse more time"),
+        _l("The member reads your reasons, and keeps as many days as it had left when it asked."),
+        _l("The request has been refused, and the member has been notified."),
+    ),
+    "review": Action(
+        _l("Update a commitment"),
+        _l(
+            "Everybody who can read the commitment can read your update. The member reports what it has done, and a "
+            "case officer closes the commitment."
+        ),
+        _l("Your update has been recorded."),
+        button=_l("Save"),
+    ),
+    "session": Action(
+        _l("Record a hearing or interview"),
+        _l("The member can read the minutes. They cannot be edited later."),
+        _l("The minutes have been added to the case."),
+        button=_l("Save"),
+    ),
+    "note": Action(
+        _l("Add an internal note"),
+        _l("The member cannot read the note. It cannot be edited later."),
+        _l("The note has been added."),
+        button=_l("Save"),
+    ),
+    "returning": Action(
+        _l("Return to the investigator"),
+        _l(
+            "Use this if the findings are not sufficient for a decision. The member cannot read your reasons."
+        ),
+        _l("The case has been returned to the investigator."),
+    ),
+    "extension": Action(
+        _l("Extend a deadline or suspend the case"),
+        _l(
+            "The member can read your reasons. So can the supervising authority, if you extend one of the "
+            "association’s deadlines or suspend the case."
+        ),
+        _l("The deadline has been extended."),
+        button=_l("Save"),
+    ),
+    "service": Action(
+        _l("Serve the allegations"),
+        _l(
+            "The member is notified and can read the allegations, your message and its attachments. Its time to "
+            "respond begins. This cannot be undone."
+        ),
+        _l("The allegations have been served. The case now waits for the member’s response."),
+    ),
+    "assignment": Action(
+        _l("Take this case"),
+        _l("Three different people must investigate a case, decide it, and decide an appeal."),
+        _l("You have been assigned to this case."),
+    ),
+    "joining": Action(
+        _l("Merge into another case"),
+        _l(
+            "Use this if two cases concern the same facts. This case ends, and the other one takes over its "
+            "complaints. To carry over allegations, serve them in the other case. This cannot be undone."
+        ),
+        _l("The case has been merged."),
+    ),
+    "discontinuance": Action(
+        _l("Discontinue the case"),
+        _l(
+            "Use this if the case was opened by mistake. If the allegations have been served, the member reads your "
+            "reasons and a result must still be published. Otherwise the member is not told, and any complaints are "
+            "screened again. This cannot be undone."
+        ),
+        _l("The case has been discontinued."),
+    ),
+    "reopening": Action(
+        _l("Reopen the case"),
+        _l(
+            "The member reads your reasons and is given time to respond. The decision and the published result stand "
+            "until an officer who has had no part in the case reviews them, and a cancellation of membership is not "
+            "put on hold. This cannot be undone: if it was a mistake, ask that officer to uphold the decision."
+        ),
+        _l("The case has been reopened. Another officer must review the decision."),
+    ),
+}
+
+APPROVAL = Action(
+    _l("Approve the text of the result"),
+    _l("A colleague has written this text. Once you approve it, all members can read it."),
+    _l("The text has been approved and published."),
+    button=_l("Approve and publish"),
+)

@@ -1,0 +1,224 @@
+"""What a case's status and history mean for its pages: progress, next step, and the choices in forms."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from itertools import takewhile
+
+from services.portal.client.matters import Deadline, Participant
+from services.portal.client.violation_cases import Allegation, Case, CaseEntry, Standing
+from services.portal.views.cases.labels import STAGES
+from services.portal.web.progress import Stage, progress_line
+
+RESPONSE, HEARING = "violation.response_term", "violation.hearing_term"
+APPEAL = "violation.reconsideration_term"
+INVESTIGATION, PUBLICATION = "violation.investigation_term", "violation.publication_term"
+SUSPENSION = "violation.waiting"
+"""Not a deadline: an extension with this key suspends the whole case."""
+
+RULINGS = ("decision", "discontinuance", "reconsideration")
+RESULT_TEXTS = ("publication", "addendum")
+OFFICERS = ("investigator", "decider", "reviewer")
+ASSIGNABLE = {
+    "investigation": ("investigator",),
+    "hearing": ("investigator", "decider"),
+    "reconsideration": ("reviewer",),
+}
+"""The capacities that can be assigned in each status. The last one takes the next step."""
+
+_RULING_OF = {
+    "investigation": "findings",
+    "hearing": "decision",
+    "reconsideration": "reconsideration",
+}
+
+
+@dataclass(frozen=True)
+class NextStep:
+    """What a case waits for. ``action`` is set if the visitor can take this step."""
+
+    name: str
+    deadline: Deadline | None = None
+    action: str | None = None
+
+
+@dataclass(frozen=True)
+class CaseFile:
+    """A case with the docket entries that the visitor can see, oldest first. ``account`` is the visitor's."""
+
+    case: Case
+    docket: Sequence[CaseEntry]
+    account: str = ""
+
+    @property
+    def path(self) -> str:
+        return f"violation-cases/{self.case.id}"
+
+    def last(self, *actions: str) -> CaseEntry | None:
+        return next((one for one in reversed(self.docket) if one.action in actions), None)
+
+    def running(self, *rules: str) -> list[Deadline]:
+        return [one for one in self.case.deadlines if one.rule in rules and one.status == "running"]
+
+    def holder_of(self, capacity: str) -> Participant | None:
+        current = (one for one in self.case.participants if not one.until)
+        return next((one for one in current if one.capacity == capacity), None)
+
+    @property
+    def allegations(self) -> list[Allegation]:
+        """The allegations that were served last, or else those with which the case was opened."""
+        entry = self.last("opening", "service")
+        return entry.details.allegations if entry else []
+
+    @property
+    def ruling(self) -> CaseEntry | None:
+        return self.last(*RULINGS)
+
+    @property
+    def is_reopened(self) -> bool:
+        """Whether the association, and not the member, began the latest review."""
+        request = self.last("reconsideration-request")
+        return bool(request and request.details.reopens)
+
+    @property
+    def pending_text(self) -> CaseEntry | None:
+        """The text for the result that awaits a second officer's approval."""
+        return self.last(*RESULT_TEXTS) if self.case.words_wait else None
+
+    @property
+    def can_approve_text(self) -> bool:
+        author = self.pending_text.subject if self.pending_text else None
+        is_allowed = "addendum" in self.case.allowed_actions
+        return is_allowed and author is not None and author.sub != self.account
+
+    @property
+    def time_requests(self) -> list[CaseEntry]:
+        """The member's unanswered requests for more time."""
+        asked_or_answered = ("extension", "extension-request", "extension-refusal")
+        latest = {e.details.deadline: e for e in self.docket if e.action in asked_or_answered}
+        entries = (latest.get(deadline.rule) for deadline in self.running(RESPONSE, HEARING))
+        return [one for one in entries if one and one.action == "extension-request"]
+
+    @property
+    def assignable(self) -> list[str]:
+        """The capacities that the visitor can take. Nobody may have two in the same case."""
+        own = [p for p in self.case.participants if p.subject and p.subject.sub == self.account]
+        withheld = {one.action for one in self.case.withheld_actions}
+        return [
+            capacity
+            for capacity in ASSIGNABLE.get(self.case.status, ())
+            if all(one.capacity == capacity and one.until for one in own)
+            and not (capacity == "decider" and "decision" in withheld)
+        ]
+
+    def capacities_in(self, action: str) -> set[str | None]:
+        return {one.details.capacity for one in self.docket if one.action == action}
+
+    def event_of(self, entry: CaseEntry, entered_on: date) -> str:
+        """Return the entry's key in ``labels.EVENTS``. The API records several kinds of event under one action."""
+        details = entry.details
+        if details.watched_day:
+            return "commitment-done" if details.is_done else "commitment-open"
+        if details.deadline == SUSPENSION and details.until:
+            return "suspension" if details.until > entered_on else "resumption"
+        if entry.action == "addendum" and self._repeats_text(entry):
+            return "approval"
+        if details.outcome == "moot":
+            return "moot"
+        return "reopening" if details.reopens else entry.action
+
+    def _repeats_text(self, entry: CaseEntry) -> bool:
+        earlier = [e for e in self.docket if e.action in RESULT_TEXTS and e.number < entry.number]
+        return bool(earlier) and has_same_text(earlier[-1], entry)
+
+    def proposed_text(self, standing: Standing | None) -> dict[str, str | None]:
+        """Prefill a result with its latest text, or else with the reasons of the rulings.
+
+        The reasons of an appeal decision need those of the first decision, unless they clear the member.
+        """
+        latest = self.last(*RULINGS, *RESULT_TEXTS)
+        if latest and (text := latest.details.text):
+            summary = latest.details.summary
+            summaries = {"summary_zh": summary.zh, "summary_en": summary.en} if summary else {}
+            return {"text_zh": text.zh, "text_en": text.en, **summaries}
+        reasons = [one.text or "" for one in self.docket if one.action in RULINGS]
+        has_breach = standing and any(one.breach and one.verified for one in standing.findings)
+        return {"text_zh": "\n\n复核决定：".join(reasons if has_breach else reasons[-1:])}
+
+    @property
+    def stages(self) -> list[Stage]:
+        status = self.case.status
+        dates: dict[str, date | None] = {one.action: one.entered_at for one in self.docket}
+        dates["opening"] = self.case.created_at
+        for entry in takewhile(lambda one: one.action != "decision", self.docket):
+            if entry.action in ("findings", "response", "missed"):
+                dates["hearing"] = entry.entered_at
+        names = ["opening", "findings", "hearing", "decision", "publication"]
+        if status == "joined":
+            names = ["opening", "joining"]
+        elif status == "discontinued":
+            names = ["opening", "discontinuance"]
+        elif "discontinuance" in dates:
+            names = ["opening", "discontinuance", "publication"]
+        elif status == "reconsideration" or "reconsideration" in dates:
+            names.insert(-1, "reconsideration")
+        current = {**_RULING_OF, "decided": "publication"}.get(status)
+        if status == "hearing" and self.running(RESPONSE, HEARING):
+            current = "hearing"
+        return progress_line({name: STAGES[name] for name in names}, current, dates)
+
+    @property
+    def member_deadline(self) -> Deadline | None:
+        """The deadline until which the case waits for the member's statement."""
+        if self.case.status not in _RULING_OF:
+            return None
+        is_appeal = self.case.status == "reconsideration" and not self.is_reopened
+        rules = (RESPONSE, HEARING, APPEAL) if is_appeal else (RESPONSE, HEARING)
+        return max(self.running(*rules), key=lambda one: one.due_on, default=None)
+
+    @property
+    def postponed_action(self) -> str | None:
+        """The officers' action that is not possible before ``member_deadline``."""
+        action = _RULING_OF.get(self.case.status)
+        is_awaited = self.member_deadline and not self.is_reopened and not self.case.waits_until
+        return action if is_awaited and action not in self.case.allowed_actions else None
+
+    @property
+    def next_step(self) -> NextStep | None:
+        case, action = self.case, self.case.next_action
+        if case.waits_until:
+            return None
+        if (deadline := self.member_deadline) and action in (None, "response"):
+            return NextStep("response", deadline, action)
+        if case.status in _RULING_OF:
+            name = action if action and action != "response" else self._officers_step()
+            return NextStep(name, self._open(INVESTIGATION), action if name == action else None)
+        return self._step_after_ruling()
+
+    def _step_after_ruling(self) -> NextStep | None:
+        case = self.case
+        if "reconsideration-request" in case.allowed_actions:
+            return NextStep("appeal", self._open(APPEAL), "reconsideration-request")
+        if case.status == "decided":
+            return NextStep("publication", self._open(PUBLICATION), case.next_action)
+        if case.words_wait:
+            return NextStep("approval", action="addendum" if self.can_approve_text else None)
+        return None
+
+    def _officers_step(self) -> str:
+        status = self.case.status
+        # Only the association's own staff see the opening, and with it every other step.
+        if self.last("opening") and not self.holder_of(ASSIGNABLE[status][-1]):
+            return "assignment"
+        if self.last("opening") and not self.last("service"):
+            return "service"
+        return _RULING_OF[status]
+
+    def _open(self, rule: str) -> Deadline | None:
+        deadlines = (one for one in self.case.deadlines if one.rule == rule)
+        return next((one for one in deadlines if one.status in ("running", "missed")), None)
+
+
+def has_same_text(first: CaseEntry, second: CaseEntry) -> bool:
+    one, other = first.details, second.details
+    return (one.text, one.summary) == (other.text, other.summary)

@@ -1,0 +1,114 @@
+"""The list of violation cases, and the page of one."""
+
+import asyncio
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Response
+from pydantic import BeforeValidator
+
+from services.portal.client.models import Subject
+from services.portal.client.violation_cases import Case, CaseFilter
+from services.portal.views.cases import labels
+from services.portal.views.cases.actions import ACTIONS, APPROVAL
+from services.portal.views.cases.case_file import CaseFile
+from services.portal.views.cases.loading import can_absorb, load_case, other_cases
+from services.portal.views.cases.opening import OPENING
+from services.portal.web.page import CurrentPage
+from services.portal.web.params import OptionalBool
+
+router = APIRouter(prefix="/violation-cases")
+
+RARE_ACTIONS = ("findings", "service", "assignment", "joining", "discontinuance", "reopening")
+"""The actions that are folded away, unless they are the next step."""
+
+
+async def case_filter(
+    page: CurrentPage,
+    status: str = "",
+    unit: str = "",
+    capacity: str = "",
+    sort: str = "",
+    known_to_unit: OptionalBool = None,
+    overdue: OptionalBool = None,
+    mine: OptionalBool = None,
+    unassigned: OptionalBool = None,
+    changed_since: Annotated[datetime | None, BeforeValidator(lambda value: value or None)] = None,
+) -> CaseFilter:
+    if changed_since and not changed_since.tzinfo:
+        changed_since = changed_since.replace(tzinfo=page.site.zone)
+    return CaseFilter(
+        status=status,
+        unit=unit,
+        capacity=capacity,
+        sort=sort,
+        known_to_unit=known_to_unit,
+        overdue=overdue,
+        mine=mine,
+        unassigned=unassigned,
+        changed_since=changed_since,
+    )
+
+
+@router.get("")
+async def case_list(
+    page: CurrentPage,
+    filters: Annotated[CaseFilter, Depends(case_filter)],
+    cursor: str | None = None,
+) -> Response:
+    cases = await page.api.violation_cases.listing(filters, cursor)
+    return await page.render(
+        "cases/list.html",
+        cases=cases,
+        steps={one.id: CaseFile(one, []).next_step for one in cases.items},
+        export=filters.model_dump(mode="json"),
+        opening=OPENING,
+        actions=ACTIONS,
+        labels=labels,
+    )
+
+
+@router.get("/{id}")
+async def case_page(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    others, officers, proof = await asyncio.gather(
+        other_cases(page, file.case),
+        page.officer_names(one.sub for one in _people_in(file) if one),
+        page.proof_link(f"docket/{id}/{file.case.version}"),
+    )
+    usual, rare = other_actions(file, others)
+    return await page.render(
+        "cases/case.html",
+        file=file,
+        case=file.case,
+        others=others,
+        officers=officers,
+        proof=proof,
+        usual=usual,
+        rare=rare,
+        actions=ACTIONS,
+        approval=APPROVAL,
+        labels=labels,
+    )
+
+
+def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[str]]:
+    """Return the usual and the rare actions besides the next step.
+
+    The API always allows a merger, because it must not tell a recused officer that a hidden case exists.
+    """
+    case, step = file.case, file.next_step
+    hidden = {step.action if step else None, None if any(map(can_absorb, others)) else "joining"}
+    names = [name for name in ACTIONS if name in case.allowed_actions and name not in hidden]
+    rare = {*RARE_ACTIONS}
+    if all(one.status == "done" for one in case.watched_days):
+        rare.add("review")
+    return [name for name in names if name not in rare], [name for name in names if name in rare]
+
+
+def _people_in(file: CaseFile) -> Iterator[Subject | None]:
+    yield from (one.subject for one in file.case.participants)
+    for entry in file.docket:
+        yield from (entry.subject, entry.details.taken_over_from, entry.details.taken_over_by)
+        yield from (f.erasure_request.requested_by for f in entry.documents if f.erasure_request)

@@ -1,0 +1,287 @@
+"""The forms of a violation case. Each adds an entry with a text to the docket."""
+
+from hashlib import sha256
+from typing import ClassVar
+
+from services.portal.client.violation_cases import (
+    NewFinding,
+    NewRedaction,
+    ResultText,
+    Statement,
+)
+from services.portal.views.cases.labels import MEASURES, VERDICTS
+from services.portal.views.cases.opening import allegations_field, files_field
+from services.portal.web.fields import (
+    CheckboxField,
+    DateField,
+    HiddenField,
+    Option,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+    UploadsField,
+)
+from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.i18n import _l, _lp
+
+DATED_LINES = _l(
+    "A line that starts with a date, such as “2027-05-06 submit a report”, is tracked as a commitment with reminders."
+)
+REASONS = _lp("case", "Reasons")
+SANCTIONS = {
+    "circular": Option(
+        MEASURES["circular"], _l("The member is reprimanded in a notice to all members.")
+    ),
+    "cancellation": Option(MEASURES["cancellation"]),
+    "none": Option(MEASURES["none"]),
+}
+
+
+def fingerprint(*values: object) -> str:
+    """Identify the values with which a form was shown, so that the view can tell whether they were changed.
+
+    Comparing them with the case instead would make a double click send two different requests.
+    """
+    words = " ".join(str(value or "") for value in values).split()
+    return sha256(" ".join(words).encode()).hexdigest()[:16]
+
+
+class EntryForm(Form):
+    """Each subclass declares both fields, because their position differs."""
+
+    text: TextAreaField
+    documents: UploadsField
+
+    @property
+    def statement(self) -> Statement:
+        return Statement(text=self.text.value, documents=self.documents.attachments)
+
+
+class StatementForm(EntryForm):
+    text = TextAreaField(REASONS)
+    documents = files_field()
+
+
+def _complete_field() -> CheckboxField:
+    return CheckboxField(
+        _l("We have nothing to add"), _l("The case can then continue before your deadline.")
+    )
+
+
+class ResponseForm(EntryForm):
+    text = TextAreaField(_l("Your response"), DATED_LINES, rows=8)
+    documents = files_field()
+    complete = _complete_field()
+
+
+class AppealForm(EntryForm):
+    text = TextAreaField(
+        _l("Grounds of appeal"), _l("Say what you think is wrong, and why."), rows=8
+    )
+    documents = files_field()
+    complete = _complete_field()
+
+
+class AssignmentForm(Form):
+    capacity = RadioField(_l("Your role in this case"))
+    takeover_reason = TextField(
+        _l("Reason for replacing a colleague"),
+        _l("The member can read it, so leave out private matters such as an illness."),
+        required=False,
+    )
+    no_conflict = CheckboxField(_l("I have no conflict of interest in this case"), required=True)
+
+
+class ServiceForm(EntryForm):
+    text = TextAreaField(
+        _l("Message to the member"), _l("Say what it should explain or submit."), rows=4
+    )
+    documents = files_field()
+    allegations = allegations_field()
+    shown = HiddenField()
+
+
+class FindingRow(Row):
+    """The finding on one allegation. The template shows the allegation above it."""
+
+    allegation = HiddenField()
+    shown = HiddenField()
+    verdict = RadioField(
+        _lp("case", "Finding"),
+        _l("A sanction requires a proven breach with adverse effects."),
+        choices={name: label for name, (label, _tone) in VERDICTS.items()},
+    )
+    reasons = TextAreaField(_l("Evidence and reasons"), rows=3)
+    provision = SelectField(_l("Provision that applies instead"), required=False)
+
+    @property
+    def finding(self) -> NewFinding:
+        verdict, number = self.verdict.value, self.allegation.value
+        return NewFinding(
+            allegation=int(number) if number.isdecimal() else 0,
+            breach=verdict in ("harmful", "harmless"),
+            adverse=verdict == "harmful",
+            verified=verdict != "unproven",
+            reasons=self.reasons.value,
+            provision=self.provision.value or None,
+        )
+
+    @property
+    def is_changed(self) -> bool:
+        entered = fingerprint(self.verdict.value, self.reasons.value, self.provision.value)
+        return entered != self.shown.value
+
+
+def findings_field() -> RowsField[FindingRow]:
+    return RowsField(FindingRow, _l("Allegation"), min_entries=0)
+
+
+class FindingsForm(EntryForm):
+    findings = findings_field()
+    intended = RadioField(_l("Proposed sanction"), choices=SANCTIONS)
+    text = TextAreaField(_l("Summary of the investigation"))
+    documents = files_field()
+
+
+def _effective_on_field() -> DateField:
+    return DateField(
+        _l("Date on which the membership ends"),
+        _l("The day after the appeal period is best. Leave blank to end it at once."),
+        required=False,
+        when=("measure", "cancellation"),
+    )
+
+
+class DecisionForm(EntryForm):
+    measure = RadioField(_l("Sanction"))
+    effective_on = _effective_on_field()
+    text = TextAreaField(
+        _l("Decision and reasons"),
+        _l("This is also the draft of the result that all members will read."),
+        rows=8,
+    )
+    documents = files_field()
+    findings = findings_field()
+
+
+class AppealDecisionForm(EntryForm):
+    outcome = RadioField(
+        _lp("appeal", "Outcome"),
+        choices={
+            "confirmed": Option(_l("Uphold the decision")),
+            "replaced": Option(
+                _l("Change the decision"), _l("Change the sanction or individual findings.")
+            ),
+            "annulled": Option(
+                _l("Set the decision aside"), _l("The member is cleared, and no sanction remains.")
+            ),
+        },
+    )
+    measure = RadioField(_l("Sanction from now on"), when=("outcome", "replaced"))
+    effective_on = _effective_on_field()
+    cancellation = RadioField(
+        _l("If the cancellation of membership is lifted"),
+        _l("Skip this question if the cancellation stands."),
+        choices={
+            "never_ceased": _l("The membership counts as uninterrupted"),
+            "readmitted": _l("The organization is readmitted"),
+        },
+    )
+    readmitted_from = DateField(_l("Member again from"), when=("cancellation", "readmitted"))
+    text = TextAreaField(_l("Decision and reasons"), rows=8)
+    documents = files_field()
+    findings = findings_field()
+
+
+class CorrectionForm(Form):
+    pointers: ClassVar = {"text": "text_zh", "summary": "summary_zh"}
+
+    text_zh = TextAreaField(
+        _l("Text of the result, in Chinese"),
+        _l(
+            "All members read it. Leave out personal data, trade secrets and the complainant’s name. If no breach "
+            "was found, do not name the member either."
+        ),
+        rows=10,
+    )
+    text_en = TextAreaField(_l("Text in English"), required=False)
+    summary_zh = TextAreaField(
+        _l("Summary in Chinese"),
+        _l("Shown in the list of results. Leave blank to use the first sentences."),
+        required=False,
+        rows=3,
+    )
+    summary_en = TextAreaField(_l("Summary in English"), required=False, rows=3)
+
+    async def is_valid(self) -> bool:
+        self.summary_zh.required = self.is_posted and bool(self.summary_en.value)
+        return await super().is_valid()
+
+    @property
+    def result_text(self) -> ResultText:
+        return ResultText(zh=self.text_zh.value, en=self.text_en.value or None)
+
+    @property
+    def result_summary(self) -> ResultText | None:
+        zh, en = self.summary_zh.value, self.summary_en.value
+        return ResultText(zh=zh, en=en or None) if zh else None
+
+
+class RedactionRow(Row):
+    what = TextField(
+        _l("What have you left out?"), _l("Describe it, for example “customers’ phone numbers”.")
+    )
+    why = TextField(_l("Why?"))
+
+
+class PublicationForm(CorrectionForm):
+    redactions = RowsField(
+        RedactionRow,
+        _l("Omission"),
+        add_label=_l("Declare something that you left out"),
+        required=False,
+    )
+
+    @property
+    def omissions(self) -> list[NewRedaction]:
+        return [NewRedaction(what=r.what.value, why=r.why.value) for r in self.redactions.rows]
+
+
+class ApprovalForm(Form):
+    """``entry`` is the number of the docket entry whose text the page showed."""
+
+    entry = HiddenField()
+
+
+class MergerForm(EntryForm):
+    case_id = RadioField(_l("Case that continues"))
+    text = TextAreaField(REASONS, rows=4)
+    documents = files_field()
+
+
+class ChallengeForm(EntryForm):
+    capacity = RadioField(_l("Which officer?"))
+    text = TextAreaField(REASONS)
+    documents = files_field()
+
+
+class DeadlineForm(EntryForm):
+    deadline = RadioField(_l("Which deadline?"))
+    until = DateField(_l("New date"))
+    text = TextAreaField(REASONS, rows=4)
+    documents = files_field()
+
+
+class CommitmentForm(EntryForm):
+    watched_day = RadioField(_l("Which commitment?"))
+    is_done = RadioField(
+        _l("Has it been fulfilled?"),
+        choices={"true": _l("Yes, it is fulfilled"), "false": _l("No, not yet")},
+    )
+    text = TextAreaField(
+        _lp("commitment", "Details"),
+        _l("To set a new date, start a line with it, such as 2027-05-06."),
+        rows=4,
+    )
+    documents = files_field()

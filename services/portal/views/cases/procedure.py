@@ -1,0 +1,267 @@
+"""The member's statements, and the actions that concern officers, deadlines and the file of a case."""
+
+from collections.abc import Iterable, Mapping
+from typing import Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.matters import Deadline
+from services.portal.client.violation_cases import StatementAction
+from services.portal.views.cases.actions import ACTIONS
+from services.portal.views.cases.case_file import HEARING, OFFICERS, RESPONSE, SUSPENSION
+from services.portal.views.cases.forms import (
+    DATED_LINES,
+    AppealForm,
+    AssignmentForm,
+    ChallengeForm,
+    CommitmentForm,
+    DeadlineForm,
+    MergerForm,
+    ResponseForm,
+    StatementForm,
+)
+from services.portal.views.cases.labels import CAPACITIES, DEADLINES
+from services.portal.views.cases.loading import (
+    LoadedCase,
+    can_absorb,
+    load_case,
+    other_cases,
+    render_form,
+)
+from services.portal.web.fields import Option, RadioField
+from services.portal.web.forms import FORM, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import CurrentPage, Page
+from services.portal.web.refusals import ActionUnavailable
+from shared.kernel.ids import short_id
+
+router = APIRouter(prefix="/violation-cases")
+
+TEXT_FIELDS = {
+    "session": Option(_l("Minutes of the hearing or interview"), DATED_LINES),
+    "note": Option(_l("Internal note"), DATED_LINES),
+    "returning": Option(_l("What needs further investigation?")),
+    "discontinuance": Option(_l("Reasons for discontinuing the case")),
+    "reopening": Option(_l("What is wrong, and what should change?")),
+    "confirmation": Option(_l("What have you checked?")),
+}
+"""The label and the hint of the text in each action that takes only a text and files."""
+
+
+@router.api_route("/{id}/assignment", methods=FORM)
+async def take_case(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    is_outsider = not page.has_role("case_officer")
+    capacities = [one for one in file.assignable if not (is_outsider and one == "investigator")]
+    form = await page.form(
+        AssignmentForm, file.case, "assignment", capacity="".join(capacities[-1:])
+    )
+    _offer(form, form.capacity, await _officer_options(page, file, capacities))
+    form.takeover_reason.is_omitted = not any(map(file.holder_of, capacities))
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.assign(id, form.capacity.value, form.takeover_reason.value)
+            return page.redirect(file.path, ACTIONS["assignment"].done)
+    return await render_form(page, file, form, "assignment")
+
+
+@router.api_route("/{id}/response", methods=FORM)
+async def respond(page: CurrentPage, id: str) -> Response:
+    return await _respond(page, id, "response")
+
+
+@router.api_route("/{id}/reconsideration-request", methods=FORM)
+async def appeal(page: CurrentPage, id: str) -> Response:
+    return await _respond(page, id, "reconsideration-request")
+
+
+async def _respond(
+    page: Page, id: str, action: Literal["response", "reconsideration-request"]
+) -> Response:
+    file = await load_case(page, id)
+    form: ResponseForm | AppealForm
+    if action == "response":
+        form = await page.form(ResponseForm, file.case, action)
+    else:
+        form = await page.form(AppealForm, file.case, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.respond(
+                id, action, form.statement, complete=form.complete.value
+            )
+            return page.redirect(file.path, ACTIONS[action].done)
+    return await render_form(page, file, form, action, "response")
+
+
+@router.api_route("/{id}/challenge", methods=FORM)
+async def object_to_officer(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    used = file.capacities_in("challenge")
+    capacities = [one for one in OFFICERS if file.holder_of(one) and one not in used]
+    return await _challenge(page, file, "challenge", capacities)
+
+
+@router.api_route("/{id}/rejection", methods=FORM)
+async def reject_objection(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    pending = file.capacities_in("challenge") - file.capacities_in("rejection")
+    return await _challenge(page, file, "rejection", [one for one in OFFICERS if one in pending])
+
+
+async def _challenge(
+    page: Page, file: LoadedCase, action: Literal["challenge", "rejection"], capacities: list[str]
+) -> Response:
+    form = await page.form(ChallengeForm, file.case, action)
+    options = {one: Option(CAPACITIES[one]) for one in capacities}
+    if action == "challenge":
+        options = await _officer_options(page, file, capacities)
+    _offer(form, form.capacity, options)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.challenge(
+                file.case.id, action, form.statement, form.capacity.value
+            )
+            return page.redirect(file.path, ACTIONS[action].done)
+    objections = [
+        one
+        for one in file.docket
+        if one.action == "challenge" and one.details.capacity in capacities
+    ]
+    return await render_form(page, file, form, action, entries=objections)
+
+
+@router.api_route("/{id}/extension", methods=FORM)
+async def extend_or_suspend(page: CurrentPage, id: str, deadline: str = "") -> Response:
+    file = await load_case(page, id)
+    form = await page.form(DeadlineForm, file.case, "extension", deadline=deadline)
+    suspension = Option(
+        _("Suspend the whole case"),
+        _("To wait for the police, a court or an authority. Enter the date on which it resumes."),
+    )
+    if file.case.waits_until:
+        hint = _("Enter today’s date to resume the case now.")
+        suspension = Option(_("Change or end the suspension"), hint)
+    running = _deadline_options(page, file.running(*DEADLINES))
+    _offer(form, form.deadline, running | {SUSPENSION: suspension})
+    if await form.is_valid():
+        with form.sending() as api:
+            case = await api.violation_cases.extend(
+                id, "extension", form.statement, form.deadline.value, form.until.value
+            )
+            done = ACTIONS["extension"].done
+            if form.deadline.value == SUSPENSION and case.waits_until:
+                done = _("The case has been suspended, and its deadlines have been moved.")
+            elif form.deadline.value == SUSPENSION:
+                done = _("The case has been resumed.")
+            return page.redirect(file.path, done)
+    return await render_form(page, file, form, "extension", entries=file.time_requests)
+
+
+@router.api_route("/{id}/extension-request", methods=FORM)
+async def ask_for_time(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(DeadlineForm, file.case, "extension-request")
+    _offer(form, form.deadline, _deadline_options(page, file.running(RESPONSE, HEARING)))
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.extend(
+                id, "extension-request", form.statement, form.deadline.value, form.until.value
+            )
+            return page.redirect(file.path, ACTIONS["extension-request"].done)
+    return await render_form(page, file, form, "extension-request", entries=[])
+
+
+@router.api_route("/{id}/extension-refusal", methods=FORM)
+async def refuse_time(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(DeadlineForm, file.case, "extension-refusal")
+    form.omit(form.until)
+    asked = file.running(*(one.details.deadline or "" for one in file.time_requests))
+    _offer(form, form.deadline, _deadline_options(page, asked))
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.refuse_extension(id, form.statement, form.deadline.value)
+            return page.redirect(file.path, ACTIONS["extension-refusal"].done)
+    return await render_form(page, file, form, "extension-refusal", entries=file.time_requests)
+
+
+@router.api_route("/{id}/joining", methods=FORM)
+async def merge_case(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(MergerForm, file.case, "joining")
+    options = {
+        one.id: Option(one.title or "", f"{short_id(one.id)} · {page.formats.day(one.created_at)}")
+        for one in filter(can_absorb, await other_cases(page, file.case))
+    }
+    if not (options or form.is_posted):
+        raise ActionUnavailable(None)
+    _offer(form, form.case_id, options)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.merge(id, form.statement, form.case_id.value)
+            return page.redirect(file.path, ACTIONS["joining"].done)
+    return await render_form(page, file, form, "joining")
+
+
+@router.api_route("/{id}/review", methods=FORM)
+async def update_commitment(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(CommitmentForm, file.case, "review")
+    options = {
+        one.id: Option(one.text, _("Fulfilled") if one.status == "done" else "")
+        for one in sorted(file.case.watched_days, key=lambda one: one.status == "done")
+    }
+    _offer(form, form.watched_day, options)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.update_commitment(
+                id, form.statement, form.watched_day.value, is_done=form.is_done.value == "true"
+            )
+            return page.redirect(file.path, ACTIONS["review"].done)
+    return await render_form(page, file, form, "review", entries=[])
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(StatementForm, file.case, action)
+    form.text.label.text = TEXT_FIELDS[action].label
+    form.text.description = TEXT_FIELDS[action].hint
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.add_statement(id, action, form.statement)
+            return page.redirect(file.path, ACTIONS[action].done)
+    return await render_form(page, file, form, action)
+
+
+def _offer(form: Form, field: RadioField, options: Mapping[str, Option]) -> None:
+    """Set the options, and select the only one.
+
+    A submitted option is left for the API to check: after a double click, the case does not offer it any more.
+    """
+    field.choices = options
+    if not form.is_posted and len(options) == 1:
+        field.data = next(iter(options))
+    elif form.is_posted and field.data and field.data not in options:
+        field.choices = {**options, field.data: _("The option that you chose")}
+
+
+def _deadline_options(page: Page, deadlines: Iterable[Deadline]) -> dict[str, Option]:
+    return {
+        one.rule: Option(DEADLINES[one.rule], _("Due %(date)s", date=page.formats.day(one.due_on)))
+        for one in deadlines
+    }
+
+
+async def _officer_options(
+    page: Page, file: LoadedCase, capacities: Iterable[str]
+) -> dict[str, Option]:
+    """Offer these capacities, each with the name of the officer who holds it."""
+    options = {}
+    for capacity in capacities:
+        holder, hint = file.holder_of(capacity), ""
+        if holder and holder.subject:
+            names = await page.officer_names([holder.subject.sub])
+            hint = _("Currently %(name)s", name=names[holder.subject.sub])
+        options[capacity] = Option(CAPACITIES[capacity], hint)
+    return options

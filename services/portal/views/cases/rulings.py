@@ -1,0 +1,227 @@
+"""The main steps of a case: service, findings, decision, appeal decision and publication."""
+
+from typing import Any
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.models import Text
+from services.portal.client.violation_cases import (
+    AppealDecision,
+    Case,
+    Conduct,
+    NewFinding,
+    ResultText,
+)
+from services.portal.views.cases.actions import ACTIONS, APPROVAL
+from services.portal.views.cases.case_file import HEARING, has_same_text
+from services.portal.views.cases.forms import (
+    SANCTIONS,
+    AppealDecisionForm,
+    ApprovalForm,
+    CorrectionForm,
+    DecisionForm,
+    FindingRow,
+    FindingsForm,
+    PublicationForm,
+    ServiceForm,
+    fingerprint,
+)
+from services.portal.views.cases.loading import LoadedCase, load_case, render_form
+from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
+from services.portal.web.fields import Option
+from services.portal.web.forms import FORM, RowsField
+from services.portal.web.i18n import _
+from services.portal.web.page import CurrentPage, Page
+
+router = APIRouter(prefix="/violation-cases")
+
+
+@router.api_route("/{id}/service", methods=FORM)
+async def serve_allegations(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    fields = Conduct.model_fields
+    current = [one.model_dump(include={*fields}) for one in file.allegations]
+    shown = fingerprint(*(one[name] for one in current for name in fields))
+    form = await page.form(ServiceForm, file.case, "service", allegations=current, shown=shown)
+    await offer_provisions(page, form.allegations)
+    if await form.is_valid():
+        conduct = [row.conduct for row in form.allegations.rows]
+        entered = fingerprint(*(getattr(one, name) for one in conduct for name in fields))
+        is_amended = entered != form.shown.value
+        with form.sending() as api:
+            await api.violation_cases.serve(id, form.statement, conduct if is_amended else None)
+            return page.redirect(file.path, ACTIONS["service"].done)
+    return await render_form(page, file, form, "service", "service")
+
+
+@router.api_route("/{id}/findings", methods=FORM)
+async def record_findings(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    form = await page.form(FindingsForm, file.case, "findings", findings=_finding_rows(file))
+    await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
+    if await form.is_valid():
+        findings = [row.finding for row in form.findings.rows]
+        with form.sending() as api:
+            await api.violation_cases.record_findings(
+                id, form.statement, findings, _measure(form.intended.value)
+            )
+            return page.redirect(file.path, ACTIONS["findings"].done)
+    return await render_form(page, file, form, "findings", "findings")
+
+
+@router.api_route("/{id}/decision", methods=FORM)
+async def decide_case(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    rows = _finding_rows(file, with_provisions=False)
+    initial = {"findings": rows, "effective_on": file.case.proposed_effective_on}
+    form = await page.form(DecisionForm, file.case, "decision", **initial)
+    form.measure.choices = _sanctions_for_decision(page, file)
+    form.omit(*(row.provision for row in form.findings.all_rows))
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.violation_cases.decide(
+                id,
+                form.statement,
+                _measure(form.measure.value),
+                form.effective_on.optional,
+                _changes(form.findings),
+            )
+            return page.redirect(file.path, ACTIONS["decision"].done)
+    return await render_form(page, file, form, "decision", "ruling")
+
+
+@router.api_route("/{id}/reconsideration", methods=FORM)
+async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
+    """``each`` opens the form for changing individual findings."""
+    file = await load_case(page, id)
+    initial = {"findings": _finding_rows(file), "outcome": "replaced" if each else None}
+    form = await page.form(AppealDecisionForm, file.case, "reconsideration", **initial)
+    await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
+    is_lifted = form.outcome.value == "annulled" or form.measure.value in ("circular", "none")
+    form.measure.choices = SANCTIONS
+    form.cancellation.required = form.readmitted_from.required = False
+    if "reconsideration" in file.case.allowed_actions:  # not so after a double click
+        _restrict_outcomes(form, file, is_lifted=is_lifted)
+    if await form.is_valid():
+        decision = AppealDecision(
+            outcome=form.outcome.value,
+            findings=_changes(form.findings),
+            measure=form.measure.value or None,
+            effective_on=form.effective_on.optional,
+            cancellation=(form.cancellation.value or None) if is_lifted else None,
+            readmitted_from=form.readmitted_from.optional if is_lifted else None,
+        )
+        with form.sending() as api:
+            await api.violation_cases.decide_appeal(id, form.statement, decision)
+            return page.redirect(file.path, ACTIONS["reconsideration"].done)
+    return await render_form(page, file, form, "reconsideration", "ruling")
+
+
+def _restrict_outcomes(form: AppealDecisionForm, file: LoadedCase, *, is_lifted: bool) -> None:
+    """Offer a harsher sanction only after a reopening, and ask about the membership only if it was cancelled."""
+    if not file.is_reopened:
+        allowed = {"none", file.measure, "circular" if file.measure else None}
+        form.measure.choices = {name: SANCTIONS[name] for name in SANCTIONS if name in allowed}
+    form.omit(form.effective_on if file.measure == "cancellation" else form.cancellation)
+    form.cancellation.required = form.readmitted_from.required = is_lifted or not form.is_posted
+
+
+@router.api_route("/{id}/publication", methods=FORM)
+async def publish_result(page: CurrentPage, id: str) -> Response:
+    file = await load_case(page, id)
+    initial = file.proposed_text(file.standing)
+    form = await page.form(PublicationForm, file.case, "publication", **initial)
+    if await form.is_valid():
+        with form.sending() as api:
+            case = await api.violation_cases.publish(
+                id, form.result_text, form.result_summary, form.omissions
+            )
+            return page.redirect(file.path, _confirmation(case, "publication"))
+    return await render_form(page, file, form, "publication", "publication")
+
+
+@router.api_route("/{id}/addendum", methods=FORM)
+async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response:
+    """A colleague's text that awaits approval is shown for approval, unless ``edit`` is set."""
+    file = await load_case(page, id)
+    if "entry" in page.formdata if page.formdata else file.can_approve_text and not edit:
+        return await _approve_text(page, file)
+    initial = file.proposed_text(file.standing)
+    form = await page.form(CorrectionForm, file.case, "addendum", **initial)
+    if await form.is_valid():
+        with form.sending() as api:
+            case = await api.violation_cases.correct_result(
+                id, form.result_text, form.result_summary
+            )
+            return page.redirect(file.path, _confirmation(case, "addendum"))
+    return await render_form(page, file, form, "addendum", "publication")
+
+
+async def _approve_text(page: Page, file: LoadedCase) -> Response:
+    latest = file.last("publication", "addendum")
+    number = str(latest.number) if latest else ""
+    form = await page.form(ApprovalForm, file.case, "addendum", entry=number)
+    if await form.is_valid():
+        shown = next((one for one in file.docket if str(one.number) == form.entry.value), None)
+        if shown and latest and shown.details.text and has_same_text(shown, latest):
+            text, summary = shown.details.text, shown.details.summary
+            with form.sending() as api:
+                case = await api.violation_cases.correct_result(
+                    file.case.id, _as_input(text), _as_input(summary) if summary else None
+                )
+                done = _confirmation(case, "addendum") if case.words_wait else APPROVAL.done
+                return page.redirect(file.path, done)
+        else:
+            form.entry.data = number
+            form.add_error(_("The text was changed while you had this page open. Read it again."))
+    return await render_form(page, file, form, APPROVAL, "approval", entry=latest)
+
+
+def _as_input(text: Text) -> ResultText:
+    return ResultText(zh=text.zh or "", en=text.en)
+
+
+def _confirmation(case: Case, action: str) -> str:
+    if case.words_wait:
+        return _(
+            "Your text has been submitted. Members see it once a second case officer approves."
+        )
+    return ACTIONS[action].done
+
+
+def _finding_rows(file: LoadedCase, *, with_provisions: bool = True) -> list[dict[str, Any]]:
+    """Prefill each allegation's finding. Its provision is filled in only if it is not the alleged one."""
+    rows = []
+    for charge in file.charges:
+        row: dict[str, Any] = {"allegation": charge.allegation.number}
+        if found := charge.finding:
+            is_other = with_provisions and found.provision != charge.allegation.provision
+            provision = found.provision if is_other else None
+            row |= {"verdict": found.verdict, "reasons": found.reasons, "provision": provision}
+            row["shown"] = fingerprint(found.verdict, found.reasons, provision)
+        rows.append(row)
+    return rows
+
+
+def _changes(findings: RowsField[FindingRow]) -> list[NewFinding]:
+    """A ruling lists only the findings that it changes."""
+    return [row.finding for row in findings.rows if row.is_changed]
+
+
+def _measure(choice: str) -> str | None:
+    return None if choice == "none" else choice
+
+
+def _sanctions_for_decision(page: Page, file: LoadedCase) -> dict[str, Option]:
+    if not any(one.finding and one.finding.verdict == "harmful" for one in file.charges):
+        hint = _("No sanction is possible, because no breach with adverse effects has been proven.")
+        return {"none": Option(SANCTIONS["none"].label, hint)}
+    sanctions = dict(SANCTIONS)
+    for deadline in file.case.deadlines:
+        if deadline.rule == HEARING:
+            day = page.formats.day(deadline.due_on)
+            hint = _(
+                "Possible only after %(date)s, even if the member has nothing to add.", date=day
+            )
+            sanctions["cancellation"] = Option(SANCTIONS["cancellation"].label, hint)
+    return sanctions
