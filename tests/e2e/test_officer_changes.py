@@ -171,9 +171,9 @@ async def appoint_with_approval(office: Office) -> None:
     """
     li = PortalClient(office.suite, LI, Role.SECRETARY)
     own = page_of(await office.entry_of(LI))
-    await li.submit_and_get_message(own, f"PATCH {own[1:]}", name="Li Min", etag="*")
+    await li.complete(f"{own}/change", {"name": "Li Min"})
     he = {"name": "He Ping", "account": "He@office.example", "roles": ["secretary", "case_officer"]}
-    waiting = (await li.submit_form("/officers", "POST officers", **he)).headers["location"][3:]
+    waiting = (await li.submit("/officers/new", he)).headers["location"][3:]
     assert (await office.signed_in(HE)).roles == set()
     wang = PortalClient(office.suite, WANG, Role.REGISTRAR)
     shown = await wang.text(waiting, "zh")
@@ -308,7 +308,7 @@ async def test_one_of_two_officers_cannot_change_the_others_email_alone(office: 
         assert (await li.post(f"{entry}/dismissal", expect=202))["alone_from"]
         counsel = {"name": "何", "account": HE, "only_case": f"cas_{'0' * 32}"}
         await wang.approve(await li.post("/v1/officers", counsel, 202))
-        assert "named for one case" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
+        assert "For one case only" in await PortalClient(office.suite, LI, Role.SECRETARY).text(
             "/officers"
         )
 

@@ -2,4 +2,6 @@
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.office import approvals, officers
+
+ROUTERS: list[APIRouter] = [approvals.router, officers.router]

@@ -3,6 +3,7 @@ case.
 """
 
 import asyncio
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any
 
@@ -13,9 +14,10 @@ from deploy.demo.caller import Caller, path_of
 from deploy.demo.published import convention_import_body
 from shared.db.database import Database
 from shared.kernel.actor import Role
-from shared.kernel.ids import new_id
+from shared.kernel.ids import new_id, short_id
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
@@ -86,18 +88,18 @@ async def wait_for_notice(reader: Caller, stage: str, name: str) -> None:
 async def test_a_request_is_listed_as_pending_until_another_officer_approves(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
-    sent = await first_officer.submit_form("/officers", "POST officers", **lawyer("Anna"))
+    form = f"/officers/new?only_case={new_id('cas')}"
+    sent = await first_officer.submit(form, {"name": "Anna", "account": "anna"})
     page = sent.headers["location"].removeprefix("/en")
-    assert "nothing has changed yet" in await first_officer.text(page)
+    assert "Nothing has changed yet" in await first_officer.text(page)
     assert await officers_named(first_officer, "Anna") == []
     for place in ("/", "/agenda", "/officers", "/pending-acts"):
         assert f'href="/en{page}"' in await second_officer.html(place), place
     await wait_for_notice(second_officer.api, "Approval needed", "Anna")
     await first_officer.api.post(f"/v1{page}/agreement", expect=403)
+    assert (await first_officer.get_page(f"{page}/agreement")).status_code == 403
 
-    assert "Done: Agree" in await second_officer.submit_and_get_message(
-        page, f"POST {page[1:]}/agreement"
-    )
+    assert "The request has been carried out" in await second_officer.complete(f"{page}/agreement")
     (made,) = await officers_named(first_officer, "Anna")
     assert f'href="/en{page}"' not in await second_officer.html("/")
     await wait_for_notice(first_officer.api, "Approved", "Anna")
@@ -152,6 +154,24 @@ async def test_approval_is_rejected_if_the_resource_changed_after_the_request(
     assert (await first_officer.api.get(path))["only_case"] == read.json()["entered"]["only_case"]
 
 
+async def test_an_approver_is_shown_the_new_effect_of_a_request_before_it_runs(
+    first_officer: PortalClient, second_officer: PortalClient
+) -> None:
+    await second_officer.api.approve(await first_officer.api.post(OFFICERS, lawyer("Ding"), 202))
+    cases = [new_id("cas"), new_id("cas")]
+    earlier, later = [
+        await first_officer.api.post(OFFICERS, lawyer("Ding") | {"only_case": id}, 202)
+        for id in cases
+    ]
+    form = await second_officer.open_form(f"{page_of(earlier)}/agreement")
+    await second_officer.api.approve(later)
+
+    refused = await second_officer.send(form)
+    assert refused.status_code == 409
+    assert f"Before Case {short_id(cases[1])} After Case {short_id(cases[0])}" in text_of(refused)
+    assert (await second_officer.send(HtmlForm(refused))).status_code == 303
+
+
 async def test_a_long_request_body_is_stored_in_full_until_approval(
     first_officer: PortalClient, second_officer: PortalClient
 ) -> None:
@@ -159,7 +179,9 @@ async def test_a_long_request_body_is_stored_in_full_until_approval(
     body["text"] = ("网站导航" * 500 + "\n") * 20 + body["text"]
     pending = await first_officer.api.post("/v1/convention/imports", body, 409)
     assert (await second_officer.api.get(path_of(pending)))["entered"] == body
-    assert "What was entered" in await second_officer.text(page_of(pending))
+    shown = await second_officer.text(page_of(pending))
+    assert all(line.split()[-1] in shown for line in body["text"].splitlines() if line.strip())
+    assert not re.search("[0-9a-f]{64}", shown)
     assert (await second_officer.api.approve(pending))["status"] == "done"
 
 
@@ -249,7 +271,7 @@ async def test_only_a_sole_officer_can_self_approve_after_public_notice_and_a_de
         seen = str(await reader.get(path_of(declined)))
         assert ("Under suspicion." in seen, "cas_" in seen) == (is_told, is_told)
     member = PortalClient.of_unit(suite, scenario.units[0])
-    assert "its author can agree alone" in await member.text(page_of(pending))
+    assert "its author can approve it alone" in await member.text(page_of(pending))
     await only.approve(pending, 403)
     await suite.advance(15)
     await set_roles("colleague", "registrar")

@@ -62,6 +62,7 @@ async def test_house_rule_changes_on_approval_and_notice_shows_old_and_new_value
         second = PortalClient(suite, "second", Role.REGISTRAR)
         page = await second.text(page_of(pending))
         assert all(words in page for words in ("Response to a dispute", "30 days", "20 days"))
+        assert all(words in page for words in ("Article 18", "内部分工。", "工作需要。"))
 
         await second.api.approve(pending)
         assert (await rule(scenario, key))["days"] == 20
@@ -79,6 +80,9 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
         refused = await secretary.post("/v1/interpretations", officers_needed(1) | early, 409)
         assert refused["earliest_on"] == f"{today + timedelta(days=10)}"
         pending = await secretary.post("/v1/interpretations", officers_needed(1), expect=409)
+        page = await PortalClient(suite, "second", Role.REGISTRAR).text(page_of(pending))
+        assert "Two-person approval Before on After off" in page
+        assert "/2" not in page
         (entered,) = await wait_for_notices(scenario.unit(A), "amendments.rules.", 1)
         assert entered.startswith("Proposed change to the rules of procedure")
         await second.approve(pending)
@@ -96,7 +100,7 @@ async def test_disabling_two_person_approval_is_announced_and_takes_ten_days(
 
         await secretary.post("/v1/interpretations", officers_needed(2), expect=201)
         *_, restored = await wait_for_notices(scenario.unit(A), "amendments.rules.", 4)
-        assert "“no” becomes “yes”" in restored
+        assert "“off” becomes “on”" in restored
 
 
 async def test_readmission_needs_a_second_officer_without_a_conflict_of_interest(

@@ -61,6 +61,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
     waits = await secretary.post(f"{paths[0]}/blocking", {"reasons": "误发。"}, 202)
     assert await answers() == {200}
     assert page_of(circular) in await registrar.html(page_of(waits))
+    assert circular["body"]["zh"] in await registrar.text(page_of(waits))
     page = await registrar.text(page_of(circular))
     assert circular["body"]["zh"] in page
     assert "list.txt" in page
@@ -89,7 +90,7 @@ async def test_an_approver_sees_that_the_author_was_dismissed(office: DeletionOf
 
     await dismiss(office, new["account"])
     assert (await second.get(act))["author_dismissed"]
-    assert "has been dismissed" in await office.second.text(page_of(waits))
+    assert "has since left" in await office.second.text(page_of(waits))
     assert "赵强 (no longer in office)" in await office.second.text(page_of(ending))
     await second.act(await second.get(act), "declining", {"reasons": "提交人已离任。"})
 
@@ -98,10 +99,9 @@ async def dismiss(office: DeletionOffice, account: str) -> None:
     (officer,) = (
         o for o in await office.first.api.list_all("/v1/officers") if o["account"] == account
     )
-    act = f"POST {page_of(officer)[1:]}/dismissal"
-    sent = await office.first.submit_form(page_of(officer), act, reasons="离职。", etag="*")
+    sent = await office.first.submit(f"{page_of(officer)}/dismissal")
     waits = sent.headers["location"].removeprefix("/en")
-    await office.second.submit_and_get_message(waits, f"POST {waits[1:]}/agreement")
+    await office.second.complete(f"{waits}/agreement")
     await office.suite.advance(1)
     await office.second.html(page_of(officer))  # this page reloads the officers immediately
 

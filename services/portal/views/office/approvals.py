@@ -1,0 +1,250 @@
+"""Requests that take effect only when a second staff member approves them."""
+
+import asyncio
+from dataclasses import dataclass, field
+from typing import get_args
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.approvals import Approval, Deletable, Entered
+from services.portal.client.models import Service, Text
+from services.portal.client.personal_data import DeletionRequest
+from services.portal.views.joining.places import PLACES, PlaceEntry, place_entries
+from services.portal.views.office import approval_changes as changes
+from services.portal.web.citations import Citation
+from services.portal.web.fields import TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp, localized, pgettext
+from services.portal.web.menu import STAFF
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.progress import Stage, progress_line
+
+router = APIRouter()
+
+ACTIONS = {
+    "agreement": Action(
+        _lp("approval", "Approve"),
+        _l("The request takes effect at once, as shown below. Its author is notified."),
+        _l("Approved. The request has been carried out."),
+    ),
+    "declining": Action(
+        _lp("approval", "Decline"),
+        _l("Nothing changes. The author sees your reasons, and can submit the request again."),
+        _l("Declined. The author has been notified."),
+    ),
+    "retraction": Action(
+        _lp("approval", "Withdraw"),
+        _l("Nothing changes. You can submit the request again."),
+        _l("Your request has been withdrawn."),
+    ),
+}
+
+RELATED: dict[str, tuple[str, tuple[str, ...]]] = {
+    "applications": (_l("View the application"), ("registrar",)),
+    "case-results": (_l("View the published result"), ("case_officer", "authority")),
+    "circulars": (_l("View the circular"), ("secretary",)),
+    "convention": (_l("View the current convention"), ()),
+    "days-off": (_l("View the public holidays"), ()),
+    "deletion-requests": (_l("View the deletion request"), ("registrar",)),
+    "interpretations": (_l("View the interpretations"), ()),
+    "members": (_l("View the member"), ()),
+    "officers": (_l("View the staff record"), ()),
+    "petitions": (_l("View the question or request"), ("secretary",)),
+    "proposal-drafts": (_l("View the draft"), ()),
+}
+"""The link to each kind of affected record, and the roles that may open it. No roles means all staff."""
+
+ERASED_LATER = ("after_exit", "open_matter")
+"""The reasons for retaining personal data that only postpone an approved deletion."""
+
+
+class DecliningForm(Form):
+    reasons = TextAreaField(_l("Why are you declining?"), rows=4)
+
+
+@dataclass
+class Content:
+    """What a request is about. ``kind`` is the collection that it affects, such as ``officers``."""
+
+    kind: str
+    entered: Entered
+    rows: list[changes.ChangeRow] = field(default_factory=list)
+    citation: Citation | None = None
+    imported: list[tuple[str, str]] = field(default_factory=list)
+    stated_rules: list[tuple[str, str, str]] = field(default_factory=list)
+    erased_texts: list[tuple[str, Text]] = field(default_factory=list)
+    retention: dict[str, list[Deletable] | None] = field(default_factory=dict)
+    deletion: DeletionRequest | None = None
+    places: list[PlaceEntry] = field(default_factory=list)
+
+
+@router.get("/pending-acts")
+async def approval_list(page: CurrentPage) -> Response:
+    page.require(*STAFF, "authority")
+    api = page.api.approvals
+    calls = (read(service) for service in get_args(Service) for read in (api.waiting, api.latest))
+    lists = await asyncio.gather(*map(page.optional.items, calls))
+    found = {one.id: one for approvals in lists for one in approvals}
+    newest = sorted(found.values(), key=lambda one: one.created_at, reverse=True)
+    return await page.render(
+        "approvals/list.html",
+        waiting=[one for one in newest if one.status == "waiting"],
+        decided=[one for one in newest if one.status != "waiting"],
+        officers=await page.officer_names(one.entered_by.sub for one in newest),
+    )
+
+
+@router.get("/{service}-pending-acts/{id}")
+async def approval_page(page: CurrentPage, service: Service, id: str) -> Response:
+    approval = await page.api.approvals.get(service, id)
+    people = (approval.entered_by, approval.decided_by)
+    content, officers = await asyncio.gather(
+        _read_content(page, approval), page.officer_names(one.sub for one in people if one)
+    )
+    return await page.render(
+        "approvals/approval.html",
+        approval=approval,
+        content=content,
+        officers=officers,
+        stages=stages_of(approval),
+        related=_related_links(page, approval),
+        actions=ACTIONS,
+    )
+
+
+@router.api_route("/{service}-pending-acts/{id}/agreement", methods=FORM)
+async def approve(page: CurrentPage, service: Service, id: str) -> Response:
+    approval = await page.api.approvals.get(service, id)
+    form = await page.form(Form, approval, "agreement")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.approvals.approve(service, id)
+            if service == "amendments":
+                page.site.texts.forget()
+            return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["agreement"].done)
+    if form.refusal and form.refusal.code == "changed_since":
+        # The failed attempt has updated the request, and the approver must see its new effect.
+        approval = await page.api.approvals.get(service, id)
+        form.etag.data = approval.etag
+    return await _render_form(page, form, "agreement", service, approval)
+
+
+@router.api_route("/{service}-pending-acts/{id}/declining", methods=FORM)
+async def decline(page: CurrentPage, service: Service, id: str) -> Response:
+    approval = await page.api.approvals.get(service, id)
+    form = await page.form(DecliningForm, approval, "declining")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.approvals.decline(service, id, form.reasons.value)
+            return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["declining"].done)
+    return await _render_form(page, form, "declining", service, approval)
+
+
+@router.api_route("/{service}-pending-acts/{id}/retraction", methods=FORM)
+async def withdraw(page: CurrentPage, service: Service, id: str) -> Response:
+    approval = await page.api.approvals.get(service, id)
+    form = await page.form(Form, approval, "retraction")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.approvals.withdraw(service, id)
+            return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["retraction"].done)
+    return await _render_form(page, form, "retraction", service, approval)
+
+
+def stages_of(approval: Approval) -> list[Stage]:
+    labels = {
+        "submitted": pgettext("stage", "Submitted"),
+        "approval": pgettext("stage", "Approval"),
+        "effect": pgettext("stage", "Completion"),
+    }
+    dates = dict.fromkeys(labels, approval.decided_at) | {"submitted": approval.created_at}
+    return progress_line(labels, "approval" if approval.status == "waiting" else None, dates)
+
+
+async def _render_form(
+    page: Page, form: Form, action: str, service: Service, approval: Approval
+) -> Response:
+    return await page.render_form(
+        form,
+        ACTIONS[action],
+        Back(f"{service}-pending-acts/{approval.id}", approval.title),
+        "approvals/form.html",
+        approval=approval,
+        content=await _read_content(page, approval) if action == "agreement" else None,
+    )
+
+
+def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
+    links = []
+    for path in (approval.about[1:] or approval.about) if page.visitor.roles else ():
+        kind = path.partition("/")[0]
+        label, roles = RELATED.get(kind, ("", ()))
+        is_lent = kind == "circulars" and approval.status == "waiting"  # to its approvers
+        if label and (not roles or is_lent or page.has_role(*roles)):
+            links.append((path, _("View all staff") if path == "officers" else label))
+    return links
+
+
+async def _read_content(page: Page, approval: Approval) -> Content:
+    kind, entered = approval.about[0], approval.entered or Entered()
+    content = Content(kind, entered)
+    if kind == "deletion-requests":
+        await _add_personal_data(page, approval, content)
+        return content
+    content.rows = changes.change_rows(approval, page.formats)
+    if entered.provision_id:
+        content.citation = await page.site.texts.cite(entered.provision_id)
+    if kind == "convention" and isinstance(entered.text, str):
+        content.imported = list(changes.imported_lines(entered.text))
+        content.stated_rules = [
+            (changes.rule_name(rule.key), changes.rule_value(rule), rule.article)
+            for rule in entered.rule_changes
+            if rule.article
+        ]
+    if approval.status == "waiting" and page.visitor.roles:
+        content.erased_texts = await _read_erased_texts(page, approval, entered.edition)
+        content.retention = await _count_deletable(page, changes.new_retention_rules(approval))
+    return content
+
+
+async def _read_erased_texts(
+    page: Page, approval: Approval, edition: int | None
+) -> list[tuple[str, Text]]:
+    """Return the headings and texts of the circular or the published result that a withdrawal concerns."""
+    kind, _slash, id = approval.about[:2][-1].partition("/")
+    if kind == "circulars" and (found := await page.optional(page.api.approvals.circular_text(id))):
+        return [(localized(found.title), found.body)]
+    if kind == "case-results":
+        return [
+            (_("Edition %(number)s", number=one.edition), Text(zh=one.text_zh, en=one.text_en))
+            for one in await page.optional.items(page.api.approvals.result_texts(id))
+            if edition in (None, one.edition)
+        ]
+    return []
+
+
+async def _count_deletable(page: Page, rules: list[str]) -> dict[str, list[Deletable] | None]:
+    """Count the stored records under each retention rule. None means that the visitor cannot know."""
+    counts = await page.optional(page.api.approvals.deletable()) if rules else None
+    return {
+        # Only case officers may know how many complaints there are.
+        rule: [one for one in counts.items if one.rule == rule]
+        if counts and rule != "keeping.reporters"
+        else None
+        for rule in rules
+    }
+
+
+async def _add_personal_data(page: Page, approval: Approval, content: Content) -> None:
+    """The approval is stored for good and names nobody, so the data comes from the open deletion request."""
+    if approval.status == "waiting" and page.has_role("registrar"):
+        id = approval.about[1].partition("/")[2]
+        content.deletion = await page.optional(page.api.personal_data.request(id))
+    if content.deletion and content.deletion.places:
+        erased = [p for p in content.deletion.places if p.kept_because in (None, *ERASED_LATER)]
+        content.places = place_entries(erased, page.formats)
+        return
+    for change in approval.changes:
+        place = str(change.name).removeprefix("place.")
+        member = localized(change.old) if isinstance(change.old, Text) else ""
+        content.rows.append(changes.ChangeRow(PLACES.get(place, place), [(member, False)], []))
