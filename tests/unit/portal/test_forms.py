@@ -1,0 +1,321 @@
+"""What all forms share, tested with a form that has every kind of field and a stand-in for the API."""
+
+import json
+import re
+
+import httpx
+import pytest
+from fastapi import FastAPI, Response
+from starlette.applications import Starlette
+from starlette.routing import Mount
+
+from services.portal.client.base import Endpoints
+from services.portal.client.models import Record
+from services.portal.routing import InLanguage
+from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.web import errors
+from services.portal.web import fields as f
+from services.portal.web.forms import FORM, Action, Form, Row, RowsField
+from services.portal.web.member_field import MemberField
+from services.portal.web.page import Back, CurrentPage
+from services.portal.web.site import Site
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import text_of
+from tests.support.postgres import ZONE
+
+
+def member(letter, zh, en, identifier="91110108QTY458N227"):
+    names = {"legal_name_zh": zh, "legal_name_en": en, "identifier": identifier}
+    return {"id": f"mem_{letter * 32}", "status": "member", **names}
+
+
+A = member("a", "北京示例（上海）网络有限公司", "Example Ltd.")
+B = member("b", "北京示例网络有限公司", "Example Network Ltd.", "9111010800000000XY")
+TWINS = [member("c", "同名公司", "One Ltd."), member("d", "同名公司", "Other Ltd.")]
+WITHHELD = {
+    "action": "closing",
+    "reason": {"en": "You opened it."},
+    "who_can": {"en": "a colleague"},
+}
+
+
+class Incident(Row):
+    facts = f.TextField("Facts")
+    on = f.DateField("Day", required=False)
+
+
+class SampleForm(Form):
+    text = f.TextAreaField("Text")
+    respondent = MemberField("Member", required=False)
+    channel = f.RadioField("Channel", choices={"mail": "Mail", "post": "Post"}, default="mail")
+    address = f.TextField("Address", when=("channel", "post"))
+    incidents = RowsField(Incident, "Incident", add_label="Add", required=False, min_entries=1)
+    documents = f.UploadsField("Files")
+
+
+class SampleApi(Endpoints):
+    async def get(self):
+        return await self._get(Record, "sample")
+
+    async def send(self, body):
+        await self._request("POST", "sample", body=body)
+
+
+class Network:
+    """The API. It records the writes, and answers the form's request with ``answer``."""
+
+    def __init__(self):
+        self.writes = []
+        self.answer = httpx.Response(204)
+        self.etag = '"1"'
+
+    def __call__(self, request):
+        path, query = request.url.path, request.url.params
+        if request.method == "POST":
+            self.writes.append(request)
+            return httpx.Response(201, json={"id": "doc_1"}) if "documents" in path else self.answer
+        if path == "/v1/sample":
+            record = {"allowed_actions": ["change"], "withheld_actions": [WITHHELD]}
+            return httpx.Response(200, json=record, headers={"ETag": self.etag})
+        if path == "/v1/members":
+            listed = [A, B, *TWINS] if query["status"] == "member" else []
+            words = query["q"].lower().split()
+            found = [m for m in listed if all(w in " ".join(m.values()).lower() for w in words)]
+            return httpx.Response(200, json={"items": found, "next_cursor": None})
+        return httpx.Response(404, json={"code": "not_found"})
+
+    @property
+    def body(self):
+        return json.loads(self.writes[-1].content)
+
+
+async def sample(page: CurrentPage, action: str) -> Response:
+    form = await page.form(SampleForm, await SampleApi(page.connection).get(), action)
+    if await form.is_valid():
+        with form.sending() as api:
+            body = {
+                "text": form.text.value,
+                "respondent": form.respondent.member_id,
+                "address": form.address.value,
+                "incidents": [{"facts": row.facts.value} for row in form.incidents.rows],
+                "documents": form.documents.attachments,
+            }
+            await SampleApi.send(api.common, body)  # with the form's headers
+            return page.redirect("sample/change", "Saved.")
+    return await page.render_form(form, Action("Change", "", ""), Back("", "Home"))
+
+
+async def crash(page: CurrentPage) -> Response:
+    raise RuntimeError("secret detail")
+
+
+@pytest.fixture
+def api():
+    return Network()
+
+
+@pytest.fixture
+async def browser(api):
+    http = httpx.AsyncClient(transport=httpx.MockTransport(api), base_url="http://api.test")
+    sign_in = SignIn(
+        http, http, provider="", client_id="", audience="", url="", roles_claim="roles"
+    )
+    app = FastAPI()
+    app.state.site = Site(http, "https://x", ZONE, sign_in)
+    app.add_api_route("/sample/{action}", sample, methods=FORM)
+    app.add_api_route("/crash", crash, methods=FORM)
+    errors.install(app)
+    site = Starlette(routes=[Mount("/en", InLanguage(app, "en"))])
+    transport = httpx.ASGITransport(site, raise_app_exceptions=False)
+    cookies = {TOKEN: "a.b.c", MEMBER: A["id"]}
+    async with httpx.AsyncClient(
+        transport=transport, base_url="http://x", cookies=cookies
+    ) as client:
+        yield client
+
+
+async def send(browser, fields, page=None, **options):
+    """Submit the form on ``page``, or else a new one with a text."""
+    if page is None:
+        page, fields = await browser.get("/en/sample/change"), {"text": "一页长的说明", **fields}
+    return await browser.post(**HtmlForm(page).request(fields), **options)
+
+
+def refusal(status, **problem):
+    return httpx.Response(status, json={"title": "No", **problem})
+
+
+async def test_an_accepted_form_redirects_with_its_confirmation(browser, api):
+    sent = await send(browser, {})
+    assert (sent.status_code, sent.headers["location"]) == (303, "/en/sample/change")
+    assert "Secure" in sent.headers["set-cookie"], "a proxy in front ends TLS"
+    assert api.writes[0].headers["if-match"] == '"1"'
+
+
+async def test_a_double_click_sends_the_same_idempotency_key(browser, api):
+    page = await browser.get("/en/sample/change")
+    for _ in range(2):
+        await send(browser, {"text": "说明"}, page)
+    await send(browser, {})
+    first, second, other = (one.headers["idempotency-key"] for one in api.writes)
+    assert first == second != other
+
+
+@pytest.mark.parametrize(("status", "is_same_key"), [(503, True), (422, False)])
+async def test_only_a_retry_after_an_outage_keeps_the_key(browser, api, status, is_same_key):
+    api.answer = refusal(status)
+    await send(browser, {}, await send(browser, {}))
+    first, second = (one.headers["idempotency-key"] for one in api.writes)
+    assert (first == second) == is_same_key
+
+
+async def test_a_refused_form_keeps_its_input_as_text_and_marks_the_field(browser, api):
+    api.answer = refusal(422, errors=[{"pointer": "/text", "message": "Too short"}])
+    page = await send(browser, {"text": "</textarea><b>"})
+    assert page.status_code == 422
+    assert '<a href="#text">Text: Too short</a>' in page.text
+    assert (HtmlForm(page).values["text"], HtmlForm(page).invalid) == (["</textarea><b>"], {"text"})
+
+
+@pytest.mark.parametrize(
+    "place", [{"pointer": "/unknown"}, {"pointer": ""}, {"parameter": "x"}, {}]
+)
+async def test_an_error_without_a_field_is_shown_above_the_form(browser, api, place):
+    api.answer = refusal(422, errors=[{**place, "message": "Not like this"}])
+    assert "Not like this" in text_of(await send(browser, {}))
+
+
+async def test_a_change_by_somebody_else_is_reported_once(browser, api):
+    page = await browser.get("/en/sample/change")
+    api.etag, api.answer = '"2"', refusal(412, code="outdated")
+    invalid = await send(browser, {"text": ""}, page)
+    outdated = await send(browser, {"text": "说明"}, invalid)
+    assert "Somebody changed this record" in text_of(outdated)
+    await send(browser, {}, outdated)
+    assert [one.headers["if-match"] for one in api.writes] == ['"1"', '"2"']
+
+
+async def test_a_revealed_field_counts_only_if_its_option_is_selected(browser, api):
+    assert HtmlForm(await send(browser, {"channel": "post"})).invalid == {"address"}
+    await send(browser, {"channel": "mail", "address": "示例路1号"})
+    assert api.body["address"] == ""
+
+
+async def test_an_invalid_date_stays_as_it_was_typed(browser):
+    page = await send(browser, {"incidents-0-facts": "一", "incidents-0-on": "5月6日"})
+    assert HtmlForm(page).invalid == {"incidents-0-on"}
+    assert HtmlForm(page).values["incidents-0-on"] == ["5月6日"]
+
+
+async def test_rows_are_added_and_removed_without_sending_the_form(browser, api):
+    page = await send(browser, {"incidents-0-facts": "一", "add": "incidents"})
+    page = await send(browser, {"incidents-1-facts": "二", "add": "incidents"}, page)
+    page = await send(browser, {"remove": "incidents-0"}, page)
+    assert (page.status_code, api.writes) == (200, [])
+    await send(browser, {}, page)
+    assert api.body["incidents"] == [{"facts": "二"}]
+
+
+async def test_an_error_in_a_row_skips_the_blank_rows_before_it(browser, api):
+    api.answer = refusal(422, errors=[{"pointer": "/incidents/0/facts", "message": "No"}])
+    page = await send(browser, {"add": "incidents"})
+    page = await send(browser, {"incidents-1-facts": "二"}, page)
+    assert HtmlForm(page).invalid == {"incidents-1-facts"}
+
+
+async def test_a_refused_form_keeps_its_files(browser, api):
+    page = await send(browser, {"text": "", "documents": ("证据 1.pdf", b"%PDF-1.7")})
+    await send(browser, {"text": "说明"}, page)
+    assert [one.url.path for one in api.writes] == ["/v1/documents", "/v1/sample"]
+    assert api.body["documents"] == [{"id": "doc_1", "title": "证据 1.pdf"}]
+
+
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [
+        (B["legal_name_zh"], B),
+        (" 北京示例(上海)网\u200b络 有限公司", A),
+        ("ＥＸＡＭＰＬＥ　ltd.", A),
+        ("example network ltd.", B),
+        (B["id"], B),
+    ],
+)
+async def test_a_whole_name_means_its_member(browser, api, typed, meant):
+    await send(browser, {"respondent": typed})
+    assert api.body["respondent"] == meant["id"]
+
+
+@pytest.mark.parametrize(
+    ("typed", "offered"),
+    [
+        ("上海", [A]),
+        ("示例", [A, B]),
+        ("同名公司", TWINS),
+        (B["identifier"].lower(), [B]),
+        ("没有", []),
+        ("（）", []),
+    ],
+)
+async def test_a_doubtful_name_is_a_question(browser, api, typed, offered):
+    page = await send(browser, {"respondent": typed})
+    assert (page.status_code, api.writes) == (422, [])
+    assert re.findall(r'name="respondent:[^"]+" value="(\w+)"', page.text) == [
+        m["id"] for m in offered
+    ]
+    for one in offered:
+        answer = {f"respondent:{typed}": one["id"]}
+        await send(browser, answer, page)
+        assert api.body["respondent"] == one["id"]
+        changed = await send(browser, {**answer, "respondent": "同名"}, page)
+        assert changed.status_code == 422, "the answer counts only for the text that it is about"
+
+
+@pytest.mark.parametrize(("cookie", "value", "status"), [(TOKEN, "", 401), (MEMBER, B["id"], 409)])
+async def test_input_survives_an_expired_session_and_a_switch_of_member(
+    browser, api, cookie, value, status
+):
+    page, text = await browser.get("/en/sample/change"), "第一行\n第二行"
+    before = browser.cookies[cookie]
+    browser.cookies.set(cookie, value)
+    unsent = await send(browser, {"text": text}, page)
+    assert (unsent.status_code, api.writes) == (status, [])
+    browser.cookies.set(cookie, before)
+    await send(browser, {}, unsent)
+    assert api.body["text"] == text
+
+
+async def test_uploaded_files_survive_a_token_that_the_api_rejects(browser, api):
+    api.answer = refusal(401)
+    unsent = await send(browser, {"documents": ("证据.pdf", b"%PDF-1.7")})
+    assert HtmlForm(unsent).values["documents"] == ["doc_1 证据.pdf"]
+
+
+async def test_a_form_from_another_site_is_neither_sent_nor_offered_again(browser, api):
+    page = await send(browser, {}, headers={"Sec-Fetch-Site": "cross-site"})
+    assert (page.status_code, api.writes) == (403, [])
+    assert "一页长的说明" not in page.text
+
+
+async def test_a_request_that_needs_approval_leads_to_its_page(browser, api):
+    pending = {"object": "pending_act", "url": "http://x/v1/membership-pending-acts/act_1"}
+    api.answer = httpx.Response(202, json=pending)
+    assert (await send(browser, {})).headers["location"] == "/en/membership-pending-acts/act_1"
+
+
+async def test_the_form_of_a_withheld_action_explains_who_can_take_it(browser):
+    page = await browser.get("/en/sample/closing")
+    assert page.status_code == 403
+    assert "You opened it. Who can do it: a colleague." in text_of(page)
+
+
+@pytest.mark.parametrize(("path", "status"), [("/en/crash", 500), ("/en/nothing", 404)])
+async def test_an_error_is_a_page_with_the_request_id(browser, path, status):
+    page = await browser.get(path, headers={"Accept": "application/json"})
+    assert (page.status_code, page.headers["content-type"]) == (status, "text/html; charset=utf-8")
+    assert re.search(r"Request ID: req_\w+", text_of(page))
+    assert "secret detail" not in page.text
+
+
+async def test_input_survives_a_crash(browser):
+    page = await browser.post("/en/crash", data={"text": "说明"})
+    assert (page.status_code, HtmlForm(page).values) == (500, {"text": ["说明"]})
