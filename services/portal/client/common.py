@@ -110,6 +110,7 @@ class Ratio(Model):
     numerator: int
     denominator: int
     inclusive: bool
+    of: str = "members"
 
 
 class Term(Model):

@@ -2,4 +2,6 @@
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.proposals import drafts, editor, proposals
+
+ROUTERS: list[APIRouter] = [proposals.router, editor.router, drafts.router]

@@ -5,15 +5,15 @@ a non-working day.
 """
 
 from datetime import date
+from hashlib import sha256
 from typing import Any
 
 import pytest
-from markupsafe import Markup
 
 from shared.kernel.actor import Role
 from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import association
 from tests.support.topologies import Suite
 
@@ -25,6 +25,7 @@ HOLIDAYS = {
     "reasons": {"zh": "便于办理。"},
     "rule_changes": [{"key": "holidays.CN", "value": {"days": 1}}],
 }
+SIGNED_MINUTES = b"%PDF-1.7 signed"
 DRAFT = {
     "base_version": 1,
     "changes": [{"kind": "replace", "id": "art_5", "texts": {"zh": "会议通过的条文。"}}],
@@ -61,13 +62,13 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
 
         draft = page_of(await secretary.api.post("/v1/proposal-drafts", DRAFT, 201))
         today = (await secretary.api.get("/v1/days-off"))["today"]
-        act = f"POST {draft[1:]}/minutes"
-        minutes = {"held_on": today, "against": "1", "abstaining": "0", "minutes": "<b>大会</b>"}
-        refused = await secretary.submit_form(draft, act, consenting="1", **minutes)
-        assert "2 of the 3 members" in Markup(main_of(refused)).striptags()
-        assert (
-            await secretary.submit_form(draft, act, consenting="2", **minutes)
-        ).status_code == 303
+        path = f"{draft}/minutes"
+        minutes = {"held_on": today, "against": "1", "minutes": "<b>大会</b>"}
+        refused = await secretary.submit(path, {"consenting": "1", **minutes})
+        assert "2 of the 3 members" in text_of(refused)
+        signed = {"consenting": "2", "signed_copy": ("会议记录.pdf", SIGNED_MINUTES)}
+        assert (await secretary.submit(path, minutes | signed)).status_code == 303
+        assert "Awaiting approval" in await secretary.text(draft)
         kept, _ = (await registrar.api.get("/v1/amendments-pending-acts"))["items"]
         assert "2 of 3 in favour" in await registrar.text(page_of(kept))
         await registrar.api.approve(kept)
@@ -77,7 +78,9 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
         days = {"year": int(entered["due_on"][:4]), "days_off": entered["due_on"]}
         member, page = PortalClient.of_unit(suite, scenario.units[1]), page_of(entered)
         assert "<b>大会" not in await member.html(page)
-        assert "Object, and ask for a ballot" in await member.text(page)
+        assert sha256(SIGNED_MINUTES).hexdigest() in await member.text(page)
+        assert "Object and ask for a ballot" in await member.text(page)
+        assert "This calls a ballot of all members" in await member.text(f"{page}/objection")
         assert "unless enough members object" in await member.text("/agenda")
         await registrar.api.approve(await secretary.api.post("/v1/days-off", days, 202))
         assert "object until that date" in (await notice("last_day_moved"))["en"]

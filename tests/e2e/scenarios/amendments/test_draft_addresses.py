@@ -30,8 +30,8 @@ async def test_draft_url_is_hidden_from_a_former_representative_and_can_be_repla
         assert draft["id"] not in data
 
         page = page_of(draft)
-        assert "Replace the address" in await chief.text(page)
-        sent = await chief.submit_form(page, f"POST {page[1:]}/new-address")
+        assert "Replace the link" in await chief.text(page)
+        sent = await chief.submit(f"{page}/new-address")
         await scenario.public().get(path_of(draft), expect=404)
         new = await scenario.public().get(sent.headers["location"].replace("/en/", "/v1/"))
         assert (new["changes"], new["title"]) == (draft["changes"], draft["title"])

@@ -3,80 +3,56 @@ JavaScript.
 """
 
 import asyncio
+import json
 from datetime import date, timedelta
-from html.parser import HTMLParser
 from typing import Any
 
 import httpx
 import pytest
 import pytest_asyncio
-from markupsafe import Markup
 
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.html_form import Fields, HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-NEW = "/proposals?do=new"
-WORDS = {"title.zh": "修改公约", "reasons.zh": "更为清楚。"}
+NEW = "/proposal-drafts/new"
+WORDS = {"title": "修改公约", "reasons": "更为清楚。"}
+ANNEX = {**WORDS, "title": "网络游戏自律协议", "clauses": "实行实名注册。\r\n\r\n公示抽取概率。"}
+CALLS_BALLOT = "This calls a ballot of all members"
 
 
-class Form(HTMLParser):
-    """The only form on a page. ``fields`` holds the values that a browser would submit."""
-
-    def __init__(self, reader: PortalClient, path: str, html: str) -> None:
-        super().__init__()
-        self.reader, self.path, self.text = reader, path, Markup(html).striptags()
-        self.fields: dict[str, str] = {}
-        self._name = ""
-        self.feed(html.partition("</form>")[0])
-
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        has = {name: value or "" for name, value in attrs}
-        if tag == "input" and (has["type"] not in ("radio", "checkbox") or "checked" in has):
-            self.fields[has["name"]] = has["value"]
-        elif tag in ("select", "textarea"):
-            self._name = has["name"]
-        elif tag == "option" and (self._name not in self.fields or "selected" in has):
-            self.fields[self._name] = has["value"]
-
-    def handle_data(self, data: str) -> None:
-        if self.lasttag == "textarea":
-            self.fields.setdefault(self._name, data.strip())
-
-    async def send(self, typed: dict[str, str]) -> httpx.Response:
-        fields = {name: text.replace("\n", "\r\n") for name, text in (self.fields | typed).items()}
-        return await self.reader.submit_form(self.path, **fields)
-
-    async def then(self, **typed: str) -> "Form":
-        """Press a button that adds or removes a row, and return the updated form."""
-        answer = await self.send({"more": "pick", **typed})
-        return Form(self.reader, self.path, main_of(answer))
-
-    async def save(self, typed: dict[str, str]) -> Any:
-        """Submit the form and return the resulting draft or proposal from the API."""
-        answer = await self.send(typed)
-        assert answer.status_code == 303, Markup(main_of(answer)).striptags()[:500]
-        return await self.reader.api.get(answer.headers["location"].replace("/en/", "/v1/"))
+async def saved(author: PortalClient, sent: httpx.Response) -> Any:
+    """Read the draft or proposal that an accepted form leads to."""
+    assert sent.status_code == 303, text_of(sent)[:500]
+    return await author.api.get(sent.headers["location"].replace("/en/", "/v1/"))
 
 
-async def form_at(reader: PortalClient, path: str) -> Form:
-    return Form(reader, path, await reader.html(path))
+async def save(author: PortalClient, page: httpx.Response, fields: Fields | None = None) -> Any:
+    return await saved(author, await author.send(HtmlForm(page), fields))
+
+
+async def edit(author: PortalClient, page: httpx.Response, **fields: str) -> httpx.Response:
+    """Add or remove a row, and return the editor."""
+    shown = await author.send(HtmlForm(page), fields)
+    assert shown.status_code == 200, text_of(shown)[:500]
+    return shown
 
 
 async def create_draft(author: PortalClient, provision: str, zh: str) -> Any:
-    form = await form_at(author, f"{NEW}&provision={provision}")
-    return await form.save({**WORDS, "changes.0.texts.zh": zh})
+    fields = {**WORDS, "changes-0-texts": zh}
+    return await saved(author, await author.submit(f"{NEW}?provision={provision}", fields))
 
 
 async def submit_draft(author: PortalClient, draft: Any) -> Any:
-    return await (await form_at(author, page_of(draft))).save({})
+    return await saved(author, await author.submit(f"{page_of(draft)}/submission"))
 
 
 def edit_path(draft: Any) -> str:
-    return f"{page_of(draft)}?do=PUT {page_of(draft)[1:]}"
+    return f"{page_of(draft)}/change"
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -95,48 +71,61 @@ async def test_form_prefills_current_text_and_treats_unedited_translation_as_out
     author: PortalClient,
 ) -> None:
     (present,) = (await author.api.get("/v1/convention/articles/3"))["provisions"]
-    assert 'href="/en/proposals?do=new&amp;provision=art_3"' in await author.html("/convention")
-    form = await form_at(author, f"{NEW}&provision=art_3")
-    assert {x: form.fields[f"changes.0.texts.{x}"] for x in ("zh", "en")} == present["texts"]
+    form = await author.open_form(f"{NEW}?provision=art_3")
+    assert form.values["changes-0-texts"] == [present["texts"]["zh"]]
+    assert form.values["changes-0-texts_en"] == [present["texts"]["en"]]
 
-    refused = Form(author, form.path, main_of(await form.send(WORDS)))
-    assert "Nothing changes" in refused.text
-    draft = await refused.save({"changes.0.texts.zh": "第一款。\n\n　　第二款。"})
+    refused = await author.send(form, WORDS)
+    assert "Nothing changes" in text_of(refused)
+    assert HtmlForm(refused).invalid == {"changes-0-texts"}
+    draft = await save(author, refused, {"changes-0-texts": "第一款。\r\n\r\n　　第二款。"})
     assert draft["changes"][0]["texts"] == {"zh": "第一款。\n第二款。", "en": None}
-    assert "does not show the change that is proposed" in await author.text(page_of(draft))
+    assert "does not include the proposed change" in await author.text(page_of(draft))
 
-    again = await form_at(author, edit_path(draft))
-    del again.fields["changes.0.texts.en:unless"]
-    kept = await again.save({})
+    fits = {"changes-0-translation_fits": True}
+    kept = await saved(author, await author.submit(edit_path(draft), fits))
     assert (kept["id"], kept["changes"][0]["texts"]["en"]) == (draft["id"], present["texts"]["en"])
+    assert (await saved(author, await author.submit(edit_path(draft))))["changes"] == kept[
+        "changes"
+    ]
+
+
+async def test_released_addresses_lead_to_the_editor(author: PortalClient) -> None:
+    draft = await create_draft(author, "art_2", "另一写法。")
+    for old, new in (
+        ("/proposals?do=new&provision=art_3", f"{NEW}?provision=art_3"),
+        (f"{NEW}?provision=annex", "/proposal-drafts/annex"),
+        (f"{page_of(draft)}?do=PUT {page_of(draft)[1:]}", edit_path(draft)),
+    ):
+        assert (await author.get_page(old)).headers["location"] == f"/en{new}"
 
 
 async def test_pressing_enter_does_not_remove_a_change(author: PortalClient) -> None:
-    html = await author.html(f"{NEW}&provision=art_3")
-    assert html.index("<button") == html.index("<button hidden>") < html.index("drop:changes.0")
+    html = await author.html(f"{NEW}?provision=art_3")
+    first = html.index('<button type="submit" hidden>')
+    assert html.index("<button") == first < html.index('name="remove"')
 
 
 async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
     author: PortalClient,
 ) -> None:
-    form = await form_at(author, NEW)
-    for pick, how in (
+    page = await author.submit(NEW, {"press": "provision"})
+    assert HtmlForm(page).invalid == {"provision"}
+    for provision, how in (
         ("art_7", "after"),
         ("art_7", "after"),
         ("art_9", "inside"),
         ("ch_2", "after"),
-        ("annex", "replace"),
         ("art_4", "repeal"),
     ):
-        form = await form.then(pick=pick, how=how)
-    form = await form.then(more="drop:changes.0")
-    assert "New, after Article 7" in form.text
-    draft = await form.save({**WORDS, **{f"changes.{n}.texts.zh": "新。" for n in range(4)}})
+        page = await edit(author, page, provision=provision, how=how, press="provision")
+    page = await edit(author, page, remove="changes-0")
+    assert "Add after Article 7" in text_of(page)
+    draft = await save(author, page, WORDS | {f"changes-{n}-texts": "新。" for n in range(3)})
     assert [(one["kind"], one["id"], one["parent"]) for one in draft["changes"]] == [
         ("insert", "art_7-1", None),
         ("insert", "art_9_5", None),
         ("insert", "art_5-1", "ch_2"),
-        ("insert", "anx_1", None),
         ("repeal", "art_4", None),
     ]
 
@@ -144,16 +133,26 @@ async def test_provisions_are_inserted_and_repealed_without_typing_an_id(
 async def test_adding_or_removing_an_article_adds_or_removes_its_rules(
     author: PortalClient,
 ) -> None:
-    form = await (await form_at(author, NEW)).then(pick_rule="amendment.adoption")
-    form = await (await form.then(pick="art_29")).then(pick_rule="ballot.voting_term")
-    typed = {f"changes.{n}.texts.zh": "四分之三。" for n in (0, 1)}
-    typed |= {"rule_changes.1.value.numerator": "3", "rule_changes.1.value.denominator": "4"}
-    draft = await form.save({**WORDS, **typed, "rule_changes.3.value.days": "45"})
+    page = await edit(author, await author.get_page(NEW), rule="amendment.adoption")
+    page = await edit(
+        author, await edit(author, page, provision="art_29"), rule="ballot.voting_term"
+    )
+    typed = WORDS | {f"changes-{n}-texts": "四分之三。" for n in (0, 1)}
+    typed |= {"rule_changes-1-numerator": "3", "rule_changes-1-denominator": "4"}
+    refused = await author.send(HtmlForm(page), typed | {"rule_changes-3-days": "0"})
+    assert HtmlForm(refused).invalid == {"rule_changes-3-days"}
+    draft = await save(author, refused, {"rule_changes-3-days": "45"})
     shown = await author.text(page_of(draft))
-    for value in ("at least 1/10", "at least 3/4", "more than 0/1", "45 days", "in the past"):
+    for value in (
+        "at least 1/10",
+        "at least 3/4",
+        "one member is enough",
+        "45 days",
+        "in the past",
+    ):
         assert value in shown
-    form = await (await form_at(author, edit_path(draft))).then(more="drop:changes.0")
-    rules = (await form.save({}))["rule_changes"]
+    page = await edit(author, await author.get_page(edit_path(draft)), remove="changes-0")
+    rules = (await save(author, page))["rule_changes"]
     assert [rule["key"] for rule in rules] == ["annex.initiative", "ballot.voting_term"]
 
 
@@ -167,25 +166,27 @@ async def test_a_draft_is_readable_by_url_but_listed_only_for_its_author(
         page = page_of(draft)
         assert f"/en{page}" in await writer.text(page)
         assert page in await writer.html("/proposals")
+        assert page in await writer.html("/proposal-drafts")
         for reader in (public, other, colleague):
             assert "尚未公开" in await reader.text(page)
-            assert "<form" not in await reader.html(page)
-            assert page not in await reader.html("/proposals")
+            assert page not in await reader.html(page) + await reader.html("/proposals")
+            for action in ("change", "submission", "removal", "new-address"):
+                assert (await reader.get_page(f"{page}/{action}")).status_code == 403
         assert (await colleague.api.request("POST", f"/v1{page}/submission")).status_code == 404
         acts = await colleague.api.get("/operations/amendments/acts?resource=/v1/proposal-drafts")
         assert acts["items"] == []
-        gone = await writer.submit_form(page, f"DELETE {page[1:]}")
-        assert page not in await writer.html(gone.headers["location"].removeprefix("/en"))
+        assert page not in (await writer.follow(await writer.submit(f"{page}/removal"))).text
         await public.api.get(f"/v1{page}", expect=404)
+    assert (await public.get_page("/proposal-drafts")).headers["location"] == "/en/proposals"
 
 
 async def test_a_draft_is_submitted_only_once_and_not_from_a_stale_form(
     author: PortalClient,
 ) -> None:
     draft = await create_draft(author, "art_8", "第一稿。")
-    seen = await form_at(author, page_of(draft))
-    await (await form_at(author, edit_path(draft))).save({"changes.0.texts.zh": "第二稿。"})
-    assert (await seen.send({})).status_code == 412
+    seen = await author.open_form(f"{page_of(draft)}/submission")
+    await author.complete(edit_path(draft), {"changes-0-texts": "第二稿。"})
+    assert (await author.send(seen)).status_code == 412
     path = f"/v1{page_of(draft)}"
     answers = await asyncio.gather(
         *(author.api.request("POST", f"{path}/submission") for _ in "abc")
@@ -201,21 +202,56 @@ async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_
     author: PortalClient,
 ) -> None:
     path = edit_path(await create_draft(author, "art_8", "第一稿。"))
-    form = await form_at(author, path)
-    await (await form_at(author, path)).save({"changes.0.texts.zh": "同事的。"})
+    form = await author.open_form(path)
+    await author.complete(path, {"changes-0-texts": "同事的。"})
     for title, status in (("长" * 2000, 422), ("改正", 412), ("改正", 303)):
-        answer = await form.send({"title.zh": title})
+        answer = await author.send(form, {"title": title})
         assert answer.status_code == status
-        form = Form(author, path, main_of(answer))
+        form = form if answer.is_redirect else HtmlForm(answer)
 
 
-async def test_two_new_annexes_get_different_numbers(author: PortalClient) -> None:
-    drafts = [await create_draft(author, "annex", "分支行业的规则") for _ in "ab"]
-    assert "your unit alone can be enough" in await author.text(page_of(drafts[0]))
+async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: PortalClient) -> None:
+    path = "/proposal-drafts/annex"
+    assert f'href="/en{path}"' in await author.html("/proposals")
+    assert HtmlForm(await author.submit(path, ANNEX)).invalid >= {"sector"}
+    sector, *_ = (await author.api.get("/v1/rulebook"))["sectors"]
+    drafts = [
+        await saved(author, await author.submit(path, ANNEX | fields))
+        for fields in ({"sector": sector["key"]}, {"sector": "*", "other_sector": "网络游戏"})
+    ]
+    assert sector["name_zh"] in drafts[0]["changes"][1]["texts"]["zh"]
+    assert [(one["id"], one["texts"]["zh"]) for one in drafts[1]["changes"]] == [
+        ("anx_1", "网络游戏自律协议"),
+        ("anx_1_1", "本附件适用于“网络游戏”分支行业的成员单位。"),
+        ("anx_1_2", "实行实名注册。"),
+        ("anx_1_3", "公示抽取概率。"),
+    ]
+    page = await edit(author, await author.get_page(edit_path(drafts[1])), remove="changes-2")
+    page = await edit(author, page, press="anx_1")
+    changed = await save(author, page, {"changes-3-texts": "限制夜间时段。"})
+    assert [one["id"] for one in changed["changes"]] == [one["id"] for one in drafts[1]["changes"]]
+    assert "changes-0-id" not in HtmlForm(await edit(author, page, remove="changes-0")).names
+
+    assert CALLS_BALLOT in await author.text(f"{page_of(drafts[0])}/submission")
     made = [await submit_draft(author, draft) for draft in drafts]
-    assert len({proposal["changes"][0]["id"] for proposal in made}) == 2
-    for draft in drafts:
-        assert draft["changes"][0]["id"] == "anx_1"
+    assert [proposal["changes"][1]["id"] for proposal in made] == ["anx_1_1", "anx_2_1"]
+
+
+async def test_an_action_that_calls_a_ballot_says_so_first(
+    suite: Suite, scenario: Scenario, author: PortalClient
+) -> None:
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
+    own = await create_draft(secretary, "art_12", "另一写法。")
+    assert CALLS_BALLOT in await secretary.text(f"{page_of(own)}/submission")
+
+    draft = await create_draft(author, "art_12", "另一写法。")
+    shown = await author.text(f"{page_of(draft)}/submission")
+    assert (CALLS_BALLOT in shown, "as soon as 2 more members" in shown) == (False, True)
+    path = f"{page_of(await submit_draft(author, draft))}/support"
+    for place, is_last in ((1, False), (2, True)):
+        member = PortalClient.of_unit(suite, scenario.units[place])
+        assert (CALLS_BALLOT in await member.text(path)) == is_last
+        assert ("the ballot has been called" in await member.complete(path)) == is_last
 
 
 async def test_a_unit_can_withdraw_its_proposal_until_the_ballot_is_called(
@@ -225,13 +261,12 @@ async def test_a_unit_can_withdraw_its_proposal_until_the_ballot_is_called(
         page = page_of(
             await submit_draft(author, await create_draft(author, "art_10", "另一写法。"))
         )
+        form = await author.open_form(f"{page}/abandonment")
         for place in range(1, supporters + 1):
             await scenario.unit(place).put(f"/v1{page}/supports")
         await scenario.unit(1).post(f"/v1{page}/abandonment", expect=403)
         assert ("Withdraw the proposal" in await author.text(page)) == (status == 303)
-        assert (
-            await author.submit_form(page, f"POST {page[1:]}/abandonment")
-        ).status_code == status
+        assert (await author.send(form)).status_code == status
         found = await author.api.get(f"/v1{page}")
         assert found["status"] == ("withdrawn" if status == 303 else "notice")
 
@@ -241,13 +276,13 @@ async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_sa
 ) -> None:
     today = date.fromisoformat((await author.api.get("/v1/register"))["as_of"])
     day = str(today + timedelta(days=200))
-    form = await form_at(author, f"{NEW}&provision=art_20")
-    draft = await form.save({**WORDS, "changes.0.texts.zh": "以后。", "in_force_on": day})
-    assert (await form_at(author, edit_path(draft))).fields["in_force_on"] == day
+    fields = {**WORDS, "changes-0-texts": "以后。", "in_force_on": day}
+    draft = await saved(author, await author.submit(f"{NEW}?provision=art_20", fields))
+    assert (await author.open_form(edit_path(draft))).values["in_force_on"] == [day]
     later = await submit_draft(author, draft)
     assert later["in_force_on"] == day
     alone = await author.text(page_of(later))
-    assert ("it applies from" in alone, "collide" in alone) == (True, False)
+    assert ("as its effective date" in alone, "Conflicting" in alone) == (True, False)
     rival = await submit_draft(author, await create_draft(author, "art_20", "现在。"))
     for one, other in ((later, rival), (rival, later)):
         assert f'href="/en{page_of(other)}"' in await author.html(page_of(one))
@@ -259,12 +294,59 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
     proposal = await submit_draft(author, await create_draft(author, "art_11", "我的写法。"))
     draft = await create_draft(author, "art_11", "我的写法。")
     await scenario.amend("art_11")
-    again = f"/proposals?do=new&again={proposal['id']}"
-    assert again.replace("&", "&amp;") in await author.html(page_of(proposal))
+    again = f"{NEW}?again={proposal['id']}"
+    assert again in await author.html(page_of(proposal))
+    assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
     assert "Submit the proposal" not in await author.text(page_of(draft))
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
     for path in (again, edit_path(draft)):
-        form = await (await form_at(author, path)).then()
-        assert "Compare: it reads 第1版之后的新条文。" in form.text
-        made = await submit_draft(author, await form.save({}))
+        page = await edit(author, await author.get_page(path), provision="art_11")
+        assert "It now reads: 第1版之后的新条文。" in text_of(page)
+        made = await submit_draft(author, await save(author, page))
         assert (made["base_version"], made["changes"]) == (2, proposal["changes"])
+
+
+async def test_a_draft_warns_of_an_open_ballot_and_of_an_unpublished_amendment(
+    suite: Suite, scenario: Scenario, author: PortalClient
+) -> None:
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
+    ballot = page_of(await submit_draft(secretary, await create_draft(secretary, "art_14", "甲。")))
+    draft = page_of(await create_draft(author, "art_14", "乙。"))
+
+    async def assert_warning(words: str) -> None:
+        for path in (draft, f"{draft}/submission"):
+            assert words in await author.text(path)
+            assert f'href="/en{ballot}"' in await author.html(path)
+        assert ballot not in await PortalClient(suite).html(draft)
+
+    await scenario.advance_days(16)
+    await assert_warning("Members are already voting on a conflicting proposal")
+    for place in range(len(scenario.units)):
+        await scenario.unit(place).put(f"/v1{ballot}/vote", {"choice": "for"})
+    await scenario.advance_days(31)
+    await assert_warning("An amendment has been adopted but not published yet")
+
+
+async def test_one_tap_casts_a_vote_and_turnout_is_secret_until_the_close(
+    suite: Suite, scenario: Scenario, author: PortalClient
+) -> None:
+    secretary = PortalClient(suite, "she", Role.SECRETARY)
+    ballot = page_of(await submit_draft(secretary, await create_draft(secretary, "art_15", "甲。")))
+    unseconded = page_of(await submit_draft(author, await create_draft(author, "art_16", "乙。")))
+    await scenario.advance_days(16)
+    before = await secretary.html(ballot)
+    for choice in ("for", "abstain"):
+        shown = await author.complete(ballot, {"choice": choice})
+    assert "Your vote has been recorded" in shown
+    assert "Your organization voted “Abstain”" in shown
+    assert await secretary.html(ballot) == before
+    latest, _earlier = (await author.api.get(f"/v1{ballot}/vote"))["items"]
+    assert json.loads(await author.download(f"/en{ballot}/receipt.json")) == latest
+
+    form = await author.open_form(ballot)
+    await scenario.advance_days(80)
+    assert "The ballot is closed" in text_of(await author.send(form, {"choice": "for"}))
+    result = await PortalClient(suite).text(ballot)
+    assert "0 of 21 in favour, 14 needed" in result
+    assert "did not get enough votes" in result
+    assert "did not get enough seconders" in await author.text(unseconded)

@@ -1,0 +1,48 @@
+"""What the pages of drafts and of proposals share."""
+
+from dataclasses import dataclass
+
+from services.portal.client.models import Text
+from services.portal.client.proposals import Content, Effect
+from services.portal.client.redlines import ProvisionRedline, Redline
+from services.portal.web.citations import full_labels
+from services.portal.web.page import Page
+from services.portal.web.rules import describe_rule, rule_name
+
+
+@dataclass(frozen=True)
+class ProposedRule:
+    name: str
+    value: str
+    effect: Text | None
+
+
+@dataclass(frozen=True)
+class Changes:
+    """The changes of a draft or proposal. ``labels`` names the provisions of the version that it amends."""
+
+    provisions: list[ProvisionRedline]
+    rules: list[ProposedRule]
+    labels: dict[str, Text]
+
+
+async def changes_of(
+    page: Page, content: Content, redline: Redline | None, effect: Effect | None = None
+) -> Changes:
+    base = await page.optional(page.site.texts.convention(content.base_version))
+    effects = {one.key: one.sentence for one in effect.rules} if effect else {}
+    rules = [
+        ProposedRule(rule_name(one.key), describe_rule(one.key, one.value), effects.get(one.key))
+        for one in content.rule_changes
+    ]
+    labels = full_labels(base.provisions) if base else {}
+    return Changes(redline.provisions if redline else [], rules, labels)
+
+
+def can_propose(page: Page) -> bool:
+    return page.has_role("secretary") or page.may("vote")
+
+
+def can_see_conflicts(page: Page) -> bool:
+    """Unfinished proposals are not public."""
+    return can_propose(page) or page.has_role("ballot_officer", "authority")

@@ -1,0 +1,223 @@
+"""Writing the draft of an amendment or of an annex."""
+
+import asyncio
+from dataclasses import dataclass
+from typing import Any
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.common import Rulebook
+from services.portal.client.models import Text
+from services.portal.client.proposal_drafts import BaseText, ChangeInput, Draft, DraftInput
+from services.portal.client.proposals import Content
+from services.portal.views.proposals.amendment import ANNEXES, Amendment, RuleValues
+from services.portal.views.proposals.content import can_propose
+from services.portal.views.proposals.editor_form import (
+    EditorForm,
+    name_binding_language,
+    text_input,
+)
+from services.portal.web.citations import full_labels
+from services.portal.web.fields import RadioField, TextAreaField, TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, choose, localized, using_language
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter(prefix="/proposal-drafts")
+
+_SAVED = _l("The draft has been saved. It has not been submitted yet.")
+_SAVE = _l("Save and preview")
+NEW = Action(
+    _l("Propose an amendment"),
+    _l("This saves a draft. Nobody is notified until you have checked it and submitted it."),
+    _SAVED,
+    _SAVE,
+)
+CHANGE = Action(_l("Edit the draft"), "", _SAVED, _SAVE)
+ANNEX = Action(
+    _l("Propose an annex"),
+    _l(
+        "An annex is an agreement for one sector of the industry. It becomes part of the convention if a ballot "
+        "of all members adopts it. This saves a draft, which you can check before you submit it."
+    ),
+    _SAVED,
+    _SAVE,
+)
+OTHER_SECTOR = "*"
+
+
+class AnnexForm(Form):
+    pointers = {"changes/0": "title", "changes/1": "sector", "changes": "clauses"}
+
+    sector = RadioField(
+        _l("Which sector does it apply to?"), _l("The first clause of the annex will say so.")
+    )
+    other_sector = TextField(_l("Name of the sector"), when=("sector", OTHER_SECTOR))
+    title = TextField(_l("Name of the annex"), _l("For example: Code of conduct for online games."))
+    clauses = TextAreaField(
+        _l("Clauses"),
+        _l("One clause on each line, without numbers. They are numbered for you."),
+        rows=10,
+    )
+    reasons = TextAreaField(_l("Reasons for the proposal"), _l("Why should members vote for it?"))
+
+
+@dataclass(frozen=True)
+class Base:
+    """The latest version, on which every proposal is based, even before that version takes effect."""
+
+    text: BaseText
+    rulebook: Rulebook
+
+    @property
+    def version(self) -> int:
+        return self.text.version.version
+
+
+@router.api_route("/new", methods=FORM)
+async def new_draft(page: CurrentPage, provision: str = "", again: str = "") -> Response:
+    """``provision`` is the id of a provision to change, and ``again`` that of a proposal to copy."""
+    if provision == "annex":
+        return page.redirect("proposal-drafts/annex")
+    _require_proposer(page)
+    earlier = await page.api.proposals.get(again) if again and page.formdata is None else None
+    return await _edit(page, None, earlier, provision)
+
+
+@router.api_route("/annex", methods=FORM)
+async def new_annex(page: CurrentPage) -> Response:
+    _require_proposer(page)
+    if not (base := await _read_base(page)):
+        return await page.render("proposals/no_text.html", action=ANNEX)
+    sectors = {one.key: one.name for one in base.rulebook.sectors}
+    form = await page.form(AnnexForm)
+    choices = {key: localized(name) for key, name in sectors.items()}
+    form.sector.choices = {**choices, OTHER_SECTOR: _("Another sector")}
+    name_binding_language(
+        base.text.binding, form.other_sector, form.title, form.clauses, form.reasons
+    )
+    if await form.is_valid():
+        sector = sectors.get(form.sector.value, Text(zh=form.other_sector.value))
+        with form.sending() as api:
+            saved = await api.proposal_drafts.create(_annex_input(form, base, sector))
+            return page.redirect(f"proposal-drafts/{saved.id}", ANNEX.done)
+    return await page.render_form(form, ANNEX, Back("proposals", _("Ballots")))
+
+
+@router.api_route("/{id}/change", methods=FORM)
+async def change_draft(page: CurrentPage, id: str) -> Response:
+    draft = await page.api.proposal_drafts.get(id)
+    return await _edit(page, draft, draft)
+
+
+async def _edit(
+    page: Page, draft: Draft | None, start: Content | None, provision: str = ""
+) -> Response:
+    """Show or handle the editor. It begins with the content of ``start``, and saves to ``draft`` or to a new one."""
+    action = CHANGE if draft else NEW
+    if not (base := await _read_base(page)):
+        return await page.render("proposals/no_text.html", action=action)
+    amendment, binding = Amendment(base.text, base.rulebook), base.text.binding
+    form = await page.form(EditorForm, draft, "change", **_initial_values(start, binding))
+    seen_version = _number(form.base_version.value, base.version)
+    written_for = _number(form.written_for.value, base.version)
+    form.base_version.data, form.written_for.data = str(base.version), str(written_for)
+
+    if not form.is_posted:
+        _start(amendment, start, provision)
+    added = _update_rows(form, amendment) if form.is_posted else None
+    form.show(amendment)
+    if form.pressed in ("provision", "rule") and not added:
+        picker = form.rule if form.pressed == "rule" else form.provision
+        picker.add_error(picker.missing_message())
+    elif form.has_begun and not (form.pressed or added) and await form.is_ready_to_save():
+        content = form.to_input(seen_version, binding)
+        with form.sending() as api:
+            drafts = api.proposal_drafts
+            saved = await (drafts.change(draft.id, content) if draft else drafts.create(content))
+            return page.redirect(f"proposal-drafts/{saved.id}", action.done)
+    back = (
+        Back(f"proposal-drafts/{draft.id}", draft.title)
+        if draft
+        else Back("proposals", _("Ballots"))
+    )
+    return await page.render_form(
+        form,
+        action,
+        back,
+        "proposals/editor.html",
+        text=base.text,
+        labels=full_labels(base.text.provisions),
+        written_for=written_for,
+        added=added,
+    )
+
+
+def _start(amendment: Amendment, start: Content | None, provision: str) -> None:
+    if start:
+        rules = (RuleValues.of(one.key, one.value) for one in start.rule_changes)
+        amendment.load(map(amendment.values_of, start.changes), rules)
+    amendment.add_provision(provision, "replace")
+
+
+def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
+    """Load the submitted rows, and add those that the visitor has chosen. Return the id or key of the last one."""
+    changes, rules = form.changes.all_rows, form.rule_changes.all_rows
+    amendment.load((row.values for row in changes), (row.values for row in rules))
+    added = [
+        amendment.add_provision(form.provision.value, form.how.value),
+        amendment.add_rule(form.rule.value),
+        amendment.add_clause(form.pressed),
+    ]
+    return next(filter(None, reversed(added)), None)
+
+
+def _initial_values(start: Content | None, binding: str) -> dict[str, Any]:
+    if start is None:
+        return {}
+    values = {"written_for": str(start.base_version), "in_force_on": start.in_force_on}
+    for name, text in (("title", start.title), ("reasons", start.reasons)):
+        values |= {name: choose(text, binding)[1], f"{name}_en": text.en}
+    return values
+
+
+def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
+    binding, name = base.text.binding, form.title.value
+    with using_language(binding):
+        title = _("Add the annex “%(name)s”", name=name)
+        scope = _("This annex applies to members in the sector “%(name)s”.", name=localized(sector))
+    annex = Amendment(base.text, base.rulebook).next_id(ANNEXES)
+    clauses = enumerate([scope, *form.clauses.lines], 1)
+    texts = {annex: name} | {f"{annex}_{number}": clause for number, clause in clauses}
+    return DraftInput(
+        base_version=base.version,
+        title=text_input(binding, title),
+        reasons=text_input(binding, form.reasons.value),
+        changes=[
+            ChangeInput(kind="insert", id=id, texts=text_input(binding, text))
+            for id, text in texts.items()
+        ],
+    )
+
+
+async def _read_base(page: Page) -> Base | None:
+    """Return None until the convention has been published."""
+    latest = next(iter((await page.api.proposal_drafts.latest_version()).items), None)
+    if not (latest and latest.in_force_on):
+        return None
+    text, rulebook = await asyncio.gather(
+        page.api.proposal_drafts.base_text(latest.version),
+        page.api.common.rulebook(latest.rulebook_version),
+    )
+    return Base(text, rulebook)
+
+
+def _require_proposer(page: Page) -> None:
+    page.require("secretary", "member")
+    if page.formdata is None and not can_propose(page):
+        raise ActionUnavailable(None)
+
+
+def _number(text: str, default: int) -> int:
+    return int(text) if text.isdecimal() and len(text) < 10 else default

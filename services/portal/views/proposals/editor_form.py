@@ -1,0 +1,286 @@
+"""The form of the amendment editor."""
+
+from collections.abc import Sequence
+from dataclasses import asdict
+from typing import Any
+
+from services.portal.client.common import Provision, Ratio, Rule
+from services.portal.client.models import Text
+from services.portal.client.proposal_drafts import (
+    ChangeInput,
+    DraftInput,
+    RatioInput,
+    RuleChangeInput,
+    TermInput,
+    TextInput,
+)
+from services.portal.views.proposals.amendment import (
+    ANNEXES,
+    Amendment,
+    ChangeValues,
+    Position,
+    RuleValues,
+)
+from services.portal.web.citations import full_labels
+from services.portal.web.fields import (
+    CheckboxField,
+    DateField,
+    Field,
+    HiddenField,
+    IntegerField,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+)
+from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.i18n import _, _l, _lp, current_language, localized
+from services.portal.web.rules import describe_rule, rule_name
+from shared.kernel.rulebook import HOLIDAYS_PREFIX
+from shared.kernel.text import shortened
+
+
+def text_input(binding: str, text: str, translation: str | None = None) -> TextInput:
+    return TextInput(en=text) if binding == "en" else TextInput(zh=text, en=translation or None)
+
+
+def name_binding_language(binding: str, *fields: Field) -> None:
+    """Tell a visitor who reads the page in another language which language to write in."""
+    if binding != current_language.get():
+        note = _("Write in Chinese.") if binding == "zh" else _("Write in English.")
+        for field in fields:
+            field.description = f"{field.description} {note}".strip()
+
+
+class ChangeRow(Row):
+    """``present`` is the provision that the row changes or repeals."""
+
+    kind = HiddenField()
+    id = HiddenField()
+    parent = HiddenField()
+    present_en = HiddenField()
+    texts = TextAreaField(_l("New wording"), rows=5)
+    texts_en = TextAreaField(
+        _l("English translation"),
+        _l("To change only the translation, ask the secretariat: that needs no ballot."),
+        required=False,
+        rows=4,
+    )
+    translation_fits = CheckboxField(
+        _l("The translation is still accurate without changes"),
+        _l("Otherwise, an unchanged translation is marked as outdated."),
+    )
+
+    heading = ""
+    present: Provision | None = None
+    has_children = False
+
+    @property
+    def values(self) -> ChangeValues:
+        return ChangeValues(
+            self.kind.value,
+            self.id.value,
+            self.parent.value,
+            self.texts.value,
+            self.texts_en.value,
+            self.present_en.value,
+            self.translation_fits.value,
+        )
+
+    @property
+    def is_new_annex(self) -> bool:
+        return self.kind.value == "insert" and Position.of(self.id.value).series == ANNEXES
+
+    def set_up(self, amendment: Amendment, labels: dict[str, Text]) -> None:
+        kind, id = self.kind.value, self.id.value
+        self.present = amendment.provisions.get(id) if kind != "insert" else None
+        self.has_children = any(one.parent == id for one in amendment.provisions.values())
+        if kind == "insert":
+            self.heading = self._place(amendment, labels)
+            self.texts_en.description = ""
+        else:
+            name = localized(labels[id]) if id in labels else _("a provision that no longer exists")
+            self.heading = (
+                _("Repeal %(provision)s", provision=name)
+                if kind == "repeal"
+                else _("Change %(provision)s", provision=name)
+            )
+        if kind == "repeal":
+            self.omit(self.texts, self.texts_en)
+        elif kind == "replace":
+            self.texts.description = _("Edit the current wording. The changes are marked for you.")
+        if self.is_new_annex:
+            self.texts.label.text, self.texts.rows = _("Name of the annex"), 2
+        if amendment.binding == "en":
+            self.omit(self.texts_en)
+        if not self.present_en.value:
+            self.omit(self.translation_fits)
+        name_binding_language(amendment.binding, self.texts)
+
+    def _place(self, amendment: Amendment, labels: dict[str, Text]) -> str:
+        series, number, _insertion = Position.of(self.id.value)
+        before, chapter = amendment.predecessor(self.id.value), self.parent.value
+        if series == ANNEXES:
+            return _("New annex")
+        if chapter in labels:
+            return _("Add at the start of %(provision)s", provision=localized(labels[chapter]))
+        if before:
+            return _("Add after %(provision)s", provision=localized(labels[before.id]))
+        if series in labels:
+            return _("Add an item to %(provision)s", provision=localized(labels[series]))
+        if series.startswith(ANNEXES):
+            return _("Clause %(number)s of the new annex", number=number)
+        return _("New provision")
+
+    def to_input(self, binding: str) -> ChangeInput:
+        row = self.values
+        if row.kind == "repeal":
+            return ChangeInput(kind="repeal", id=row.id)
+        texts = text_input(binding, row.texts, row.translation)
+        if row.kind == "insert":
+            return ChangeInput(kind="insert", id=row.id, texts=texts, parent=row.parent or None)
+        return ChangeInput(kind="replace", id=row.id, texts=texts)
+
+
+class RuleRow(Row):
+    key = HiddenField()
+    comparison = RadioField(
+        _l("Threshold"),
+        choices={"at_least": _l("At least this share"), "more_than": _l("More than this share")},
+    )
+    numerator = IntegerField(_l("Numerator"), _l("The 2 in 2/3."))
+    denominator = IntegerField(_l("Denominator"), _l("The 3 in 2/3."))
+    months = IntegerField(_lp("period", "Months"))
+    days = IntegerField(_lp("period", "Days"))
+    is_on = CheckboxField(_l("Switch this rule on"))
+
+    rule: Rule
+    heading = present_value = ""
+
+    @property
+    def values(self) -> RuleValues:
+        numbers = (self.numerator, self.denominator, self.months, self.days)
+        numerator, denominator, months, days = (one.optional for one in numbers)
+        return RuleValues(
+            self.key.value,
+            self.comparison.value,
+            numerator,
+            denominator,
+            months,
+            days,
+            self.is_on.value,
+        )
+
+    def set_up(self, rule: Rule) -> None:
+        self.rule, self.heading = rule, rule_name(rule.key)
+        self.present_value = describe_rule(rule.key, rule.value)
+        if isinstance(rule.value, Ratio):
+            self.omit(self.months, self.days, self.is_on)
+        elif rule.key.startswith(HOLIDAYS_PREFIX):
+            self.omit(self.comparison, self.numerator, self.denominator, self.months, self.days)
+        else:
+            self.omit(self.comparison, self.numerator, self.denominator, self.is_on)
+
+    def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
+        """An error in the value as a whole marks the first number."""
+        numbers = (one for one in (self.numerator, self.days) if one.is_active)
+        return super().field_at(pointer) or next(numbers, None)
+
+    def to_input(self) -> RuleChangeInput:
+        value: RatioInput | TermInput
+        if isinstance(self.rule.value, Ratio):
+            value = RatioInput(
+                numerator=self.numerator.value,
+                denominator=self.denominator.value,
+                inclusive=self.comparison.value == "at_least",
+                of=self.rule.value.of,
+            )
+        elif self.is_on.is_active:
+            value = TermInput(months=0, days=int(self.is_on.value))
+        else:
+            value = TermInput(months=self.months.value, days=self.days.value)
+        return RuleChangeInput(key=self.rule.key, value=value)
+
+
+class EditorForm(Form):
+    """``base_version`` is the version that the visitor last saw, and ``written_for`` the one that the rows began with."""
+
+    base_version = HiddenField()
+    written_for = HiddenField()
+    changes = RowsField(ChangeRow, _l("Proposed changes"), required=False)
+    rule_changes = RowsField(RuleRow, _l("Majorities and time limits"), required=False)
+    provision = SelectField(_lp("amendment", "Provision"))
+    how = RadioField(
+        _l("Type of change"),
+        choices={
+            "replace": _l("Change its wording"),
+            "after": _l("Add a new provision after it"),
+            "inside": _l("Add an item at its end"),
+            "repeal": _l("Repeal it"),
+        },
+        default="replace",
+    )
+    rule = SelectField(_l("Majority or time limit"))
+    title = TextField(_l("Title of the proposal"), _l("One line that says what changes."))
+    reasons = TextAreaField(_l("Reasons for the proposal"), _l("Why should members vote for it?"))
+    title_en = TextField(_l("Title in English"), required=False)
+    reasons_en = TextAreaField(_l("Reasons in English"), required=False, rows=4)
+    in_force_on = DateField(
+        _lp("amendment", "Effective date"),
+        _l(
+            "Members vote on this date too. Without it, the amendment takes effect when it is published."
+        ),
+        required=False,
+    )
+
+    def show(self, amendment: Amendment) -> None:
+        """Replace the rows with those of ``amendment``, and reset the fields that add a row."""
+        labels = full_labels(list(amendment.provisions.values()))
+        self.changes.process(None, [asdict(one) for one in amendment.changes])
+        self.rule_changes.process(None, [asdict(one) for one in amendment.rule_changes])
+        for change in self.changes.all_rows:
+            change.set_up(amendment, labels)
+        for row in self.rule_changes.all_rows:
+            row.set_up(amendment.rules[row.key.value])
+        self.provision.data, self.how.data, self.rule.data = "", "replace", ""
+        self.provision.choices = {
+            one.id: f"{localized(labels[one.id])} {_first_words(one)}"
+            for one in amendment.provisions.values()
+            if not one.is_repealed
+        }
+        self.rule.choices = {
+            key: _(
+                "%(rule)s (%(value)s)", rule=rule_name(key), value=describe_rule(key, rule.value)
+            )
+            for key, rule in amendment.rules.items()
+        }
+        if amendment.binding == "en":
+            self.omit(self.title_en, self.reasons_en)
+        name_binding_language(amendment.binding, self.title, self.reasons)
+
+    async def is_ready_to_save(self) -> bool:
+        """Validate all fields except those that only add a row."""
+        self.provision.required = self.rule.required = False
+        is_valid = await self.is_valid()
+        self.provision.required = self.rule.required = True
+        return is_valid
+
+    @property
+    def has_begun(self) -> bool:
+        rows = self.changes.all_rows or self.rule_changes.all_rows
+        return bool(rows or self.title.value or self.reasons.value)
+
+    def to_input(self, base_version: int, binding: str) -> DraftInput:
+        return DraftInput(
+            base_version=base_version,
+            title=text_input(binding, self.title.value, self.title_en.value),
+            reasons=text_input(binding, self.reasons.value, self.reasons_en.value),
+            changes=[row.to_input(binding) for row in self.changes.all_rows],
+            rule_changes=[row.to_input() for row in self.rule_changes.all_rows],
+            in_force_on=self.in_force_on.optional,
+        )
+
+
+def _first_words(provision: Provision) -> str:
+    words = localized(provision.texts)
+    return shortened(words, 52 if words.isascii() else 24)

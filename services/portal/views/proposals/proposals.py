@@ -1,0 +1,264 @@
+"""Proposals: seconding, objections, voting and publication."""
+
+import asyncio
+import json
+from typing import Literal, cast
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.models import Listing
+from services.portal.client.proposal_drafts import ListedDraft
+from services.portal.client.proposals import Choice, Effect, Proposal
+from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
+from services.portal.views.proposals.squares import picture_of
+from services.portal.views.proposals.stages import stages_of
+from services.portal.web.fields import DateField, RadioField, TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.page import Back, CurrentPage, Page
+
+router = APIRouter(prefix="/proposals")
+
+CHOICES = {
+    "for": _lp("vote", "For"),
+    "against": _lp("vote", "Against"),
+    "abstain": _lp("vote", "Abstain"),
+}
+ACTIONS = {
+    "vote": Action(
+        _lp("ballot", "Vote"),
+        _l("You can change your vote until the ballot closes."),
+        _l("Your vote has been recorded."),
+    ),
+    "support": Action(
+        _l("Second the proposal"),
+        _l(
+            "Seconding asks for a ballot; it is not a vote. Once enough members have seconded the proposal, "
+            "a ballot of all members is called. You can stop seconding until then."
+        ),
+        _l("Your organization has seconded the proposal."),
+    ),
+    "objection": Action(
+        _l("Object and ask for a ballot"),
+        _l(
+            "You can withdraw your objection until the objection period ends. "
+            "The public record lists the members that objected."
+        ),
+        _l("Your objection has been recorded."),
+    ),
+    "promulgation": Action(
+        _lp("proposal", "Publish the amendment"),
+        _l(
+            "It becomes the next version of the convention, and all members are notified. This cannot be undone."
+        ),
+        _l("The amendment has been published. All members are being notified."),
+    ),
+    "extension": Action(
+        _l("Extend the ballot"),
+        _l(
+            "The new deadline applies to all members, and they can read your reason. "
+            "Afterwards, you cannot vote in this ballot on behalf of a member."
+        ),
+        _l("The ballot has been extended."),
+    ),
+    "abandonment": Action(
+        _l("Withdraw the proposal"),
+        _l(
+            "The proposal ends, even if other members have seconded it, and all members are notified. "
+            "This cannot be undone, but you can propose it again."
+        ),
+        _l("The proposal has been withdrawn."),
+    ),
+    "withdrawal": Action(
+        _l("Withdraw the proposal"),
+        _l("The proposal ends. This cannot be undone, but you can propose it again."),
+        _l("The proposal has been withdrawn."),
+    ),
+    "support-retraction": Action(
+        _l("Stop seconding"),
+        _l(
+            "If no other member seconds the proposal, it ends for good. "
+            "Otherwise you can second it again until the ballot is called."
+        ),
+        _l("Your organization no longer seconds the proposal."),
+    ),
+    "objection-retraction": Action(
+        _l("Withdraw your objection"),
+        _l("You can object again until the objection period ends."),
+        _l("Your objection has been withdrawn."),
+    ),
+}
+Confirmation = Literal[
+    "objection", "objection-retraction", "support-retraction", "withdrawal", "abandonment"
+]
+
+
+class VoteForm(Form):
+    choice = RadioField(_l("Your vote"), choices=CHOICES)
+
+
+class ExtensionForm(Form):
+    last_day = DateField(_l("New last day of voting"))
+    reason = TextAreaField(_l("Reason for the extension"), rows=3)
+
+
+class PublicationForm(Form):
+    in_force_on = DateField(
+        _lp("amendment", "Effective date"),
+        _l("Leave blank for it to take effect today."),
+        required=False,
+    )
+
+
+@router.get("")
+async def proposal_list(page: CurrentPage, status: str = "", cursor: str | None = None) -> Response:
+    async def own_drafts() -> Listing[ListedDraft] | None:
+        has_drafts = can_propose(page) and not cursor
+        return (
+            await page.optional(page.api.proposal_drafts.listing(limit=5)) if has_drafts else None
+        )
+
+    proposals, drafts = await asyncio.gather(
+        page.api.proposals.listing(cursor, status=status), own_drafts()
+    )
+    return await page.render(
+        "proposals/list.html",
+        proposals=proposals,
+        drafts=drafts,
+        choices=CHOICES,
+        can_propose=can_propose(page),
+        sees_all=can_see_conflicts(page),
+    )
+
+
+@router.get("/{id}")
+async def proposal_page(page: CurrentPage, id: str) -> Response:
+    api = page.api.proposals
+    proposal, redline = await asyncio.gather(api.get(id), api.redline(id))
+
+    async def read_effect() -> Effect | None:
+        return await page.optional(api.effect(id)) if proposal.rule_changes else None
+
+    async def read_proof() -> str | None:
+        return await page.proof_link(f"ballot/{id}") if proposal.record_url else None
+
+    effect, proof, conflicts = await asyncio.gather(
+        read_effect(), read_proof(), _conflicts_of(page, proposal)
+    )
+    return await page.render(
+        "proposals/proposal.html",
+        proposal=proposal,
+        changes=await changes_of(page, proposal, redline, effect),
+        conflicts=conflicts,
+        proof=proof,
+        stages=stages_of(proposal),
+        picture=picture_of(proposal),
+        form=await page.form(VoteForm),
+        choices=CHOICES,
+        actions=ACTIONS,
+        can_propose=can_propose(page),
+    )
+
+
+@router.get("/{id}/receipt.json")
+async def vote_receipt(page: CurrentPage, id: str) -> Response:
+    """Download the receipt of the vote that counts, for ``gongyue verify``."""
+    latest = json.loads(await page.api.proposals.own_votes(id))["items"][0]
+    return page.download(json.dumps(latest).encode(), "receipt.json", "application/json")
+
+
+@router.api_route("/{id}/vote", methods=FORM)
+async def vote(page: CurrentPage, id: str) -> Response:
+    proposal = await page.api.proposals.get(id)
+    form = await page.form(VoteForm, proposal, "vote", choice=proposal.own_vote)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.proposals.vote(id, cast("Choice", form.choice.value))
+            done = ACTIONS["vote"].done
+            if proposal.due_on:
+                day = page.formats.month_day(proposal.due_on)
+                done = _(
+                    "Your vote has been recorded. The result is published after %(date)s.", date=day
+                )
+            return page.redirect(f"proposals/{id}", done)
+    return await _render_form(page, form, "vote", proposal)
+
+
+@router.api_route("/{id}/support", methods=FORM)
+async def second_proposal(page: CurrentPage, id: str) -> Response:
+    proposal = await page.api.proposals.get(id)
+    form = await page.form(Form, proposal, "support")
+    if await form.is_valid():
+        with form.sending() as api:
+            is_called = (await api.proposals.second(id)).status != "gathering"
+            called = _(
+                "Your organization has seconded the proposal, and the ballot has been called."
+            )
+            return page.redirect(
+                f"proposals/{id}", called if is_called else ACTIONS["support"].done
+            )
+    return await _render_form(page, form, "support", proposal)
+
+
+@router.api_route("/{id}/extension", methods=FORM)
+async def extend_ballot(page: CurrentPage, id: str) -> Response:
+    proposal = await page.api.proposals.get(id)
+    form = await page.form(ExtensionForm, proposal, "extension")
+    if proposal.due_on:
+        day = page.formats.day(proposal.due_on)
+        form.last_day.description = _("Voting currently ends on %(date)s.", date=day)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.proposals.extend(id, form.last_day.value, form.reason.value)
+            return page.redirect(f"proposals/{id}", ACTIONS["extension"].done)
+    return await _render_form(page, form, "extension", proposal)
+
+
+@router.api_route("/{id}/promulgation", methods=FORM)
+async def publish_amendment(page: CurrentPage, id: str) -> Response:
+    proposal = await page.api.proposals.get(id)
+    form = await page.form(PublicationForm, proposal, "promulgation")
+    if proposal.in_force_on:  # the members have voted on this date
+        form.omit(form.in_force_on)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.proposals.publish(id, form.in_force_on.optional)
+            page.site.texts.forget()
+            return page.redirect(f"proposals/{id}", ACTIONS["promulgation"].done)
+    return await _render_form(page, form, "promulgation", proposal)
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
+    proposal = await page.api.proposals.get(id)
+    form = await page.form(Form, proposal, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            await {
+                "objection": api.proposals.object_to,
+                "objection-retraction": api.proposals.retract_objection,
+                "support-retraction": api.proposals.stop_seconding,
+                "withdrawal": api.proposals.withdraw,
+                "abandonment": api.proposals.abandon,
+            }[action](id)
+            return page.redirect(f"proposals/{id}", ACTIONS[action].done)
+    return await _render_form(page, form, action, proposal)
+
+
+async def _conflicts_of(page: Page, proposal: Proposal) -> list[Proposal]:
+    if not (proposal.is_unfinished and can_see_conflicts(page)):
+        return []
+    return await page.optional.items(page.api.proposals.conflicts(proposal.id))
+
+
+async def _render_form(page: Page, form: Form, name: str, proposal: Proposal) -> Response:
+    redline = await page.optional(page.api.proposals.redline(proposal.id))
+    return await page.render_form(
+        form,
+        ACTIONS[name],
+        Back(f"proposals/{proposal.id}", proposal.title),
+        "proposals/form.html",
+        name=name,
+        proposal=proposal,
+        changes=await changes_of(page, proposal, redline),
+    )
