@@ -1,5 +1,56 @@
+"""The periodic bulletins of membership changes."""
+
+from datetime import date, datetime
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Listing, Model, Named, Text
+
+
+class BulletinSummary(Model):
+    """``erratum_of`` is the number of the bulletin that this one corrects."""
+
+    number: int
+    erratum_of: int | None
+    from_day: date
+    to_day: date
+    members_count: int
+    joined_count: int
+    ceased_count: int
+    renamed_count: int
+    published_at: datetime
+
+
+class Movement(Named):
+    """``is_late`` is true for a change that took effect before the bulletin's period."""
+
+    kind: str
+    on: date
+    member_id: str
+    former_name_zh: str | None
+    former_name_en: str | None
+    is_late: bool
+
+    @property
+    def former_name(self) -> Text:
+        return Text(zh=self.former_name_zh, en=self.former_name_en)
+
+
+class Bulletin(BulletinSummary):
+    movements: list[Movement]
+    correction: Text | None
+    errata: list[int]
+    register_version: int
+    register_head: str
+    checkpoint: str | None
 
 
 class BulletinsApi(Endpoints):
-    pass
+    async def listing(self, cursor: str | None = None) -> Listing[BulletinSummary]:
+        return await self._get(Listing[BulletinSummary], "bulletins", cursor=cursor)
+
+    async def get(self, number: int) -> Bulletin:
+        return await self._get(Bulletin, "bulletins", number)
+
+    async def correct(self, number: int, zh: str, en: str) -> BulletinSummary:
+        body = {"correction_zh": zh, "correction_en": en}
+        return await self._send("POST", BulletinSummary, "bulletins", number, "errata", body=body)

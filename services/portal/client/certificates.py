@@ -1,5 +1,71 @@
+"""Certificates of membership, and clearances (certificates that no violation has been published)."""
+
+from datetime import date, datetime
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Listing, Model, Named
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class Issued(Named):
+    """Either kind of certificate. ``original`` is the JSON whose hash is in the public log."""
+
+    id: str
+    url: str
+    member_id: str
+    identifier: str | None
+    issued_at: datetime
+    original: str
+
+
+class SignedText(Model):
+    convention_version: int
+    text_digest: str
+
+
+class Certificate(Issued):
+    """For a past membership, ``ended_on`` is set and ``as_of`` is its last day."""
+
+    member_since: date
+    as_of: date
+    ended_on: date | None = None
+    register_version: int
+    signed_text: SignedText | None
+
+
+class LogKey(Model):
+    verifier: str
+    is_witness: bool
+
+
+class Log(Model):
+    next_checkpoint_at: datetime
+    keys: list[LogKey]
 
 
 class CertificatesApi(Endpoints):
-    pass
+    async def listing(self, member_id: str, cursor: str | None = None) -> Listing[Certificate]:
+        path = ("members", member_id, "certificates")
+        return await self._get(Listing[Certificate], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def get(self, member_id: str, id: str) -> Certificate:
+        return await self._get(Certificate, "members", member_id, "certificates", id)
+
+    async def issue(self, member_id: str) -> Issued:
+        return await self._send("POST", Issued, "members", member_id, "certificates")
+
+    async def issue_past(self, member_id: str) -> Issued:
+        return await self._send("POST", Issued, "members", member_id, "past-certificates")
+
+    async def clearances(self, member_id: str, cursor: str | None = None) -> Listing[Issued]:
+        path = ("clearances", member_id)
+        return await self._get(Listing[Issued], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def clearance(self, member_id: str, id: str) -> Issued:
+        return await self._get(Issued, "clearances", member_id, id)
+
+    async def issue_clearance(self, member_id: str) -> Issued:
+        return await self._send("POST", Issued, "clearances", member_id)
+
+    async def log(self) -> Log:
+        return await self._get(Log, "log")

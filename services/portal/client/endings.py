@@ -1,5 +1,59 @@
-from services.portal.client.base import Endpoints
+"""Terminations of memberships."""
+
+from datetime import date, datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Listing, Model, Named, Record, Subject
+
+
+class Objection(Model):
+    member_id: str
+    reasons: str
+
+
+class Reversal(Model):
+    evidence: str
+    entered_by: Subject
+
+
+class Ending(Named, Record):
+    """``evidence`` is set if a registrar recorded the termination. ``reasons`` answer the objections."""
+
+    id: str
+    status: str
+    member_id: str
+    kind: str
+    successor_member_id: str | None
+    effective_on: date
+    dissolved_on: date | None
+    evidence: str | None
+    entered_by: Subject | None
+    confirmed_by: Subject | None
+    objections: list[Objection]
+    reasons: str | None
+    reversal: Reversal | None
+    outcome: str | None
+    created_at: datetime
 
 
 class EndingsApi(Endpoints):
-    pass
+    async def listing(self, cursor: str | None = None) -> Listing[Ending]:
+        return await self._get(Listing[Ending], "endings", cursor=cursor)
+
+    async def get(self, id: str) -> Ending:
+        return await self._get(Ending, "endings", id)
+
+    async def approve(self, id: str, reasons: str) -> Ending:
+        """Approve the termination, or its reversal if one has been requested."""
+        body = given(reasons=reasons)
+        return await self._send("POST", Ending, "endings", id, "confirmation", body=body)
+
+    async def object_to(self, id: str, reasons: str) -> None:
+        await self._request("POST", "endings", id, "objection", body={"reasons": reasons})
+
+    async def reverse(self, id: str, evidence: str) -> Ending:
+        body = {"evidence": evidence}
+        return await self._send("POST", Ending, "endings", id, "reversal", body=body)
+
+    async def retract_reversal(self, id: str) -> None:
+        await self._request("DELETE", "endings", id, "reversal")

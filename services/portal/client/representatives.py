@@ -1,5 +1,111 @@
-from services.portal.client.base import Endpoints
+"""The people and systems that act for a member, and invitations to do so."""
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Input, Listing, Model, Record, Subject
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class Account(Subject):
+    issuer: str
+
+
+class Revocation(Model):
+    """A registrar's request to revoke an authorization, which a second registrar must repeat."""
+
+    evidence: str
+    entered_by: Subject
+
+
+class Representative(Record):
+    id: str
+    status: str
+    kind: str
+    name: str
+    subject: Account
+    scopes: list[str]
+    reads_all: bool = False
+    valid_from: datetime
+    valid_until: datetime | None
+    removed_at: datetime | None
+    revocation: Revocation | None
+
+
+class Invitation(Model):
+    """``code`` is returned only when the invitation is created."""
+
+    id: str
+    kind: str
+    name: str
+    scopes: list[str]
+    valid_until: datetime | None
+    expires_at: datetime
+    code: str | None
+
+
+class Webhook(Model):
+    id: str
+    target_url: str
+    description: str | None
+
+
+class Authorization(Input):
+    """What a new representative may do. ``valid_until`` is exclusive."""
+
+    kind: str
+    name: str
+    scopes: Sequence[str]
+    valid_until: datetime | None
 
 
 class RepresentativesApi(Endpoints):
-    pass
+    async def listing(self, member_id: str, cursor: str | None = None) -> Listing[Representative]:
+        path = ("members", member_id, "representatives")
+        return await self._get(Listing[Representative], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def get(self, member_id: str, id: str) -> Representative:
+        return await self._get(Representative, "members", member_id, "representatives", id)
+
+    async def appoint(
+        self,
+        member_id: str,
+        authorization: Authorization,
+        sub: str,
+        issuer: str,
+        valid_from: datetime | None,
+    ) -> None:
+        body = given(
+            **authorization.model_dump(),
+            subject=given(sub=sub, issuer=issuer),
+            valid_from=valid_from,
+        )
+        await self._request("POST", "members", member_id, "representatives", body=body)
+
+    async def remove(self, member_id: str, id: str) -> None:
+        await self._request("POST", "members", member_id, "representatives", id, "removal")
+
+    async def set_reading(self, member_id: str, id: str, *, reads_all: bool) -> None:
+        path = ("members", member_id, "representatives", id, "reading")
+        await self._request("POST", *path, body={"reads_all": reads_all})
+
+    async def revoke(self, member_id: str, id: str, evidence: str) -> Representative:
+        path = ("members", member_id, "representatives", id, "revocation")
+        return await self._send("POST", Representative, *path, body={"evidence": evidence})
+
+    async def invitations(self, member_id: str, cursor: str | None = None) -> Listing[Invitation]:
+        path = ("members", member_id, "invitations")
+        return await self._get(Listing[Invitation], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def invite(self, member_id: str, authorization: Authorization) -> Invitation:
+        path = ("members", member_id, "invitations")
+        return await self._send("POST", Invitation, *path, body=authorization)
+
+    async def withdraw_invitation(self, member_id: str, id: str) -> None:
+        await self._request("DELETE", "members", member_id, "invitations", id)
+
+    async def webhooks(self, cursor: str | None = None) -> Listing[Webhook]:
+        """List where the messages of the member that the visitor acts for are sent."""
+        path = "webhook-endpoints"
+        return await self._get(Listing[Webhook], path, cursor=cursor, limit=MAX_PAGE_SIZE)

@@ -1,4 +1,4 @@
-"""A unit prints a certificate of its membership, and a stranger checks it without a network."""
+"""A member prints a certificate, and a third party verifies it offline."""
 
 import base64
 import zlib
@@ -9,12 +9,10 @@ from playwright.async_api import expect
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
-from tests.e2e.pages.members import issue_a_certificate, name_of
-from tests.e2e.pages.proofs import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres
+from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.topologies import Suite, embedded
 
 
@@ -32,8 +30,16 @@ async def enter_members(suite: Suite) -> None:
     await eventually(is_done)
 
 
+async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:
+    """Make the public log sign a checkpoint now, instead of within a minute."""
+    async with raw_connection(postgres.server.url("notifications", "notifications")) as connection:
+        await connection.execute("UPDATE log_state SET signed_at = '-infinity'")
+    operator = Caller(suite.http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+    await operator.post("/v1/test-clock", {"seconds": 1})  # runs all timers
+
+
 async def code_on(they: Visitor, postgres: TestPostgres) -> str:
-    """What the code on the certificate says, as soon as the log has a checkpoint with it."""
+    """Return the content of the certificate's QR code, as soon as the log has a checkpoint with it."""
     code = they.page.get_by_role("link", name="Scan the code")
 
     async def is_in_log() -> bool:
@@ -63,38 +69,40 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
         visiting(browser, suite, Visitor) as they,
     ):
         await enter_members(suite)
-        await issue_a_certificate(they)
-        await they.sees("Open this page again")
+        member, _ = (await suite.http.get("/v1/members")).json()["items"]
+        unit, name = f"/members/{member['id']}", member["legal_name_en"]
+        await they.become("member-a")
+        await they.open(unit)
+        await they.do("Get a certificate of membership")
+        await they.sees("Reload this page")
         url = await code_on(they, postgres)
-        unit = they.page.url.partition("/certificates/")[0]
         paper = await they.page.pdf(prefer_css_page_size=True)
         assert paper.count(b"/MediaBox") == 1, "it fits on one page"
 
         stranger = await browser.new_page()
         await stranger.goto(url)
         found, problem = stranger.get_by_role("status"), stranger.get_by_role("alert")
-        name = await name_of(they, 1)
         await expect(found).to_contain_text(name)
         await expect(found).to_contain_text("The log was signed with this key")
-        await expect(found).to_contain_text("The unit may have left since")
+        await expect(found).to_contain_text("The organization may have left since")
 
         await stranger.context.set_offline(True)
-        field = stranger.get_by_label("What the QR code says")
+        field = stranger.get_by_label("Content of the QR code")
         await field.fill(altered(url, name, f"{name[:-1]}!"))
-        await expect(problem).to_contain_text("Refused")
+        await expect(problem).to_contain_text("Verification failed")
         await expect(found).to_be_empty()
         await field.fill(url)
         await expect(found).to_contain_text(name)
         await expect(problem).to_be_empty()
 
-        await they.page.goto(unit)
+        await they.open(unit)
         await they.do("Leave the convention")
         for button, proved in (
-            ("Certify the past membership", "was a member of the convention"),
-            ("Certify that no breach was found", "no published result found a breach"),
+            ("Get a certificate of past membership", "was a member of the convention"),
+            ("Get a no-violation certificate", "no published result found a violation"),
         ):
-            await they.page.goto(unit)
-            await they.follow("Record of the unit")
+            await they.open(unit)
+            await they.follow("Member record")
             await they.do(button)
             await field.fill(await code_on(they, postgres))
             await expect(found).to_contain_text(proved)

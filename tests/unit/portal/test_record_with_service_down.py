@@ -1,36 +1,67 @@
-"""A service that is away keeps no unit from leaving, and no record looks complete without it."""
+"""An unavailable service keeps no member from leaving, and no record looks complete without it."""
+
+from collections.abc import AsyncIterator
 
 import httpx
 import pytest
+from lxml import html
+from starlette.applications import Starlette
 
-from services.portal.api import Api, Refused, Visitor
-from services.portal.page_data import read
-from services.portal.pages import UNIT_RECORD, Page
-from services.portal.record import Record
-from services.portal.record_calls import BEFORE_LEAVING, RECORD
-from services.portal.schema import Calls
-from services.portal.words import Words
+from services.portal.app import Portal
+from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from tests.support.postgres import ZONE
 
-GIVEN = {"id": "mem_1", "query": ""}
-REGISTER = {
-    "/v1/members/mem_1": {"id": "mem_1", "status": "member", "details": None},
-    "/v1/members/mem_1/history": {"names": [], "periods": []},
+URL = "http://portal.test"
+MEMBERSHIP_SERVICE = {
+    "/v1/members/mem_1": {
+        "id": "mem_1",
+        "status": "member",
+        "allowed_actions": ["withdrawal"],
+        "identifier": "91110000600037341L",
+        "legal_name_zh": "北京示例有限公司",
+        "legal_name_en": "Example Ltd.",
+        "sectors": [],
+        "member_since": "2020-01-01",
+        **dict.fromkeys(("group", "ceased_on", "contact", "details", "extras")),
+    },
+    "/v1/members/mem_1/history": {"names": [], "periods": [], "took_over": None},
+    "/v1/register": {"as_of": "2027-01-01", "members_count": 1},
 }
 
 
 def only_the_register(request: httpx.Request) -> httpx.Response:
-    found = REGISTER.get(request.url.path)
+    found = MEMBERSHIP_SERVICE.get(request.url.path)
     return httpx.Response(200, json=found) if found else httpx.Response(503)
 
 
-async def test_the_form_to_leave_says_what_cannot_be_read() -> None:
-    visitor, transport = Visitor("token", "mem_1"), httpx.MockTransport(only_the_register)
-    async with httpx.AsyncClient(transport=transport, base_url="http://suite.example") as http:
-        api = Api(http, visitor, "en")
-        with pytest.raises(Refused):
-            await read(UNIT_RECORD, api, GIVEN)
-        found = await read(Page("", "act", {**RECORD, **BEFORE_LEAVING}), api, GIVEN)
-    parts = Record(found, visitor, Words("en", ZONE), Calls([])).parts
-    unsure = [part.key for part in parts if part.note.startswith("There may be more")]
-    assert unsure == ["open", "votes", "results", "circulars", "certificates", "acts"]
+@pytest.fixture
+async def member() -> AsyncIterator[httpx.AsyncClient]:
+    transport = httpx.MockTransport(only_the_register)
+    async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as api:
+        sign_in = SignIn(
+            api, api, provider=URL, client_id="portal", audience="api", url=URL, roles_claim="roles"
+        )
+        app = Starlette(routes=Portal(api, list, ZONE, URL, sign_in).routes())
+        async with httpx.AsyncClient(
+            transport=httpx.ASGITransport(app),
+            base_url=URL,
+            cookies={TOKEN: "token", MEMBER: "mem_1"},
+        ) as browser:
+            yield browser
+
+
+async def test_the_withdrawal_form_opens_and_says_what_is_missing(member: httpx.AsyncClient):
+    page = await member.get("/en/members/mem_1/withdrawal")
+    assert page.status_code == 200
+    assert page.text.count("There may be more") == 6
+    assert "Confirm the withdrawal" in page.text
+
+
+async def test_the_record_marks_each_table_that_could_not_be_loaded(member: httpx.AsyncClient):
+    page = html.fromstring((await member.get("/en/members/mem_1/record")).text)
+    incomplete = page.xpath("//main//div[@id][contains(., 'There may be more')]/@id")
+    assert incomplete == ["open", "votes", "results", "circulars", "certificates", "acts"]
+
+
+async def test_an_incomplete_record_cannot_be_downloaded(member: httpx.AsyncClient):
+    assert (await member.get("/en/members/mem_1/record.xlsx")).status_code == 503

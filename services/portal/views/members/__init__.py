@@ -2,4 +2,26 @@
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.members import (
+    bulletins,
+    certificates,
+    details,
+    endings,
+    leaving,
+    member,
+    record,
+    register,
+    representatives,
+)
+
+ROUTERS: list[APIRouter] = [
+    register.router,
+    member.router,
+    details.router,
+    representatives.router,
+    certificates.router,
+    record.router,
+    leaving.router,  # its last route takes any other path below a member
+    endings.router,
+    bulletins.router,
+]

@@ -7,9 +7,9 @@ import pytest
 import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
-from services.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
+from tests.support.portal_client import PortalClient
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
@@ -102,14 +102,13 @@ async def test_members_can_be_fetched_by_ids_and_sectors_listed(scenario: Scenar
 async def test_member_page_shows_which_machine_client_has_read_access(
     suite: Suite, scenario: Scenario
 ) -> None:
-    unit, column = scenario.units[C], "<th>The system reads matters, votes and agenda</th>"
-    cookies = {"Cookie": f"{TOKEN}={suite.issuer.token(sub=f'dev:{unit}')}; {MEMBER}={unit}"}
+    own, page = PortalClient.of_unit(suite, scenario.units[C]), f"/members/{scenario.units[C]}"
     mandate = await appoint(scenario, C, "office", "machine", "circulars")
-    page = (await suite.http.get(f"/en/members/{unit}", headers=cookies)).text
-    assert "Say what the system may read: office" in page
-    assert column not in page
-    await scenario.unit(C).act(mandate, "reading", {"reads_all": True})
-    assert column in (await suite.http.get(f"/en/members/{unit}", headers=cookies)).text
+    text, reads_all = await own.text(page), "Can also read cases, votes and deadlines"
+    assert "Set what the system can read office" in text
+    assert reads_all not in text
+    form = f"{page}/representatives/{mandate['id']}/reading"
+    assert reads_all in await own.complete(form, {"reads": "all"})
 
 
 async def test_machine_client_can_read_while_permitted_but_cannot_write(scenario: Scenario) -> None:

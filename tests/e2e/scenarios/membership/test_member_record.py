@@ -1,6 +1,7 @@
 """A unit's record (page and Excel file) before and after it leaves, and certificates about its past."""
 
 import io
+from datetime import date
 from typing import Any
 
 import pytest
@@ -59,12 +60,12 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
     await scenario.dispute(0, 1)
     assert (await own.api.get(f"/v1/votes/{unit}"))["items"][0]["choice"] == "against"
 
-    form = await own.text(f"{path}?do=withdrawal")
+    form = await own.text(f"{path}/withdrawal")
     for text in (old_name, "修改第七条", "Dispute", "加入之前", "发给全体", "Download the record"):
         assert text in form
     assert "只给别家" not in form
     assert MAY_BE_MORE not in form
-    assert "stay readable for: 24 months" in form
+    assert "stay readable for 24 months" in form
     assert (
         len([row for row in (await sheets(own, unit))["What is open"] if "#" in str(row[0])]) == 1
     )
@@ -80,7 +81,8 @@ async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) 
 
     await scenario.advance_days(31)
     await own.api.post(f"/v1{path}/past-certificates", expect=409)
-    await own.submit_and_get_message(path, f"POST members/{unit}/withdrawal")
+    assert (await own.get_page(f"{path}/past-certificates")).status_code == 403
+    await own.complete(f"{path}/withdrawal")
     await scenario.advance_days(1)
     await issue_circular(scenario, "退出之后")
     await assert_record_complete_after_leaving(own, unit, [old_name, renamed["legal_name_zh"]])
@@ -98,19 +100,21 @@ async def assert_record_complete_after_leaving(
     assert book["Memberships"][0][1] == (await own.api.get(f"/v1{path}"))["ceased_on"]
     assert book["Votes"][0][2] == "Against"
     assert f"dev:{unit}" in book["Votes"][0][3]
-    assert book["Who did what"][0][0] == "Leave the convention"
+    assert book["Who did what"][0][0] == "Withdrew from the convention"
     assert "发给全体" in str(book["Circulars that bind it"])
     assert "from before it joined" in book["Circulars that bind it"][-1][0]
     assert "from before it joined" in await own.text("/circulars")
-    today = (await own.api.get("/v1/register"))["as_of"]
-    assert f"As of {today}" in await own.text(f"{path}/record"), "a printed record has its day"
+    today = date.fromisoformat((await own.api.get("/v1/register"))["as_of"])
+    assert f"As of {today.day} {today:%B %Y}" in await own.text(f"{path}/record"), (
+        "a printed record has its day"
+    )
     assert "退出之后" not in str(book)
 
 
 async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> None:
     """Check that a former member's record links to its certificate and not to pages that it cannot open."""
     path = f"/members/{unit}"
-    made = await own.submit_form(path, f"POST members/{unit}/past-certificates")
+    made = await own.submit(f"{path}/past-certificates")
     assert "That membership has ended" in (await own.get(made.headers["location"])).text
     record = await own.html(f"{path}/record", "en")
     assert made.headers["location"] in record
@@ -133,20 +137,21 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     case = await scenario.case(0)
     for reader in (own, officer):
         assert "Violation case" not in await reader.text(record), "it is not served yet"
-        assert "Report" not in await reader.text(record)
+        assert "Complaint" not in await reader.text(record)
 
     await scenario.decide(case, "circular")
     for reader in (own, officer):
         assert "Violation case" in await reader.text(record)
-    made = await own.submit_form(record, f"POST clearances/{unit}")
+    made = await own.submit(f"/clearances/{unit}")
     before = made.headers["location"]
     assert before in await officer.html(record, "en")
-    assert "Certify that no breach was found" in await own.text(f"/members/{unit}")
+    assert "Get a no-violation certificate" in await own.text(f"/members/{unit}")
     assert "no published result" in (await own.get(before)).text
 
     await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
     assert "经查" in await own.text(record)
-    assert "Certify that no breach was found" not in await own.text(record)
+    for page in (record, f"/members/{unit}"):
+        assert "Get a no-violation certificate" not in await own.text(page)
     assert (await own.api.post(clearances, expect=409))["code"] == "has_result"
     await scenario.with_role(Role.REGISTRAR).post(clearances, expect=404)
     await scenario.unit(1).post(clearances, expect=404)

@@ -6,7 +6,6 @@ from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from datetime import datetime
 from email.message import EmailMessage
-from html import unescape
 from typing import Any
 
 import pytest
@@ -28,7 +27,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 ANY = {"If-Match": "*"}
 EVIDENCE = {"evidence": "来函"}
-DUTY, LIST = "Members that cannot be reached", "/members?lacks=reachability"
+LIST = "/members?lacks=reachability"
 
 
 @dataclass(frozen=True)
@@ -91,17 +90,8 @@ async def change(first_registrar: PortalClient, unit: str, expect: int = 200, **
     return answer.json().get("contact")
 
 
-async def change_on_the_page(first_registrar: PortalClient, unit: str, **typed: str) -> None:
-    """Submit the member's edit form with all prefilled values, as a browser does."""
-    page = f"/members/{unit}?do=change"
-    form = await first_registrar.html(page)
-    texts = re.findall(r'<input(?![^>]*checkbox)[^>]* name="([\w.]+)"[^>]* value="([^"]*)"', form)
-    fields: dict[str, Any] = {n: unescape(value) for n, value in texts if n != "act"}
-    for name, options in re.findall(r'(?s)<select[^>]* name="([\w.]+)"(.*?)</select>', form):
-        if chosen := re.findall(r'value="([^"]*)"[^>]* selected', options):
-            fields[name] = chosen[0]
-    fields["sectors"] = re.findall(r'name="sectors" value="(\w+)"[^>]* checked', form)
-    await first_registrar.submit_and_get_message(page, f"PATCH members/{unit}", **(fields | typed))
+async def change_on_the_page(first_registrar: PortalClient, unit: str, **typed: str | bool) -> None:
+    await first_registrar.complete(f"/members/{unit}/change", typed)
 
 
 async def issue_circular(scenario: Scenario) -> None:
@@ -137,7 +127,7 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
 ) -> None:
     async with association(mail_suite.suite, 1) as scenario:
         (unit,), address = scenario.units, await set_working_email(mail_suite, scenario)
-        assert DUTY not in await first_registrar.text("/")
+        assert LIST not in await first_registrar.html("/")
         mail_suite.box.refusals[address] = "550 5.1.1 No such mailbox"
         await issue_circular(scenario)
 
@@ -146,7 +136,7 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
             return bool((await contact_of(first_registrar, unit))["unreachable"])
 
         await eventually(is_marked)
-        assert DUTY in await first_registrar.text("/")
+        assert LIST in await first_registrar.html("/")
         assert "联系邮箱不存在" in await first_registrar.text(LIST, "zh")
         assert "The contact e-mail does not exist" in await PortalClient.of_unit(
             mail_suite.suite, unit
@@ -155,7 +145,7 @@ async def test_bounced_email_marks_member_unreachable_until_address_changes(
         assert (await change(first_registrar, unit, contact_phone="010-12345678"))["email_refused"]
         await change_on_the_page(first_registrar, unit, contact_email="new@unit.example")
         assert not (await contact_of(first_registrar, unit))["unreachable"]
-        assert DUTY not in await first_registrar.text("/")
+        assert LIST not in await first_registrar.html("/")
 
 
 async def test_returned_letter_marks_member_unreachable_until_address_changes(
@@ -165,19 +155,18 @@ async def test_returned_letter_marks_member_unreachable_until_address_changes(
         (unit,) = scenario.units
         own = PortalClient.of_unit(mail_suite.suite, unit)
         await change(own, unit, 403, post_returned=True)
-        assert "Note that a letter came back" in await first_registrar.text(f"/members/{unit}")
-        assert 'id="post_returned"' in await first_registrar.html(
-            f"/members/{unit}?do=change", "en"
-        )
-        await change_on_the_page(first_registrar, unit, post_returned="true")
-        assert "Post came back" in await first_registrar.text(LIST)
-        for page in ("/", f"/members/{unit}?do=change"):
-            assert "a registrar takes off this mark" in await own.text(page)
+        assert "Record a returned letter" in await first_registrar.text(f"/members/{unit}")
+        assert 'id="post_returned"' in await first_registrar.html(f"/members/{unit}/change", "en")
+        await change_on_the_page(first_registrar, unit, post_returned=True)
+        assert "A letter was returned" in await first_registrar.text(LIST)
+        for page in (f"/members/{unit}", f"/members/{unit}/change"):
+            assert "ask the association to remove this mark" in await own.text(page)
+        assert f"/members/{unit}/change" in await own.html("/")
         assert (await change(own, unit, contact_person="王芳"))["unreachable"]
         assert not (await change(own, unit, postal_address="示例路9号"))["unreachable"]
 
         await change(first_registrar, unit, post_returned=True)
-        await change_on_the_page(first_registrar, unit, unreachable="false")
+        await change_on_the_page(first_registrar, unit, unreachable=False)
         assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
         await change(first_registrar, unit, unreachable=True)
@@ -196,7 +185,7 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
             for registrar in (first_registrar.api, second):
                 await registrar.act(mandate, "revocation", EVIDENCE)
         assert (await first_registrar.text(LIST)).count(
-            "No representative for all matters is left"
+            "No representative with full permissions is left"
         ) == 2
         claimed, called = scenario.units
         assert not (await change(first_registrar, called, unreachable=False))["unreachable"]

@@ -50,23 +50,23 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         async def cannot_vote() -> bool:
             return not await can_vote()
 
-        await unit.submit_and_get_message(page, f"POST {page[1:]}/withdrawal")
+        await unit.complete(f"{page}/withdrawal")
         await eventually(cannot_vote)
         received = await wait_for_notice(scenario, "legal_representative_acted")
         assert "until the end of" in received["body"]["en"]
         assert "You can take back the withdrawal until midnight" in await unit.text("/")
-        assert "Take back the withdrawal" in await unit.text(page)
-        assert "Take back the withdrawal" not in await PortalClient.of_unit(
+        assert "Cancel the withdrawal" in await unit.text(page)
+        assert "Cancel the withdrawal" not in await PortalClient.of_unit(
             suite, scenario.units[1]
         ).text(page)
-        await unit.submit_and_get_message(page, f"DELETE {page[1:]}/withdrawal")
+        await unit.complete(f"{page}/withdrawal-retraction")
         after = await unit.api.get(f"/v1{page}")
         assert (after["status"], after["member_since"]) == ("member", before["member_since"])
         assert after["details"]["periods"] == before["details"]["periods"]
         await eventually(can_vote)
         received = await wait_for_notice(scenario, "ending_notified")
-        assert "never left" in received["body"]["en"]
-        assert received["title"]["zh"].endswith("：收回退出声明")
+        assert "never having left" in received["body"]["en"]
+        assert received["title"]["zh"].endswith("：撤回退出声明")
         assert received["body"]["zh"].startswith("退出声明已撤回。")
         assert (await unit.api.get(received["link"][received["link"].index("/v1/") :]))[
             "outcome"
@@ -82,29 +82,30 @@ async def test_later_reversal_requires_two_registrars_without_conflict(suite: Su
         first, second = (PortalClient(suite, sub, Role.REGISTRAR) for sub in ("first", "second"))
         await unit.api.post(f"/v1{page}/withdrawal", {})
         await scenario.advance_days(32)
-        assert "Take back the withdrawal" not in await unit.text(page)
+        assert "Cancel the withdrawal" not in await unit.text(page)
         await unit.api.request("DELETE", f"/v1{page}/withdrawal", expect=409)
         (period,) = (await first.api.get(f"/v1{page}"))["details"]["periods"]
         ending = f"/endings/{period['ending_id']}"
         assert ending in await first.html(page)
-        assert "Put a wrong ending right" in await first.text(ending)
+        assert "Restore the membership" in await first.text(ending)
         await first.api.post(f"/v1{ending}/reversal", {"evidence": "另一单位的来函"})
-        assert "Let the ending stand" in await second.text(ending)
-        await second.submit_and_get_message(ending, f"DELETE {ending[1:]}/reversal")
+        assert "Keep the termination" in await second.text(ending)
+        await second.complete(f"{ending}/reversal-retraction")
         assert ending not in await second.html("/")
         await second.api.post(f"/v1{ending}/confirmation", expect=409)
         await second.api.request("DELETE", f"/v1{ending}/reversal", expect=409)
-        text = await first.submit_and_get_message(
-            ending, f"POST {ending[1:]}/reversal", evidence="来函〔2026〕第 9 号"
-        )
-        assert "Next: Confirm" in text
+        text = await first.complete(f"{ending}/reversal", {"evidence": "来函〔2026〕第 9 号"})
+        assert "A second registrar decides whether to restore the membership" in text
         own = PortalClient(suite, f"dev:{scenario.units[0]}", Role.REGISTRAR)
         for registrar in (first, own):
             await registrar.api.post(f"/v1{ending}/confirmation", expect=403)
         assert (await scenario.public().get(f"/v1{page}"))["status"] == "ceased"
         assert ending in await second.html("/")
-        await second.submit_and_get_message(ending, f"POST {ending[1:]}/confirmation")
-        assert "never left" in (await wait_for_notice(scenario, "ending_notified"))["body"]["en"]
+        await second.complete(f"{ending}/confirmation")
+        assert (
+            "never having left"
+            in (await wait_for_notice(scenario, "ending_notified"))["body"]["en"]
+        )
         (erratum, *_) = await scenario.public().list_all("/v1/bulletins")
         wrong = await scenario.public().get(f"/v1/bulletins/{erratum['erratum_of']}")
         assert erratum["members_count"] == wrong["members_count"] + 1

@@ -1,0 +1,108 @@
+"""The words of the actions on a member."""
+
+from services.portal.web.forms import Action
+from services.portal.web.i18n import _l
+
+ACTIONS = {
+    "change": Action(
+        _l("Edit details"),
+        _l(
+            "Changes take effect as soon as you save them. The register keeps earlier names for past dates."
+        ),
+        _l("The details have been saved."),
+        button=_l("Save"),
+    ),
+    "claim-code": Action(
+        _l("Issue an access code"),
+        _l(
+            "Whoever enters the code acts as this member’s legal representative. It is shown only once, and "
+            "replaces any earlier code. If the legal representative has changed, enter the new name first: "
+            "changing it later cancels the code."
+        ),
+        "",
+    ),
+    "correction": Action(
+        _l("Correct the credit code or joining date"),
+        _l(
+            "Use this for a mistake, such as one in an imported list. The member is notified. "
+            "If a wrong date has been published, a correction is published too."
+        ),
+        _l("The register has been corrected."),
+        button=_l("Submit the correction"),
+    ),
+    "correction-confirmation": Action(
+        _l("Approve the correction"),
+        _l(
+            "The register changes at once, and the member is notified. "
+            "If a wrong date has been published, a correction is published too."
+        ),
+        _l("The register has been corrected."),
+    ),
+    "correction-retraction": Action(
+        _l("Discard the correction"),
+        _l("The register stays as it is."),
+        _l("The correction has been discarded."),
+    ),
+    "takeover": Action(
+        _l("Review what you have taken over"),
+        _l(
+            "The representatives, invitations and addresses that your predecessor set up still work. "
+            "Remove those that you do not want, then keep the rest. You can still remove them later."
+        ),
+        _l("The handover is complete."),
+        button=_l("Keep the rest"),
+    ),
+    "written-withdrawal": Action(
+        _l("Record a written withdrawal"),
+        _l(
+            "Use this if the member has sent a letter of withdrawal. It is notified, and can object in time."
+        ),
+        _l("The written withdrawal has been recorded."),
+    ),
+    "written-withdrawal-retraction": Action(
+        _l("Cancel the written withdrawal"),
+        _l("The membership continues, and the member is notified."),
+        _l("The written withdrawal has been cancelled."),
+    ),
+    "merger": Action(
+        _l("Record a merger"),
+        _l(
+            "Use this if the member has been absorbed by another member. "
+            "Both are notified, and can object before this membership ends."
+        ),
+        _l("The merger has been recorded."),
+    ),
+    "merger-retraction": Action(
+        _l("Cancel the merger"),
+        _l("The membership continues, and both members are notified."),
+        _l("The merger has been cancelled."),
+    ),
+    "dissolution": Action(
+        _l("Record a dissolution"),
+        _l(
+            "Use this if the organization has ceased to exist. "
+            "It is notified, and can object before the membership ends."
+        ),
+        _l("The dissolution has been recorded."),
+    ),
+    "dissolution-retraction": Action(
+        _l("Cancel the dissolution"),
+        _l("The membership continues, and the member is notified."),
+        _l("The dissolution has been cancelled."),
+    ),
+    "withdrawal": Action(
+        _l("Leave the convention"),
+        _l(
+            "Your organization will be listed as a former member. No approval is needed. "
+            "You can cancel the withdrawal until midnight on the day it takes effect."
+        ),
+        _l("Your withdrawal has been recorded."),
+        button=_l("Confirm the withdrawal"),
+    ),
+    "withdrawal-retraction": Action(
+        _l("Cancel the withdrawal"),
+        _l("Your organization remains a member, without a break."),
+        _l("The withdrawal has been cancelled. Your organization remains a member."),
+    ),
+}
+"""By their names in ``allowed_actions``, in the order in which the member's page offers them."""

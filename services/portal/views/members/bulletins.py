@@ -1,0 +1,51 @@
+"""The public bulletins of membership changes, and their corrections."""
+
+from fastapi import APIRouter, Response
+
+from services.portal.web.fields import TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, CurrentPage, PublicPage
+
+router = APIRouter(prefix="/bulletins")
+
+CORRECT = Action(
+    _l("Publish a correction"),
+    _l(
+        "The correction is published at once under a new number, and cannot be withdrawn. "
+        "The original stays as it is, with a link to the correction."
+    ),
+    _l("The correction has been published."),
+)
+
+
+class CorrectionForm(Form):
+    correction_zh = TextAreaField(
+        _l("Correction, in Chinese"), _l("Say what was wrong, and what is right."), rows=5
+    )
+    correction_en = TextAreaField(_l("Correction, in English"), required=False, rows=5)
+
+
+@router.get("")
+async def bulletin_list(page: PublicPage, cursor: str | None = None) -> Response:
+    bulletins = await page.api.bulletins.listing(cursor)
+    return await page.render("bulletins/list.html", bulletins=bulletins)
+
+
+@router.get("/{number}")
+async def bulletin_page(page: PublicPage, number: int) -> Response:
+    bulletin = await page.api.bulletins.get(number)
+    return await page.render("bulletins/bulletin.html", bulletin=bulletin, correct=CORRECT)
+
+
+@router.api_route("/{number}/errata", methods=FORM)
+async def correct_bulletin(page: CurrentPage, number: int) -> Response:
+    page.require("registrar")
+    bulletin, form = await page.api.bulletins.get(number), await page.form(CorrectionForm)
+    if await form.is_valid():
+        with form.sending() as api:
+            zh = form.correction_zh.value
+            published = await api.bulletins.correct(number, zh, form.correction_en.value or zh)
+            return page.redirect(f"bulletins/{published.number}", CORRECT.done)
+    back = Back(f"bulletins/{number}", _("Membership changes No. %(number)s", number=number))
+    return await page.render_form(form, CORRECT, back, "bulletins/form.html", bulletin=bulletin)

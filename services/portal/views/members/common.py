@@ -1,0 +1,79 @@
+"""What the pages about one member share."""
+
+from collections.abc import Iterable
+from hashlib import sha256
+from typing import Any
+
+from fastapi import Response
+
+from services.portal.client.base import Optionals
+from services.portal.client.common import Ratio, Term
+from services.portal.client.members import Member
+from services.portal.web.forms import Action, Form
+from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.page import Back, Page
+from shared.kernel import ratio
+
+ENDING_KINDS = {
+    "withdrawn": _lp("termination", "Withdrawal"),
+    "cancelled": _lp("termination", "Expulsion"),
+    "merged": _lp("termination", "Merger"),
+    "dissolved": _lp("termination", "Dissolution"),
+}
+OUTCOMES = {
+    "retracted": _l("It was withdrawn before it took effect."),
+    "replaced": _l("It was replaced by a later entry."),
+    "moot": _l("The membership had already ended in another way."),
+    "annulled": _l("It was reversed. The membership continues without a break."),
+    "lapsed": _l("It lapsed because the surviving member left first."),
+}
+"""Why a termination has no effect."""
+
+
+def acts_for(page: Page, member_id: str) -> bool:
+    return page.has_role("member") and page.visitor.member == member_id
+
+
+def manages(page: Page, member_id: str) -> bool:
+    """Whether the visitor acts for this member with full permissions, even if the member has left."""
+    return acts_for(page, member_id) and page.may("all")
+
+
+async def rules_of(page: Page) -> dict[str, Ratio | Term]:
+    """Return the rules of procedure by key, or nothing if they cannot be read."""
+    rulebook = await Optionals()(page.site.texts.rulebook())
+    return {rule.key: rule.value for rule in rulebook.entries} if rulebook else {}
+
+
+async def needs_approval(page: Page) -> bool:
+    """Whether two-person approval is on. If the rules cannot be read, this assumes that it is."""
+    share = (await rules_of(page)).get("organ.four_eyes")
+    if not isinstance(share, Ratio):
+        return True
+    return ratio.Ratio(share.numerator, share.denominator, share.inclusive).needed_of(2) == 2
+
+
+async def author_names(page: Page, accounts: Iterable[str]) -> dict[str, str]:
+    """Look up registrars' names. An approver should know if the author of an entry has left the association."""
+    names = await page.officer_names(accounts)
+    former = page.site.officers.former
+    return {
+        sub: _("%(name)s (no longer in office)", name=name)
+        if sha256(sub.encode()).hexdigest() in former
+        else name
+        for sub, name in names.items()
+    }
+
+
+async def render_member_form(
+    page: Page,
+    form: Form,
+    action: Action,
+    member: Member,
+    template: str = "form.html",
+    /,
+    **context: Any,
+) -> Response:
+    """Render a form that leads back to the member's page."""
+    back = Back(f"members/{member.id}", member.name)
+    return await page.render_form(form, action, back, template, member=member, **context)

@@ -1,0 +1,28 @@
+"""The chart of the number of members over the years."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from services.portal.client.members import Point
+
+MAX_LABELS = 8
+
+
+class GrowthChart:
+    """A stepped line in a picture that is 1000 wide and 100 high. Each year has the same width."""
+
+    def __init__(self, points: Sequence[Point]) -> None:
+        self.years = range(points[0].on.year, points[-1].on.year + 1)
+        self.peak = max(1, *(point.members_count for point in points))
+        steps = (f"H{self.x(p.on)}V{100 - 95 * p.members_count / self.peak:.1f}" for p in points)
+        self.line = "M0 100" + "".join(steps)
+
+    def x(self, day: date) -> float:
+        passed = day.year - self.years[0] + day.timetuple().tm_yday / 366
+        return round(passed / len(self.years) * 1000, 1)
+
+    @property
+    def labelled_years(self) -> range:
+        """As many years as fit on a phone, evenly spaced and including the last."""
+        step = -(-len(self.years) // MAX_LABELS)
+        return self.years[::-step]

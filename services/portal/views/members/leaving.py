@@ -1,0 +1,200 @@
+"""Ending a membership by withdrawal, merger or dissolution, and the actions on a member that need no input."""
+
+from collections.abc import Mapping
+from typing import ClassVar, Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.members import Member, Retractable
+from services.portal.views.members.actions import ACTIONS
+from services.portal.views.members.common import (
+    ENDING_KINDS,
+    needs_approval,
+    render_member_form,
+    rules_of,
+)
+from services.portal.views.members.record import load_parts
+from services.portal.web.fields import DateField, TextField
+from services.portal.web.forms import FORM, Form
+from services.portal.web.i18n import _l
+from services.portal.web.member_field import MemberField
+from services.portal.web.page import CurrentPage, Page
+
+router = APIRouter(prefix="/members")
+
+Confirmation = Literal[
+    "withdrawal-retraction",
+    "written-withdrawal-retraction",
+    "merger-retraction",
+    "dissolution-retraction",
+    "correction-retraction",
+    "correction-confirmation",
+]
+RETRACTIONS: Mapping[str, Retractable] = {
+    "withdrawal-retraction": "withdrawal",
+    "written-withdrawal-retraction": "written-withdrawal",
+    "merger-retraction": "merger",
+    "dissolution-retraction": "dissolution",
+    "correction-retraction": "correction",
+}
+KIND_OF = {
+    "withdrawal": "withdrawn",
+    "written-withdrawal": "withdrawn",
+    "merger": "merged",
+    "dissolution": "dissolved",
+}
+"""The kind of termination that each action records."""
+
+
+def _end_date() -> DateField:
+    return DateField(
+        _l("Membership ends on"),
+        _l("Leave blank for the earliest possible date, after the time to object."),
+        required=False,
+    )
+
+
+def _official_document() -> TextField:
+    return TextField(
+        _l("Supporting document"),
+        _l("Its name or reference number, such as the registration authority’s notice."),
+    )
+
+
+class WithdrawalForm(Form):
+    effective_on = DateField(
+        _l("Membership ends on"), _l("Leave blank for the earliest possible date."), required=False
+    )
+
+
+class WrittenWithdrawalForm(Form):
+    evidence = TextField(_l("The member’s letter"), _l("Its reference number or date."))
+    effective_on = _end_date()
+
+
+class MergerForm(Form):
+    pointers: ClassVar = {"successor_member_id": "successor"}
+
+    successor = MemberField(
+        _l("Surviving member"),
+        _l("The member that absorbed this one. Enter its name, or part of it."),
+    )
+    evidence = _official_document()
+    effective_on = _end_date()
+
+
+class DissolutionForm(Form):
+    evidence = _official_document()
+    dissolved_on = DateField(
+        _l("Date of dissolution"),
+        _l("The date in the document. It can be in the past."),
+        required=False,
+    )
+    effective_on = _end_date()
+
+
+@router.api_route("/{id}/withdrawal", methods=FORM)
+async def withdraw(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    form = await page.form(WithdrawalForm, member, "withdrawal")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.members.withdraw(id, form.effective_on.optional)
+            return page.redirect(f"members/{id}", ACTIONS["withdrawal"].done)
+    return await _render_withdrawal(page, form, "withdrawal", member)
+
+
+@router.api_route("/{id}/written-withdrawal", methods=FORM)
+async def record_withdrawal(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    form = await page.form(WrittenWithdrawalForm, member, "written-withdrawal")
+    if await form.is_valid():
+        with form.sending() as api:
+            day = form.effective_on.optional
+            changed = await api.members.record_withdrawal(id, form.evidence.value, day)
+            return _to_termination(page, changed, "written-withdrawal")
+    return await _render_withdrawal(page, form, "written-withdrawal", member)
+
+
+@router.api_route("/{id}/merger", methods=FORM)
+async def record_merger(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    form = await page.form(MergerForm, member, "merger")
+    form.successor.excluded = id
+    if await form.is_valid():
+        with form.sending() as api:
+            changed = await api.members.merge(
+                id, form.successor.member_id, form.evidence.value, form.effective_on.optional
+            )
+            return _to_termination(page, changed, "merger")
+    return await _render_termination(page, form, "merger", member)
+
+
+@router.api_route("/{id}/dissolution", methods=FORM)
+async def record_dissolution(page: CurrentPage, id: str) -> Response:
+    member = await page.api.members.get(id)
+    form = await page.form(DissolutionForm, member, "dissolution")
+    if await form.is_valid():
+        with form.sending() as api:
+            changed = await api.members.dissolve(
+                id, form.evidence.value, form.effective_on.optional, form.dissolved_on.optional
+            )
+            return _to_termination(page, changed, "dissolution")
+    return await _render_termination(page, form, "dissolution", member)
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
+    member, retracted = await page.api.members.get(id), RETRACTIONS.get(action)
+    form = await page.form(Form, member, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            if retracted:
+                await api.members.retract(id, retracted)
+            else:
+                await api.members.approve_correction(id)
+            return page.redirect(f"members/{id}", ACTIONS[action].done)
+    details, kind = member.details, KIND_OF.get(retracted or "")
+    endings = [one for one in details.announced_endings if one.kind == kind] if details else []
+    correction = details.awaited_correction if details and not kind else None
+    others = [*(e.successor_member_id for e in endings), correction and correction.exchanged_with]
+    return await render_member_form(
+        page,
+        form,
+        ACTIONS[action],
+        member,
+        "members/confirmation.html",
+        endings=endings,
+        ending_kinds=ENDING_KINDS,
+        correction=correction,
+        names=await page.member_names(id for id in others if isinstance(id, str)),
+    )
+
+
+def _to_termination(page: Page, member: Member, action: str) -> Response:
+    """Go to the termination that has just been recorded, or to the member if it took effect at once."""
+    announced = member.details.announced_endings if member.details else []
+    paths = (f"endings/{one.id}" for one in announced if one.kind == KIND_OF[action])
+    return page.redirect(next(paths, f"members/{member.id}"), ACTIONS[action].done)
+
+
+async def _render_termination(page: Page, form: Form, action: str, member: Member) -> Response:
+    approval = await needs_approval(page)
+    return await render_member_form(
+        page, form, ACTIONS[action], member, "members/form.html", needs_approval=approval
+    )
+
+
+async def _render_withdrawal(page: Page, form: Form, action: str, member: Member) -> Response:
+    """Show what is still open. A service that is unavailable must not keep a member from leaving."""
+    history = await page.api.members.history(member.id)
+    return await render_member_form(
+        page,
+        form,
+        ACTIONS[action],
+        member,
+        "members/withdrawal.html",
+        parts=await load_parts(page, member, history),
+        rules=await rules_of(page),
+        needs_approval=action != "withdrawal" and await needs_approval(page),
+    )

@@ -1,0 +1,105 @@
+"""A member's page. What it shows depends on whether the public, the member itself or the office reads it."""
+
+import asyncio
+from functools import partial
+from urllib.parse import quote
+
+from fastapi import APIRouter, Response
+from fastapi.responses import RedirectResponse
+
+from services.portal.client.base import all_pages
+from services.portal.client.endings import Ending
+from services.portal.client.members import AuditEntry, Member
+from services.portal.client.models import Listing
+from services.portal.client.representatives import Invitation, Representative
+from services.portal.views.members import certificates, representatives
+from services.portal.views.members.actions import ACTIONS
+from services.portal.views.members.common import ENDING_KINDS, acts_for, manages
+from services.portal.views.members.operations import operation_label
+from services.portal.views.members.timeline import timeline
+from services.portal.web.page import OfflinePage, Page, PublicPage
+
+router = APIRouter(prefix="/members")
+
+
+@router.get("/{id}")
+async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> Response:
+    member, history, sectors, audit_log, is_clear, _pending = await asyncio.gather(
+        page.api.members.get(id),
+        page.api.members.history(id),
+        page.site.texts.sectors(),
+        _audit_log(page, id, acts_at),
+        certificates.may_issue_clearance(page, id),
+        page.load_pending("membership", f"members/{id}"),
+    )
+    people, invitations, endings, names = await asyncio.gather(
+        _representatives(page, member),
+        _invitations(page, member),
+        _announced_endings(page, member),
+        page.member_names(_other_members(member)),
+    )
+    authors = [one.subject.sub for one in audit_log.items] if audit_log else []
+    accounts = await page.officer_names(authors) if authors else {}
+    return await page.render(
+        "members/member.html",
+        member=member,
+        is_own=acts_for(page, id),
+        is_manager=manages(page, id),
+        sectors=sectors,
+        names=names,
+        events=timeline(member, history, sectors, names),
+        representatives=people,
+        invitations=invitations,
+        endings=endings,
+        ending_kinds=ENDING_KINDS,
+        audit_log=audit_log,
+        authors=accounts | {one.subject.sub: one.name for one in people or () if one.name},
+        operation_label=operation_label,
+        certificates=certificates.offered(page, member, history, is_clear=is_clear),
+        actions=ACTIONS,
+        representative_actions=representatives.ACTIONS,
+    )
+
+
+@router.get("/{id}/representatives/{representative_id}")
+async def representative_page(page: OfflinePage, id: str, representative_id: str) -> Response:  # noqa: ARG001
+    """Messages and deadlines link to an authorization, which is shown on the member's page."""
+    return RedirectResponse(f"/{page.language}/members/{quote(id, safe='')}")
+
+
+async def _audit_log(page: Page, id: str, cursor: str | None) -> Listing[AuditEntry] | None:
+    if not page.has_role("registrar"):
+        return None
+    return await page.optional(page.api.members.audit_log(id, cursor))
+
+
+async def _representatives(page: Page, member: Member) -> list[Representative] | None:
+    if not (page.has_role("registrar") or "representatives" in member.allowed_actions):
+        return None
+    return await page.optional(all_pages(partial(page.api.representatives.listing, member.id)))
+
+
+async def _invitations(page: Page, member: Member) -> list[Invitation]:
+    if "representatives" not in member.allowed_actions:
+        return []
+    invitations = all_pages(partial(page.api.representatives.invitations, member.id))
+    return await page.optional(invitations) or []
+
+
+async def _announced_endings(page: Page, member: Member) -> dict[str, Ending]:
+    """Return the coming terminations that have a page, by id. A member's own withdrawal has none."""
+    if not (member.details and (page.has_role("registrar") or manages(page, member.id))):
+        return {}
+    calls = (page.api.endings.get(one.id) for one in member.details.announced_endings)
+    return {one.id: one for one in await asyncio.gather(*map(page.optional, calls)) if one}
+
+
+def _other_members(member: Member) -> list[str]:
+    if not (details := member.details):
+        return []
+    ids = [
+        *(period.successor_member_id for period in details.periods),
+        *(ending.successor_member_id for ending in details.announced_endings),
+        details.awaited_correction.exchanged_with if details.awaited_correction else None,
+    ]
+    return [id for id in ids if id]

@@ -1,0 +1,95 @@
+"""Reads what all services hold about a member, as far as the visitor may see it."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import TypeVar, get_args
+
+from services.portal.client.base import all_pages
+from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.member_record import (
+    AuditedService,
+    Circular,
+    Due,
+    Matter,
+    MatterKind,
+    Petition,
+    Result,
+    Vote,
+)
+from services.portal.client.members import AuditEntry, History, Member
+from services.portal.client.models import Listing, Service
+from services.portal.client.representatives import Representative
+from services.portal.views.members.common import acts_for
+from services.portal.web.page import Page
+
+T = TypeVar("T")
+
+MATTER_READERS: dict[MatterKind, tuple[str, ...]] = {
+    "disputes": ("mediator",),
+    "reports": (),
+    "violation-cases": ("case_officer",),
+    "assessments": ("case_officer",),
+}
+"""The roles that can list one member's matters of each kind, besides the member itself."""
+
+
+@dataclass(frozen=True)
+class Sources:
+    """A list is None if the visitor may not read it, or if its service is unavailable.
+
+    ``is_own`` is true if the visitor acts for this member.
+    """
+
+    member: Member
+    history: History
+    is_own: bool
+    representatives: list[Representative] | None
+    votes: list[Vote] | None
+    results: list[Result] | None
+    circulars: list[Circular] | None
+    certificates: list[Certificate] | None
+    clearances: list[Issued] | None
+    matters: dict[MatterKind, list[Matter] | None]
+    petitions: list[list[Petition] | None]
+    deadlines: list[list[Due] | None]
+    audit_logs: list[list[AuditEntry] | None]
+
+
+async def read_sources(page: Page, member: Member, history: History) -> Sources:
+    id, api, is_own = member.id, page.api.member_record, acts_for(page, member.id)
+
+    async def read(
+        listing: Callable[[str | None], Awaitable[Listing[T]]], *roles: str
+    ) -> list[T] | None:
+        # For a representative of another member, most of these lists would be about that other member.
+        return await page.optional(all_pages(listing)) if is_own or page.has_role(*roles) else None
+
+    async def deadlines(service: Service) -> list[Due] | None:
+        found = await page.optional(api.deadlines(service)) if is_own else None
+        return found.items if found else None
+
+    lists = asyncio.gather(
+        read(partial(page.api.representatives.listing, id), "registrar"),
+        read(partial(api.votes, id), "public", "signed-in"),
+        read(partial(api.results, id), "case_officer", "authority"),
+        read(partial(api.circulars, id), "secretary"),
+        read(partial(page.api.certificates.listing, id), "registrar"),
+        read(partial(page.api.certificates.clearances, id), "case_officer"),
+    )
+    matters = (read(partial(api.matters, k, id), *roles) for k, roles in MATTER_READERS.items())
+    petitions = (read(partial(api.petitions, s), "secretary") for s in ("submitted", "forwarded"))
+    audit_logs = (
+        read(partial(api.audit_log, service, id), "secretary", "registrar", "authority")
+        for service in get_args(AuditedService)
+    )
+    found = await asyncio.gather(
+        lists,
+        asyncio.gather(*matters),
+        asyncio.gather(*petitions),
+        asyncio.gather(*map(deadlines, get_args(Service))),
+        asyncio.gather(*audit_logs),
+    )
+    by_kind = dict(zip(MATTER_READERS, found[1], strict=True))
+    return Sources(member, history, is_own, *found[0], by_kind, *found[2:])

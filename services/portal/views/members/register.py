@@ -1,0 +1,97 @@
+"""The public register of members, on screen and on paper."""
+
+import asyncio
+from functools import partial
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Response
+
+from services.portal.client.base import all_pages
+from services.portal.client.members import Filters, Members, Position
+from services.portal.views.members.growth import GrowthChart
+from services.portal.web.page import Page, PublicPage
+from services.portal.web.params import OptionalBool, OptionalDate
+from shared.http.paging import MAX_PAGE_SIZE
+
+router = APIRouter(prefix="/members")
+
+MAX_FORMER_MATCHES = 20
+
+
+async def _filters(
+    *,
+    as_of: OptionalDate = None,
+    q: str = "",
+    sector: str = "",
+    function: str = "",
+    status: str = "",
+    sort: str = "",
+    lacks: str = "",
+    represented: OptionalBool = None,
+) -> Filters:
+    return Filters(
+        as_of=as_of,
+        q=q.strip(),
+        sector=sector,
+        function=function,
+        status=status,
+        sort=sort,
+        lacks=lacks,
+        represented=represented,
+    )
+
+
+@router.get("")
+async def member_list(
+    page: PublicPage, filters: Annotated[Filters, Depends(_filters)], cursor: str | None = None
+) -> Response:
+    summary, members, former, positions, chart, sectors = await asyncio.gather(
+        page.api.members.summary(filters.as_of),
+        page.api.members.listing(filters, cursor),
+        _former_matches(page, filters, cursor),
+        _positions(page),
+        _chart(page, filters),
+        page.site.texts.sectors(),
+    )
+    return await page.render(
+        "members/list.html",
+        summary=summary,
+        members=members,
+        former=former,
+        positions=positions,
+        chart=chart,
+        sectors=sectors,
+        chosen=filters,
+    )
+
+
+@router.get("/paper")
+async def printed_register(page: PublicPage, as_of: OptionalDate = None) -> Response:
+    listing = partial(page.api.members.listing, Filters(as_of=as_of), limit=MAX_PAGE_SIZE)
+    summary, members, sectors = await asyncio.gather(
+        page.api.members.summary(as_of), all_pages(listing), page.site.texts.sectors()
+    )
+    return await page.render(
+        "members/paper.html", summary=summary, members=members, sectors=sectors, as_of=as_of
+    )
+
+
+async def _former_matches(page: Page, filters: Filters, cursor: str | None) -> Members | None:
+    """Search the former members too, so that an organization that has left does not seem never to have joined."""
+    if not filters.q or filters.status == "ceased" or cursor:
+        return None
+    former = Filters(status="ceased", q=filters.q, sector=filters.sector, as_of=filters.as_of)
+    return await page.optional(page.api.members.listing(former, limit=MAX_FORMER_MATCHES))
+
+
+async def _positions(page: Page) -> list[Position]:
+    if not page.has_role("registrar", "secretary"):
+        return []
+    return await page.optional.items(page.api.members.positions())
+
+
+async def _chart(page: Page, filters: Filters) -> GrowthChart | None:
+    if page.visitor.roles or filters.q or filters.status == "ceased":
+        return None
+    growth = await page.optional(page.api.members.growth())
+    return GrowthChart(growth.points) if growth and growth.points else None

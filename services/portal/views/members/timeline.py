@@ -1,0 +1,88 @@
+"""The history on a member's page: joining, new names and sectors, mergers and terminations."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from itertools import pairwise
+
+from services.portal.client.members import FullPeriod, History, Member, Names, Period
+from services.portal.client.models import Text
+from services.portal.views.members.common import ENDING_KINDS, OUTCOMES
+from services.portal.web.i18n import _, _l, localized
+
+BASES = {
+    "application": _l("Joined by application"),
+    "founding": _l("Joined as a founding member"),
+    "reinstated": _l("Membership restored"),
+    "readmitted": _l("Joined again"),
+}
+ENDINGS = {
+    "withdrawn": _l("Withdrew from the convention"),
+    "cancelled": _l("Was expelled"),
+    "merged": _l("Merged into another member"),
+    "dissolved": _l("Was dissolved"),
+}
+
+
+@dataclass(frozen=True)
+class Event:
+    on: date
+    title: str
+    notes: Sequence[str] = ()
+    is_scheduled: bool = False
+
+
+def timeline(
+    member: Member, history: History, sectors: Mapping[str, Text], names: Mapping[str, Text]
+) -> list[Event]:
+    """Return the events, latest first. ``names`` holds the names of the members that it merged into."""
+    periods = member.details.periods if member.details else history.periods
+    events = [
+        *(event for period in periods for event in _of_period(period, names)),
+        *_of_names(member, history.names, sectors),
+        *(
+            Event(one.on, _("Absorbed %(name)s", name=localized(one.name)))
+            for one in history.took_over or ()
+        ),
+        *(
+            Event(
+                one.effective_on,
+                _("%(kind)s called off", kind=ENDING_KINDS.get(one.kind, one.kind)),
+                [OUTCOMES.get(one.outcome, ""), _("The date shown is the one that had been set.")],
+            )
+            for one in (member.details.settled_endings if member.details else ())
+        ),
+    ]
+    return sorted(events, key=lambda event: event.on)[::-1]
+
+
+def _of_period(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
+    joined, left = _("Joined the convention"), _("Membership ended")
+    notes = []
+    if isinstance(period, FullPeriod):
+        joined, left = BASES.get(period.basis, joined), ENDINGS.get(period.ending or "", left)
+        if successor := names.get(period.successor_member_id or ""):
+            notes.append(_("Surviving member: %(name)s", name=localized(successor)))
+        if period.evidence:
+            notes.append(_("Supporting document: %(text)s", text=period.evidence))
+    yield Event(period.opened_on, joined)
+    if period.ended_on:
+        yield Event(period.ended_on, left, notes)
+
+
+def _of_names(
+    member: Member, entries: Sequence[Names], sectors: Mapping[str, Text]
+) -> Iterator[Event]:
+    """Entries after the last one that matches the member's present details have not taken effect yet."""
+    present = (member.name, member.sectors)
+    matching = [n for n, one in enumerate(entries) if (one.name, one.sectors) == present]
+    in_effect = max(matching, default=len(entries))
+    for position, (old, new) in enumerate(pairwise(entries), start=1):
+        is_scheduled = position > in_effect
+        if old.name != new.name:
+            pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
+            notes = [f"{before} → {after}" for before, after in pairs if before != after]
+            yield Event(new.valid_from, _("Name changed"), list(dict.fromkeys(notes)), is_scheduled)
+        if old.sectors != new.sectors:
+            listed = _(", ").join(localized(sectors.get(k, Text(zh=k))) for k in new.sectors)
+            yield Event(new.valid_from, _("Sectors changed"), [listed], is_scheduled)

@@ -1,0 +1,170 @@
+"""The forms on a member's page, over HTTP."""
+
+from datetime import date, timedelta
+from typing import Any
+
+import pytest
+
+from shared.kernel.actor import Role
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, text_of
+from tests.support.scenario import association
+from tests.support.topologies import Suite
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+OPTIONAL_DETAILS = {
+    "contact_phone": "010-12345678",
+    "group": "云川集团",
+    "contact_person": "王芳",
+    "postal_address": "示例路1号\n100080",
+}
+
+
+@pytest.fixture
+def registrar(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "first", Role.REGISTRAR)
+
+
+async def new_member(suite: Suite) -> tuple[PortalClient, str]:
+    """Return a client for the legal representative of a new member, and the path of the member's page."""
+    async with association(suite, 1) as scenario:
+        (id,) = scenario.units
+    return PortalClient.of_unit(suite, id), f"/members/{id}"
+
+
+async def details_of(reader: PortalClient, path: str) -> dict[str, Any]:
+    member = await reader.api.get(f"/v1{path}")
+    return {**member, **member["contact"], **member["extras"]}
+
+
+async def in_days(reader: PortalClient, days: int) -> date:
+    return date.fromisoformat((await reader.api.get("/v1/register"))["as_of"]) + timedelta(days)
+
+
+async def test_clearing_an_optional_detail_clears_it_and_nothing_else(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    await own.complete(f"{path}/change", OPTIONAL_DETAILS)
+    expected: dict[str, str | None] = dict(OPTIONAL_DETAILS)
+    for name in OPTIONAL_DETAILS:
+        assert (await details_of(own, path)).items() >= expected.items()
+        assert "saved" in await own.complete(f"{path}/change", {name: ""})
+        expected[name] = None
+    assert (await details_of(own, path)).items() >= expected.items()
+
+
+async def test_clearing_the_notes_deletes_them(suite: Suite, registrar: PortalClient) -> None:
+    _, path = await new_member(suite)
+    texts = dict.fromkeys(("contact_person", "postal_address", "function", "remark"), "甲\n乙")
+    others = [{"column": column, "text": "1"} for column in ("传真", "微信", "邮编")]
+    body, any_version = {**texts, "others": others}, {"If-Match": "*"}
+    await registrar.api.request("PUT", f"/v1{path}/extras", body, headers=any_version, expect=200)
+
+    await registrar.complete(f"{path}/extras")
+    assert (await registrar.api.get(f"/v1{path}"))["extras"] == body
+
+    shorter = HtmlForm(await registrar.submit(f"{path}/extras", {"remove": "others-0"}))
+    row = next(name for name, value in shorter.values.items() if value == ["微信"])
+    cleared = dict.fromkeys([*texts, row.replace("column", "text")], "")
+    await registrar.follow(await registrar.send(shorter, cleared))
+    extras = (await registrar.api.get(f"/v1{path}"))["extras"]
+    assert extras == {**dict.fromkeys(texts), "others": others[2:]}
+
+
+async def test_a_refused_change_marks_the_field_and_keeps_the_input(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    for name, value in (("contact_phone", "找王芳"), ("contact_email", "")):
+        refused = await own.submit(f"{path}/change", {name: value, "group": "云川集团"})
+        form = HtmlForm(refused)
+        assert (refused.status_code, form.invalid) == (422, {name})
+        assert form.values["group"] == ["云川集团"]
+
+
+async def test_a_form_that_was_open_meanwhile_undoes_no_other_change(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    own, path = await new_member(suite)
+    form = await own.open_form(f"{path}/change")
+    await registrar.complete(f"{path}/change", {"contact_phone": "010-12345678"})
+    outdated = await own.send(form, {"contact_person": "王芳"})
+    assert outdated.status_code == 412
+    await own.follow(await own.send(HtmlForm(outdated)))
+    details = await details_of(own, path)
+    assert (details["contact_phone"], details["contact_person"]) == ("010-12345678", "王芳")
+
+
+async def test_a_scheduled_name_is_shown_only_to_the_member_and_can_be_cancelled(
+    suite: Suite,
+) -> None:
+    own, path = await new_member(suite)
+    later = {"valid_from": str(await in_days(own, 20))}
+    page = await own.complete(f"{path}/change", {"legal_name_zh": "云川新名有限公司", **later})
+    assert "Name changed Not yet in effect" in page
+    assert "云川新名" not in await PortalClient(suite).text(path)
+    assert "云川新名" not in await own.complete(f"{path}/change", later)
+
+
+async def test_another_members_name_must_be_confirmed(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    (_, path), (_, other) = await new_member(suite), await new_member(suite)
+    name = (await details_of(registrar, other))["legal_name_zh"]
+    assert "name_confirmed" not in (await registrar.open_form(f"{path}/change")).names
+    refused = await registrar.submit(f"{path}/change", {"legal_name_zh": name})
+    await registrar.follow(await registrar.send(HtmlForm(refused), {"name_confirmed": True}))
+    assert (await details_of(registrar, path))["legal_name_zh"] == name
+
+
+async def test_an_expiring_authorization_is_extended_without_a_gap(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    last_day = await in_days(own, 10)
+    person = {"name": "李敏", "account": "li", "scopes": ["vote"], "valid_until": str(last_day)}
+    page = await own.complete(f"{path}/representatives", person)
+    assert f"Valid through {last_day.day} {last_day:%B %Y}" in page
+    *_, expiring = await own.api.list_all(f"/v1{path}/representatives")
+    renewal = f"{path}/representatives?renew={expiring['id']}"
+    assert renewal in await own.html(path)
+    await own.complete(renewal)
+    *_, renewed = await own.api.list_all(f"/v1{path}/representatives")
+    assert (renewed["valid_from"], renewed["valid_until"]) == (expiring["valid_until"], None)
+    assert (renewed["subject"], renewed["scopes"]) == (expiring["subject"], ["vote"])
+
+
+async def test_a_colleague_is_offered_only_what_the_authorization_covers(suite: Suite) -> None:
+    own, path = await new_member(suite)
+    id = path.rpartition("/")[2]
+    voter = {"name": "王芳", "account": "voter", "scopes": ["vote"]}
+    await own.complete(f"{path}/representatives", voter)
+    await own.complete(f"{path}/representatives", {"name": "李娜", "account": "all", "kind": "all"})
+
+    page = await PortalClient(suite, "voter", member=id).text(path)
+    assert "Contact e-mail" in page
+    assert not any(text in page for text in ("Edit details", "李娜", "Get a", "Leave the"))
+    handover, form = "Take over as legal representative", f"{path}/invitations"
+    assert handover in await own.text(form)
+    assert handover not in await PortalClient(suite, "all", member=id).text(form)
+
+    refused = await own.submit(form, {"name": "赵新"})
+    assert "Permissions: Choose at least one option." in text_of(refused)
+
+
+async def test_a_new_legal_representative_reviews_only_the_member_acted_for(suite: Suite) -> None:
+    (own, path), (other, other_path) = await new_member(suite), await new_member(suite)
+    successor = {"name": "赵新", "account": "zhao", "kind": "legal_representative"}
+    await own.complete(f"{path}/representatives", successor)
+    await other.complete(f"{other_path}/representatives", {**successor, "kind": "all"})
+    elsewhere = PortalClient(suite, "zhao", member=other_path.rpartition("/")[2])
+    page = await elsewhere.html(f"{path}/takeover")
+    assert "First switch to" in page
+    assert "<form" not in page
+
+
+@pytest.mark.parametrize("action", ["change", "extras", "withdrawal", "merger", "certificates"])
+async def test_the_secretary_is_shown_no_form_that_would_be_refused(
+    suite: Suite, action: str
+) -> None:
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY)
+    members = (await secretary.api.get("/v1/members"))["items"]
+    path = f"/members/{members[0]['id']}" if members else (await new_member(suite))[1]
+    assert f"{path}/{action}" not in await secretary.html(path)
+    assert (await secretary.get_page(f"{path}/{action}")).status_code == 403

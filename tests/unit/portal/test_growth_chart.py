@@ -1,0 +1,27 @@
+"""The chart of the number of members."""
+
+from datetime import date
+
+import pytest
+
+from services.portal.client.members import Point
+from services.portal.views.members.growth import MAX_LABELS, GrowthChart
+
+
+def chart_of(*points: tuple[int, int]) -> GrowthChart:
+    return GrowthChart([Point(on=date(year, 7, 1), members_count=count) for year, count in points])
+
+
+def test_the_line_steps_to_each_count() -> None:
+    assert chart_of((2020, 10), (2021, 5)).line == "M0 100H250.0V5.0H748.6V52.5"
+
+
+def test_a_register_that_is_empty_again_has_a_flat_line() -> None:
+    assert chart_of((2020, 0)).line == "M0 100H500.0V100.0"
+
+
+@pytest.mark.parametrize("first_year", [2027, 2020, 2019, 2002, 1950])
+def test_the_labels_fit_on_a_phone_and_include_the_last_year(first_year: int) -> None:
+    labelled = chart_of((first_year, 1), (2027, 2)).labelled_years
+    assert 2027 in labelled
+    assert len(labelled) <= MAX_LABELS
