@@ -1,5 +1,117 @@
-from services.portal.client.base import Endpoints
+"""Disputes between members: consultation, mediation and settlement."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Literal
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.matters import Commitment, Conflict, Entry, Matter, Participant
+from services.portal.client.models import Listing, Model, Subject
+from services.portal.client.violation_cases import CaseFilter, Statement
+from shared.http.paging import MAX_PAGE_SIZE
+
+StatementAction = Literal["response", "session", "withdrawal", "ending"]
+PlainAction = Literal["mediation-consent", "mediation-refusal", "challenge"]
+OfferAction = Literal["acceptance", "offer-refusal"]
+
+
+class Dispute(Matter):
+    """``title`` is None for mediators who have not taken the dispute."""
+
+    title: str | None
+    watched_days: list[Commitment] = []
+    conflicts: list[Conflict] = []
+
+    @property
+    def is_running(self) -> bool:
+        return self.status in ("consultation", "mediation")
+
+    @property
+    def parties(self) -> list[Participant]:
+        """All parties, including those that have left."""
+        return [one for one in self.participants if one.capacity == "party"]
+
+    @property
+    def current_party_ids(self) -> list[str]:
+        return [one.member_id for one in self.parties if one.member_id and not one.until]
+
+    @property
+    def mediator(self) -> Subject | None:
+        current = (p for p in self.participants if p.capacity == "mediator" and not p.until)
+        return next((one.subject for one in current), None)
+
+
+class Details(Model):
+    """The fields of a docket entry that depend on its action. ``offer`` is the number of an offer's entry."""
+
+    follows: str | None = None
+    settlements: list[str] = []
+    broken_terms: list[str] = []
+    to: list[str] | None = None
+    settles: str = "all"
+    offer: int | None = None
+    taken_over_from: Subject | None = None
+    taken_over_by: Subject | None = None
+    takeover_reason: str | None = None
+    deadline: str | None = None
+    due_on: date | None = None
+    until: date | None = None
+    watched_day: str | None = None
+    words: str | None = None
+    is_done: bool = False
+
+
+DisputeEntry = Entry[Details]
 
 
 class DisputesApi(Endpoints):
-    pass
+    async def listing(
+        self, filters: CaseFilter, cursor: str | None = None, limit: int = 50
+    ) -> Listing[Dispute]:
+        return await self._get(
+            Listing[Dispute], "disputes", cursor=cursor, limit=limit, **dict(filters)
+        )
+
+    async def get(self, id: str) -> Dispute:
+        return await self._get(Dispute, "disputes", id)
+
+    async def docket(self, id: str, cursor: str | None = None) -> Listing[DisputeEntry]:
+        return await self._get(
+            Listing[DisputeEntry], "disputes", id, "docket", cursor=cursor, limit=MAX_PAGE_SIZE
+        )
+
+    async def file(self, parties: Sequence[str], claim: Statement, follows: str) -> Dispute:
+        body = dict(claim) | given(parties=parties, follows=follows)
+        return await self._send("POST", Dispute, "disputes", body=body)
+
+    async def add_statement(self, id: str, action: StatementAction, statement: Statement) -> None:
+        await self._request("POST", "disputes", id, action, body=statement)
+
+    async def act(self, id: str, action: PlainAction) -> Dispute:
+        return await self._send("POST", Dispute, "disputes", id, action)
+
+    async def make_offer(
+        self, id: str, terms: Statement, to: Sequence[str], settles: Literal["all", "part"]
+    ) -> None:
+        """An empty ``to`` addresses all other parties."""
+        body = dict(terms) | given(to=to or None, settles=settles)
+        await self._request("POST", "disputes", id, "offer", body=body)
+
+    async def answer_offer(self, id: str, action: OfferAction, offer: int, text: str) -> Dispute:
+        body = given(offer=offer, text=text)
+        return await self._send("POST", Dispute, "disputes", id, action, body=body)
+
+    async def take_mediation(self, id: str, takeover_reason: str) -> None:
+        """Assign the visitor, who has declared that they have no conflict of interest."""
+        body = given(no_conflict=True, takeover_reason=takeover_reason)
+        await self._request("POST", "disputes", id, "assignment", body=body)
+
+    async def extend(self, id: str, reasons: Statement, deadline: str, until: date) -> Dispute:
+        body = dict(reasons) | {"deadline": deadline, "until": until}
+        return await self._send("POST", Dispute, "disputes", id, "extension", body=body)
+
+    async def update_commitment(
+        self, id: str, statement: Statement, commitment: str, *, is_done: bool
+    ) -> None:
+        body = dict(statement) | {"watched_day": commitment, "is_done": is_done}
+        await self._request("POST", "disputes", id, "review", body=body)

@@ -1,5 +1,109 @@
-from services.portal.client.base import Endpoints
+"""Inspections, and the self-assessments with which members answer them."""
+
+from collections.abc import Sequence
+from datetime import date
+from typing import Literal
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.matters import Entry, Matter, Participant
+from services.portal.client.models import Listing, Model, Named
+from services.portal.client.violation_cases import CaseFilter, Statement
+from shared.http.paging import MAX_PAGE_SIZE
+
+AssessmentAction = Literal["answer", "returning", "review"]
+
+
+class Inspection(Matter):
+    """``must_answer`` is None for officers."""
+
+    title: str | None
+    must_answer: bool | None
+
+
+class Assessment(Matter):
+    """``source_id`` is the inspection. Only officers see it."""
+
+    title: str | None
+    source_id: str | None
+
+    @property
+    def member(self) -> Participant | None:
+        return next((one for one in self.participants if one.capacity == "inspected"), None)
+
+
+class Audience(Model):
+    """A member sees only itself in ``members``."""
+
+    kind: str
+    sector: str | None = None
+    members: list[str] | None = None
+
+
+class Details(Model):
+    """The fields of a docket entry that depend on its action."""
+
+    provisions: list[str] = []
+    audience: Audience | None = None
+    due_on: date | None = None
+
+
+InspectionEntry = Entry[Details]
+
+
+class AskedMember(Named):
+    member_id: str
 
 
 class InspectionsApi(Endpoints):
-    pass
+    async def listing(self, filters: CaseFilter, cursor: str | None) -> Listing[Inspection]:
+        return await self._get(Listing[Inspection], "inspections", cursor=cursor, **dict(filters))
+
+    async def get(self, id: str) -> Inspection:
+        return await self._get(Inspection, "inspections", id)
+
+    async def docket(
+        self, kind: Literal["inspections", "assessments"], id: str, cursor: str | None = None
+    ) -> Listing[InspectionEntry]:
+        return await self._get(
+            Listing[InspectionEntry], kind, id, "docket", cursor=cursor, limit=MAX_PAGE_SIZE
+        )
+
+    async def open(
+        self,
+        request: Statement,
+        provisions: Sequence[str],
+        audience: str,
+        *,
+        sector: str,
+        members: Sequence[str],
+        due_on: date | None,
+    ) -> Inspection:
+        asked = given(kind=audience, sector=sector, members=members or None)
+        body = dict(request) | given(provisions=provisions, audience=asked, due_on=due_on)
+        return await self._send("POST", Inspection, "inspections", body=body)
+
+    async def close(self, id: str, report: Statement) -> None:
+        await self._request("POST", "inspections", id, "closure", body=report)
+
+    async def answers(self, id: str, cursor: str | None) -> Listing[Assessment]:
+        """A member sees only its own answer."""
+        path = "inspections", id, "assessments"
+        return await self._get(Listing[Assessment], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def unanswered(self, id: str, cursor: str | None) -> Listing[AskedMember]:
+        path = "inspections", id, "unanswered"
+        return await self._get(Listing[AskedMember], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+
+    async def submit_assessment(self, id: str, answer: Statement) -> Assessment:
+        return await self._send("POST", Assessment, "inspections", id, "assessments", body=answer)
+
+    async def assessments(self, filters: CaseFilter, cursor: str | None) -> Listing[Assessment]:
+        return await self._get(Listing[Assessment], "assessments", cursor=cursor, **dict(filters))
+
+    async def assessment(self, id: str) -> Assessment:
+        return await self._get(Assessment, "assessments", id)
+
+    async def add_to_assessment(
+        self, id: str, action: AssessmentAction, statement: Statement
+    ) -> None:
+        await self._request("POST", "assessments", id, action, body=statement)

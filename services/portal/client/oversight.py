@@ -1,5 +1,101 @@
-from services.portal.client.base import Endpoints
+"""Supervision of the association: sealed complaints to the authority, and the statistics of violation cases."""
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Input, Items, Listing, Model
+
+
+class EncodedFile(Input):
+    """A file that is sealed together with a complaint. ``content`` is Base64."""
+
+    name: str
+    content: str
+
+
+class Receipt(Model):
+    """Signed proof that a complaint was delivered."""
+
+    sha256: str
+    hour: str
+    signature: str
+
+
+class Filed(Model):
+    """``code`` is None if the complaint continues an earlier one."""
+
+    code: str | None
+    receipt: Receipt
+
+
+class Reply(Model):
+    """``text`` is None if the reply was not encrypted for the complainant's code."""
+
+    hour: datetime
+    text: str | None
+
+
+class SealedComplaint(Model):
+    id: str
+    hour: datetime
+    is_answered: bool
+
+
+class Count(Model):
+    year: int
+    count: int
+
+
+class MeasureCount(Count):
+    measure: str | None
+
+
+class VerdictCount(Count):
+    verdict: str
+
+
+class ProvisionCount(Count):
+    provision: str
+
+
+class DurationCount(Count):
+    months: int
+    terms_kept: bool
+
+
+class Statistics(Model):
+    outcomes: list[MeasureCount]
+    without_breach: list[VerdictCount]
+    provisions: list[ProvisionCount]
+    times: list[DurationCount]
+
+    @property
+    def years(self) -> list[int]:
+        """The years that have a figure, latest first."""
+        counts = (*self.outcomes, *self.without_breach, *self.provisions, *self.times)
+        return sorted({one.year for one in counts}, reverse=True)
 
 
 class OversightApi(Endpoints):
-    pass
+    async def file(self, text: str, member: str, files: Sequence[EncodedFile], code: str) -> Filed:
+        body = given(text=text, member=member, attachments=files, code=code)
+        return await self._send("POST", Filed, "oversight-reports", body=body)
+
+    async def replies(self, code: str) -> Items[Reply]:
+        body = {"code": code}
+        return await self._send("POST", Items[Reply], "oversight-reports", "follow-up", body=body)
+
+    async def listing(self, cursor: str | None, answered: bool | None) -> Listing[SealedComplaint]:
+        return await self._get(
+            Listing[SealedComplaint], "oversight-reports", answered=answered, cursor=cursor
+        )
+
+    async def answer(self, id: str, sealed: str) -> None:
+        await self._request("POST", "oversight-reports", id, "answer", body={"sealed": sealed})
+
+    async def public_statistics(self) -> Statistics:
+        return await self._get(Statistics, "case-statistics")
+
+    async def full_statistics(self) -> Statistics:
+        return await self._get(Statistics, "case-results", "statistics")

@@ -56,7 +56,7 @@ async def test_the_authority_opens_and_answers_reports_offline(tmp_path: Path) -
         saved = await (await saving.value).path()
         assert await asyncio.to_thread(saved.read_bytes) == b"minutes"
 
-        await first.get_by_label("答复 Answer").fill("已受理。" * 2000)
+        await first.get_by_label("答复 Reply").fill("已受理。" * 2000)
         await first.get_by_role("button").click()
         sealed = first.get_by_label("Paste this")
         await expect(sealed).not_to_be_empty()

@@ -1,5 +1,25 @@
-"""Disputes, inspections, conflicts of interest, and complaints about the association."""
+"""Disputes, inspections, conflicts of interest, and complaints about members and about the association."""
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.disputes import (
+    assessments,
+    disputes,
+    inspections,
+    oversight,
+    recusals,
+    reports,
+    reports_letters,
+    statistics,
+)
+
+ROUTERS: list[APIRouter] = [
+    disputes.router,
+    inspections.router,
+    assessments.router,
+    recusals.router,
+    statistics.router,
+    oversight.router,
+    reports_letters.router,
+    reports.router,
+]

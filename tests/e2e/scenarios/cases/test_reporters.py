@@ -7,7 +7,9 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.eventually import eventually
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 
@@ -16,6 +18,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 C = 2
 NAME, STREET = "王芳", "东城区示例街1号"
 TO_PRINT = "Print and post a letter"
+PDF = ("合同.pdf", b"%PDF-1.7")
 
 
 def complaint(scenario: Scenario) -> dict[str, Any]:
@@ -35,36 +38,34 @@ async def post_letter(officer: PortalClient, page: str) -> str:
     assert TO_PRINT in await officer.text("/")
     letter = re.findall(rf"{page}/letters/\d+", await officer.html(page))[-1]
     words = await officer.text(letter)
-    await officer.submit_and_get_message(letter, f"POST {letter[1:]}/posting")
+    await officer.complete(letter)
     assert TO_PRINT not in await officer.text("/")
-    assert "This letter was posted" in await officer.text(letter)
+    assert "This letter has been posted" in await officer.text(letter)
     return words
 
 
 async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite: Suite) -> None:
     async with association(suite) as scenario:
         officer = PortalClient(suite, "front desk", Role.CASE_OFFICER)
-        assert "sender.name" in await officer.html("/reports?do=new&by_post=yes")
-        form = {f"allegations.0.{name}": value for name, value in CONDUCT.items()}
-        form |= {"respondent": scenario.units[C], "text": "请调查。", "sender.name": NAME}
-        unfinished = await officer.submit_form("/reports?do=new", "POST reports", **form)
+        form = await officer.open_form("/reports/new?by_post=yes")
+        fields = {f"allegations-0-{name}": value for name, value in CONDUCT.items()}
+        fields |= {"respondent": scenario.units[C], "text": "请调查。", "sender_name": NAME}
+        unfinished = await officer.send(form, fields)
         assert (unfinished.status_code, NAME in unfinished.text) == (422, True)
-        form["sender.postal_address"] = "示例路9号"
-        entered = await officer.submit_form("/reports?do=new", "POST reports", **form)
+        assert HtmlForm(unfinished).invalid == {"sender_postal_address"}
+        entered = await officer.send(HtmlForm(unfinished), {"sender_postal_address": "示例路9号"})
         page = entered.headers["location"].removeprefix("/en")
-        act, report = f"POST {page[1:]}", await officer.api.get(f"/v1{page}")
-        await officer.submit_and_get_message(
-            page, f"{act}/sender", name=NAME, postal_address=f"北京市\n{STREET}"
-        )
+        report = await officer.api.get(f"/v1{page}")
+        await officer.complete(f"{page}/sender", {"postal_address": f"北京市\n{STREET}"})
         receipt = await post_letter(officer, page)
-        assert all(words in receipt for words in (NAME, STREET, "We decide by"))
+        assert all(words in receipt for words in (NAME, STREET, "We will decide by"))
         # The report is still on the home page because it is undecided.
         assert page in await officer.html("/")
 
         asked = f"{NAME}女士，是哪一天？"
-        await officer.upload(page, f"{act}/question", b"%PDF-1.7", "documents", text=asked)
-        assert re.search(rf"{asked} ?Enclosed: documents", await post_letter(officer, page))
-        await officer.submit_and_get_message(page, f"{act}/response", text="来电：六月三日。")
+        await officer.complete(f"{page}/question", {"text": asked, "documents": PDF})
+        assert re.search(rf"{asked}.*Enclosed: 合同.pdf", await post_letter(officer, page))
+        await officer.complete(f"{page}/response", {"text": "来电：六月三日。"})
         assert TO_PRINT not in await officer.text("/")
 
         case = await open_case(scenario, report)
@@ -83,7 +84,7 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         await scenario.do(scenario.officer(2), case, "decision", text="通报。", measure="circular")
         await scenario.do(scenario.officer(2), case, "publication", text={"zh": "通报。"})
         answer = await post_letter(officer, page)
-        assert "broke the convention. The provisions that it broke: Art" in answer
+        assert "broke the convention. It broke Art" in answer
         assert "circular" not in answer
 
         await scenario.do(
@@ -95,10 +96,13 @@ async def test_a_customer_complains_by_letter_and_gets_an_answer_by_letter(suite
         )
         await scenario.do(scenario.officer(4), case, "publication", text={"zh": "撤销。"})
         again = await post_letter(officer, page)
-        assert "replaces our earlier answer" in again
+        assert "replaces our earlier one" in again
         assert "found no breach" in again
         respondent = PortalClient.of_unit(suite, scenario.units[C])
         assert STREET not in await respondent.html(page_of(case))
+        for secret in (page, f"{page}/letters/1", f"{page}/sender", f"{page}/response"):
+            assert (await respondent.get_page(secret)).status_code == 404
+        assert page not in await respondent.html("/reports")
         assert (await respondent.api.request("GET", f"/v1{page}/letters")).status_code == 404
 
 
@@ -112,17 +116,15 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
         page, officer = page_of(report), scenario.officer(1)
         await scenario.do(officer, report, "question", text="有合同吗？")
         assert "Answer a question" in await person.text("/")
-        sent = await person.upload(
-            page, f"POST {page[1:]}/response", b"%PDF-1.7", "documents", text="有。"
-        )
-        assert sent.status_code == 303
+        assert "有合同吗？" in await person.text(f"{page}/response")
+        await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
         assert "Answer a question" not in await person.text("/")
         assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
 
         case = await open_case(scenario, report)
         second = await scenario.report(0, C)
         screener = PortalClient(suite, "screener", Role.CASE_OFFICER)
-        assert "A case about this unit is open" in await screener.text(page_of(second))
+        assert "A case about this member is already open" in await screener.text(page_of(second))
         await scenario.assign(1, case, "investigator")
         await scenario.do(officer, case, "service", text="请陈述意见。")
         await scenario.do(scenario.officer(2), case, "discontinuance", text="已和解。")
@@ -137,3 +139,48 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
         figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
         (ended,) = (one["count"] for one in counts if one["verdict"] == "discontinued")
         assert {one["name"]: one["count"] for one in figures}["results_discontinued"] == ended
+
+
+async def test_an_employee_is_warned_before_complaining_in_the_name_of_the_accused(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        employee = PortalClient.of_unit(suite, scenario.units[C])
+        incident = {"allegations-0-facts": "多扣了费。", "allegations-0-from_on": "2026-01-05"}
+        warned = await employee.submit(
+            f"/reports/new?respondent={scenario.units[C]}", {"text": "请查。", **incident}
+        )
+        assert (warned.status_code, HtmlForm(warned).invalid) == (422, {"is_self_report"})
+        assert await employee.api.list_all("/v1/reports") == []
+        sent = await employee.send(HtmlForm(warned), {"is_self_report": True})
+        assert "within 15 days of receipt" in text_of(await employee.follow(sent))
+
+
+async def test_a_representative_without_the_permission_is_told_to_complain_in_person(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        mandate = {"kind": "entrusted", "name": "李敏", "subject": {"sub": "dev:voter"}}
+        path = f"/v1/members/{scenario.units[0]}/representatives"
+        await scenario.unit(0).post(path, {**mandate, "scopes": ["vote"]}, expect=201)
+        voter = PortalClient(suite, "dev:voter", member=scenario.units[0])
+        refused = await voter.get_page("/reports/new")
+        assert refused.status_code == 403
+        assert "switch to acting for yourself" in text_of(refused)
+
+
+async def test_the_authority_sees_only_that_the_association_is_late_with_a_complaint(
+    suite: Suite,
+) -> None:
+    async with association(suite) as scenario:
+        report = await scenario.report(0, C)
+        await scenario.advance_days(25)
+        authority = PortalClient(suite, "inspector", Role.AUTHORITY)
+
+        async def is_listed() -> bool:
+            return page_of(report) in await authority.html("/reports")
+
+        await eventually(is_listed)
+        page = await authority.html(page_of(report))
+        assert "The association missed its deadline" in page
+        assert not [unit for unit in scenario.units if unit in page]

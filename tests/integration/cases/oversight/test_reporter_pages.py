@@ -1,46 +1,162 @@
-"""Filing an oversight report and reading its answer using only the pages (Art. 24)."""
+"""Complaining to the authority and reading its reply using only the pages (Art. 24)."""
 
 import re
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
 
 import httpx
 import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from starlette.applications import Starlette
 
-from deploy.oversight import encrypt_answer
+from deploy.oversight import decrypt_report, encrypt_answer
 from services.portal.app import Portal
+from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.views.disputes.oversight import MAX_FILES, MAX_FILES_KILOBYTES
+from shared.http.strict import PROSE_LENGTH
 from shared.kernel.actor import Role
+from tests.support.html_form import Fields, HtmlForm
 from tests.support.openapi_checks import document_of
 from tests.support.oversight_requests import PATH
+from tests.support.portal_client import main_of, text_of
 from tests.support.postgres import ZONE
-from tests.support.suite import RunningApp
+from tests.support.suite import RunningApp, token
 
 pytestmark = pytest.mark.slow
 
+URL, TEXT = "http://portal.test", "办案人员收受礼品。"
 
-async def test_a_reporter_reads_the_answers_of_the_authority(
-    app: RunningApp, authority_key: X25519PrivateKey
-) -> None:
+
+@dataclass
+class Browser:
+    """``calls`` holds the requests that the pages have sent to the API."""
+
+    http: httpx.AsyncClient
+    calls: list[httpx.Request]
+
+    async def send(self, page: httpx.Response, fields: Fields) -> httpx.Response:
+        return await self.http.post(**HtmlForm(page).request(fields))
+
+    async def submit(self, address: str, fields: Fields) -> httpx.Response:
+        return await self.send(await self.http.get(address), fields)
+
+
+@pytest.fixture
+async def browser(app: RunningApp) -> AsyncIterator[Browser]:
+    calls: list[httpx.Request] = []
+
+    async def record(request: httpx.Request) -> None:
+        calls.append(request)
+
     async with httpx.AsyncClient(
-        transport=httpx.ASGITransport(app.app), base_url="http://x"
+        transport=httpx.ASGITransport(app.app), base_url=URL, event_hooks={"request": [record]}
     ) as api:
-        pages = Starlette(
-            routes=Portal(api, lambda: [document_of(app.app)], ZONE, "http://x").routes()
+        sign_in = SignIn(
+            api, api, provider="", client_id="x", audience="x", url=URL, roles_claim="roles"
         )
-        async with httpx.AsyncClient(
-            transport=httpx.ASGITransport(pages), base_url="http://x"
-        ) as browser:
-            form = {"act": "POST oversight-reports", "text": "办案人员收受礼品。"}
-            (code,) = re.findall(
-                "<code>(.*?)</code>", (await browser.post("/en/oversight", data=form)).text
-            )
-            form = {"act": "POST oversight-reports/follow-up", "code": code}
-            assert "has no answer yet" in (await browser.post("/en/oversight", data=form)).text
+        portal = Portal(api, lambda: [document_of(app.app)], ZONE, URL, sign_in)
+        pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+        async with httpx.AsyncClient(transport=pages, base_url=URL) as http:
+            yield Browser(http, calls)
 
-            authority = app.as_("authority", Role.AUTHORITY)
-            (report,) = (await authority.get(PATH))["items"]
-            sealed = {"sealed": encrypt_answer("已受理<b>。", report, authority_key)}
-            await authority.request("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
-            page = await browser.post("/zh/oversight", data=form)
+
+def code_on(page: httpx.Response) -> str:
+    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", page.text)
+    return str(code)
+
+
+async def test_a_complainant_reads_the_reply_and_adds_to_the_complaint(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    sent = await browser.submit("/en/oversight", {"text": TEXT})
+    assert "Your complaint has been sent" in text_of(sent)
+    assert "This code opens the authority’s reply" in text_of(sent)
+    assert sent.headers["cache-control"] == "no-store"
+    code = {"code": code_on(sent).lower()}
+    assert "no reply yet" in text_of(await browser.submit("/en/oversight/follow-up", code))
+
+    authority = app.as_("authority", Role.AUTHORITY)
+    (report,) = (await authority.get(PATH))["items"]
+    sealed = {"sealed": encrypt_answer("已受理<b>。", report, authority_key)}
+    await authority.request("POST", f"{PATH}/{report['id']}/answer", sealed, expect=204)
+    page = await browser.submit("/zh/oversight/follow-up", code)
     assert "已受理&lt;b&gt;。" in page.text
     assert page.headers["cache-control"] == "no-store"
+
+    form = await browser.send(page, {"press": "continue"})
+    assert (form.status_code, HtmlForm(form).invalid) == (200, set())
+    assert "原查询码" in text_of(await browser.send(form, {"text": "另有一事。"}))
+    assert [one["thread"] for one in (await authority.get(PATH))["items"]] == [report["thread"]] * 2
+
+
+async def test_the_form_has_one_required_text_and_a_file_chooser(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    page = await browser.http.get("/en/oversight")
+    assert 'type="file"' in main_of(page)
+    assert HtmlForm(await browser.send(page, {})).invalid == {"text"}
+    await browser.send(
+        page, {"text": TEXT, "attachments": ("收据.txt", b"100"), "member": "甲公司"}
+    )
+    (report,) = (await app.as_("authority", Role.AUTHORITY).get(PATH))["items"]
+    assert decrypt_report(report, authority_key) == (f"甲公司: {TEXT}", [("收据.txt", b"100")])
+
+
+async def test_the_announced_size_fits_and_more_is_refused_without_losing_the_text(
+    browser: Browser,
+) -> None:
+    largest = ("scan.pdf", bytes(MAX_FILES_KILOBYTES * 1024))
+    sent = await browser.submit(
+        "/en/oversight", {"text": "长" * PROSE_LENGTH, "attachments": largest}
+    )
+    assert code_on(sent)
+    for files in ([largest, ("more.txt", b"1")], [("one.txt", b"1")] * (MAX_FILES + 1)):
+        refused = await browser.submit("/en/oversight", {"text": TEXT, "attachments": files})
+        form = HtmlForm(refused)
+        assert (refused.status_code, form.invalid) == (422, {"attachments"})
+        assert form.values["text"] == [TEXT]
+
+
+@pytest.mark.parametrize("code", ["A" * 28, "A" * 27])
+async def test_a_wrong_code_is_marked(browser: Browser, code: str) -> None:
+    for address, fields in (("/en/oversight", {"text": TEXT}), ("/en/oversight/follow-up", {})):
+        refused = await browser.submit(address, {"code": code, **fields})
+        assert HtmlForm(refused).invalid == {"code"}
+        assert "No complaint has this code" in text_of(refused)
+
+
+async def test_the_identity_of_a_signed_in_complainant_never_reaches_the_api(
+    browser: Browser,
+) -> None:
+    member = f"mem_{'1' * 32}"
+    browser.http.cookies.update({TOKEN: token("a representative"), MEMBER: member})
+    page = await browser.http.get("/en/oversight")
+    await browser.http.get("/en/oversight/follow-up")
+    assert browser.calls == []
+    assert member not in main_of(page)
+    code = code_on(await browser.send(page, {"text": TEXT}))
+    await browser.submit("/en/oversight/follow-up", {"code": code})
+    assert [call.url.path for call in browser.calls] == [PATH, f"{PATH}/follow-up"]
+    for call in browser.calls:
+        assert {"authorization", "cookie", "gongyue-member"}.isdisjoint(call.headers)
+
+
+async def test_the_authority_pastes_an_encrypted_reply(
+    app: RunningApp, browser: Browser, authority_key: X25519PrivateKey
+) -> None:
+    code = code_on(await browser.submit("/en/oversight", {"text": TEXT}))
+    (report,) = (await app.as_("authority", Role.AUTHORITY).get(PATH))["items"]
+    browser.http.cookies.update({TOKEN: token("authority", Role.AUTHORITY)})
+    address, unanswered = f"/en/oversight-reports/{report['id']}/answer", "?answered=false"
+    listed = await browser.http.get(f"/en/oversight-reports{unanswered}")
+    assert address in listed.text
+    assert f"/files/oversight-reports{unanswered}" in listed.text
+    assert "not an encrypted reply" in text_of(
+        await browser.submit(address, {"sealed": "已受理。"})
+    )
+
+    sealed = encrypt_answer("已受理。", report, authority_key)
+    sent = await browser.submit(address, {"sealed": f"{sealed[:76]}\n{sealed[76:]}"})
+    assert sent.status_code == 303
+    assert address not in (await browser.http.get("/en/oversight-reports")).text
+    assert "已受理。" in text_of(await browser.submit("/en/oversight/follow-up", {"code": code}))

@@ -29,7 +29,6 @@ from tests.support.suite import SUITE, RunningApp, running, status_and_code
 pytestmark = pytest.mark.slow
 
 URL = "https://gongyue.association.cn"
-FOLLOW_UP = "POST oversight-reports/follow-up"
 
 
 def in_production(authority_key: str = "", database_url: str = "") -> Service:
@@ -93,10 +92,10 @@ async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
             ("/zh/oversight", "请直接向主管部门反映"),
             ("/en/oversight?do=POST+oversight-reports", "authority directly"),
         ):
-            page = main_of(await without.pages.get(address))
+            page = main_of(await without.pages.get(address, follow_redirects=True))
             assert (payload in page, "<form" in page) == (True, False)
         assert without.calls == []
-        opened_before = {"act": "POST oversight-reports", "text": TEXT}
+        opened_before = {"text": TEXT}
         refused = await without.pages.post("/en/oversight", data=opened_before)
         assert (refused.status_code, TEXT in refused.text) == (409, True)
 
@@ -120,7 +119,7 @@ async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
         for text, key in (("已受理。", authority_key), ("伪造。", X25519PrivateKey.generate())):
             answer = {"sealed": encrypt_answer(text, report, key)}
             await authority.request("POST", f"{PATH}/{report['id']}/answer", answer, expect=204)
-        page = await without.pages.post("/en/oversight", data={"act": FOLLOW_UP, "code": code})
+        page = await without.pages.post("/en/oversight/follow-up", data={"code": code})
     assert "已受理。" in page.text
     assert ("伪造。" in page.text, "cannot be opened here" in page.text) == (False, True)
 

@@ -1,0 +1,118 @@
+"""Members' self-assessments, and their review by a case officer."""
+
+import asyncio
+from collections.abc import Mapping
+from functools import partial
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.base import all_pages
+from services.portal.client.inspections import Assessment, AssessmentAction, InspectionEntry
+from services.portal.views.disputes.common import (
+    ListFilter,
+    StatementForm,
+    Step,
+    docket_proof,
+    last_entry,
+    officers_in,
+)
+from services.portal.web.forms import FORM, Action
+from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.progress import Stage, progress_line
+
+router = APIRouter(prefix="/assessments")
+
+STEPS: Mapping[AssessmentAction, Step] = {
+    "answer": Step(
+        Action(
+            _l("Add to the self-assessment"),
+            _l(
+                "What you wrote before stays. Only your organization and the association can read it."
+            ),
+            _l("Your addition has been submitted. The association will review it."),
+            button=_l("Send"),
+        ),
+        _l("Additional information"),
+    ),
+    "review": Step(
+        Action(
+            _l("Accept the self-assessment"),
+            _l("The member is notified, and can no longer add to it. This cannot be undone."),
+            _l("The self-assessment has been accepted, and the member has been notified."),
+        ),
+        _l("Your conclusion"),
+        _l("The member can read this."),
+    ),
+    "returning": Step(
+        Action(
+            _l("Ask for more information"),
+            _l("The member is notified, and gets a new deadline to add to its self-assessment."),
+            _l("The member has been asked for more information."),
+            button=_l("Send"),
+        ),
+        _l("What is missing?"),
+    ),
+}
+STAGES = {
+    "filing": _lp("assessment stage", "Submission"),
+    "returned": _lp("assessment stage", "Addition"),
+    "answered": _lp("assessment stage", "Review"),
+    "review": _lp("assessment stage", "Acceptance"),
+}
+
+
+@router.get("")
+async def assessment_list(
+    page: CurrentPage, filters: ListFilter, cursor: str | None = None
+) -> Response:
+    assessments = await page.api.inspections.assessments(filters, cursor)
+    return await page.render("inspections/assessments.html", matters=assessments, query=filters)
+
+
+@router.get("/{id}")
+async def assessment_page(page: CurrentPage, id: str) -> Response:
+    assessment, docket = await _read(page, id)
+    return await page.render(
+        "inspections/assessment.html",
+        assessment=assessment,
+        docket=docket,
+        verdict=last_entry(docket, "returning", "review"),
+        stages=_stages_of(assessment, docket),
+        officers=await officers_in(page, assessment, docket),
+        proof=await docket_proof(page, assessment),
+        actions={name: step.action for name, step in STEPS.items()},
+    )
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) -> Response:
+    (assessment, docket), step = await _read(page, id), STEPS[action]
+    form = await page.form(StatementForm, assessment, action)
+    form.label_text(step)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inspections.add_to_assessment(id, action, form.statement)
+            return page.redirect(f"assessments/{id}", step.action.done)
+    member = assessment.member
+    return await page.render_form(
+        form,
+        step.action,
+        Back(f"assessments/{id}", member.name if member else _("Self-assessment")),
+        "inspections/assessment_form.html",
+        assessment=assessment,
+        docket=docket,
+        verdict=last_entry(docket, "returning", "review"),
+    )
+
+
+async def _read(page: Page, id: str) -> tuple[Assessment, list[InspectionEntry]]:
+    api = page.api.inspections
+    docket = all_pages(partial(api.docket, "assessments", id))
+    return await asyncio.gather(api.assessment(id), docket)
+
+
+def _stages_of(assessment: Assessment, docket: list[InspectionEntry]) -> list[Stage]:
+    dates = {entry.action: entry.entered_at for entry in docket}
+    labels = {key: one for key, one in STAGES.items() if key != "returned" or "returning" in dates}
+    return progress_line(labels, assessment.status, dates)

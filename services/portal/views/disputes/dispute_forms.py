@@ -1,0 +1,284 @@
+"""The actions in a dispute, and their forms."""
+
+from collections.abc import Mapping
+
+from services.portal.client.disputes import StatementAction
+from services.portal.client.violation_cases import Statement
+from services.portal.views.cases.opening import files_field
+from services.portal.views.disputes.common import Step
+from services.portal.views.disputes.offers import commitment_line
+from services.portal.web.fields import (
+    CheckboxesField,
+    CheckboxField,
+    DateField,
+    HiddenField,
+    Option,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+)
+from services.portal.web.forms import Action, Form, Row, RowsField
+from services.portal.web.i18n import _l, _lp
+from services.portal.web.member_field import MemberField
+
+NEW = Action(
+    _l("Open a dispute"),
+    _l(
+        "Use this to settle a disagreement with another member, with a mediator if you all agree. "
+        "Only the parties and their mediator can read it. If the other side does not respond in time, it ends."
+    ),
+    _l("The dispute has been opened, and the other side has been notified."),
+)
+
+STATEMENTS: Mapping[StatementAction, Step] = {
+    "response": Step(
+        Action(
+            _l("Respond or add documents"),
+            _l("All parties and the mediator can read this. You can add more at any time."),
+            _l("Your statement has been sent to the other parties."),
+            button=_l("Send"),
+        ),
+        _lp("dispute", "Your statement"),
+    ),
+    "session": Step(
+        Action(
+            _l("Record a mediation session"),
+            _l("All parties can read the minutes. They cannot be changed afterwards."),
+            _l("The minutes have been sent to the parties."),
+            button=_l("Save the minutes"),
+        ),
+        _lp("dispute", "Minutes"),
+        _l("When the session took place, who attended, and what was said."),
+    ),
+    "withdrawal": Step(
+        Action(
+            _l("Leave the dispute"),
+            _l(
+                "The dispute ends unless at least two parties remain. You can still read what was written so far. "
+                "This cannot be undone."
+            ),
+            _l("Your organization has left the dispute."),
+        ),
+        _l("Why are you leaving?"),
+        _l("The other parties and the mediator can read this."),
+    ),
+    "ending": Step(
+        Action(
+            _l("End without a settlement"),
+            _l("The dispute is closed. This is not held against any party, and cannot be undone."),
+            _l("The dispute has ended, and the parties have been notified."),
+        ),
+        _l("Why is the mediation ending?"),
+        _l("All parties can read this."),
+    ),
+}
+
+ACTIONS: Mapping[str, Action] = {
+    "response": STATEMENTS["response"].action,
+    "offer": Action(
+        _l("Make a settlement offer"),
+        _l(
+            "All parties can read the offer, and it replaces your previous one. "
+            "Once it has been accepted, it is a binding settlement."
+        ),
+        _l("Your offer has been sent. You will be notified when it is accepted or refused."),
+        button=_l("Send the offer"),
+    ),
+    "acceptance": Action(
+        _l("Accept the offer"),
+        _l(
+            "Once all its addressees have accepted, the offer is a settlement that binds your organization. "
+            "You cannot take back your acceptance."
+        ),
+        _l("You have accepted the offer."),
+    ),
+    "offer-refusal": Action(
+        _l("Refuse the offer"),
+        _l("No party can accept this offer afterwards. Anybody can make a new one."),
+        _l("You have refused the offer. You can make an offer of your own."),
+    ),
+    "mediation-consent": Action(
+        _l("Ask for mediation"),
+        _l(
+            "Mediation begins once every party has agreed. A mediator of the association then takes the dispute, "
+            "and can read everything in it."
+        ),
+        _l("Your request has been sent. Mediation begins once every party has agreed."),
+    ),
+    "mediation-refusal": Action(
+        _l("Decline mediation"),
+        _l("This is not held against you, and you can still agree later."),
+        _l("You have declined mediation. The consultation continues."),
+    ),
+    "assignment": Action(
+        _l("Take this mediation"),
+        _l(
+            "You can then read the whole dispute. Complaints and violation cases that involve the parties "
+            "are hidden from you from then on."
+        ),
+        _l("You are now the mediator of this dispute."),
+    ),
+    "session": STATEMENTS["session"].action,
+    "review": Action(
+        _l("Report on a commitment"),
+        _l("All parties can read this. The latest report on a commitment is the one that counts."),
+        _l("Your report on the commitment has been recorded."),
+        button=_l("Save"),
+    ),
+    "extension": Action(
+        _lp("dispute", "Extend the deadline"),
+        _l(
+            "The mediator can extend the deadline alone. If a party asks, it moves only once all parties have asked, "
+            "to the earliest of their dates."
+        ),
+        _l("Your request has been sent. The deadline moves once the other parties agree."),
+        button=_l("Send"),
+    ),
+    "challenge": Action(
+        _l("Ask for another mediator"),
+        _l(
+            "The mediator is removed at once, and another one can take the dispute. "
+            "Each party can do this once, without giving reasons."
+        ),
+        _l("The mediator has been removed. Another one will take the dispute."),
+    ),
+    "withdrawal": STATEMENTS["withdrawal"].action,
+    "ending": STATEMENTS["ending"].action,
+}
+
+AGREE_TO_MEDIATION = Action(
+    _l("Agree to mediation"),
+    ACTIONS["mediation-consent"].explanation,
+    _l("You have agreed. Mediation begins once every party has agreed."),
+)
+"""The words of ``mediation-consent`` if another party has already asked."""
+
+
+class DisputeForm(Form):
+    parties = MemberField(
+        _l("The other party"),
+        _l("Part of the member’s name is enough. If there are several, put each on its own line."),
+        multiple=True,
+        rows=2,
+    )
+    title = TextField(
+        _l("Subject"), _l("One line that says what it is about."), render_kw={"maxlength": 100}
+    )
+    text = TextAreaField(
+        _l("What happened, and what do you ask for?"),
+        _l("Also say how you have tried to settle it. The other side will read this."),
+        rows=8,
+    )
+    documents = files_field()
+    follows = SelectField(
+        _l("Earlier dispute whose settlement was broken"),
+        _l("That settlement and its unfulfilled commitments are added to the new dispute."),
+        required=False,
+    )
+
+    @property
+    def claim(self) -> Statement:
+        """The API takes the first line as the title."""
+        text = f"{self.title.value}\n{self.text.value}"
+        return Statement(text=text, documents=self.documents.attachments)
+
+
+class CommitmentRow(Row):
+    what = TextField(_l("Who must do what?"), _l("For example: Company B pays 10,000 yuan."))
+    due_on = DateField(_l("By when?"))
+
+
+class OfferForm(Form):
+    text = TextAreaField(_l("Terms of the offer"))
+    commitments = RowsField(
+        CommitmentRow,
+        _l("Commitment with a deadline"),
+        _l(
+            "Optional: add anything that must be done by a date. All parties will be reminded of it."
+        ),
+        add_label=_l("Add a commitment"),
+        required=False,
+    )
+    documents = files_field()
+    is_partial = CheckboxField(
+        _l("This offer settles only part of the dispute"),
+        _l("The dispute then continues after the offer has been accepted."),
+    )
+    to = CheckboxesField(
+        _l("Address the offer only to these parties"),
+        _l("Leave all unticked to address it to all other parties."),
+        required=False,
+    )
+
+    @property
+    def terms(self) -> Statement:
+        lines = [commitment_line(row.due_on.value, row.what.value) for row in self.commitments.rows]
+        text = "\n".join([self.text.value, *lines])
+        return Statement(text=text, documents=self.documents.attachments)
+
+
+class AcceptanceForm(Form):
+    offer = HiddenField()
+    text = TextAreaField(
+        _lp("dispute", "Comment"),
+        _l(
+            "If you have also acted for another party in this dispute, say who agreed to the offer."
+        ),
+        required=False,
+        rows=3,
+    )
+
+
+class RefusalForm(Form):
+    offer = HiddenField()
+    text = TextAreaField(
+        _l("Why are you refusing it?"), _l("All parties can read this."), required=False, rows=3
+    )
+
+
+class AssignmentForm(Form):
+    no_conflict = CheckboxField(_l("I have no conflict of interest with any party"), required=True)
+    takeover_reason = TextField(
+        _l("Why are you replacing the current mediator?"),
+        _l("All parties can read this."),
+        required=False,
+    )
+
+
+class ExtensionForm(Form):
+    until = DateField(_l("New deadline"))
+    text = TextAreaField(_l("Why is more time needed?"), _l("All parties can read this."), rows=3)
+    documents = files_field()
+
+    @property
+    def reasons(self) -> Statement:
+        return Statement(text=self.text.value, documents=self.documents.attachments)
+
+
+class ReviewForm(Form):
+    watched_day = RadioField(_l("Which commitment?"))
+    state = RadioField(
+        _l("Has it been fulfilled?"),
+        choices={
+            "done": _l("Yes, it has been fulfilled"),
+            "open": _l("No, it is still outstanding"),
+            "moved": Option(
+                _l("We have agreed on a new date"),
+                _l("This commitment is marked as fulfilled, and a new one replaces it."),
+            ),
+        },
+    )
+    what = TextField(_l("Who must do what?"), when=("state", "moved"))
+    due_on = DateField(_l("By when?"), when=("state", "moved"))
+    text = TextAreaField(
+        _l("What was done, or is missing?"), _l("For example, the date of a payment."), rows=3
+    )
+    documents = files_field()
+
+    @property
+    def statement(self) -> Statement:
+        due_on = self.due_on.optional
+        lines = [commitment_line(due_on, self.what.value)] if due_on else []
+        text = "\n".join([self.text.value, *lines])
+        return Statement(text=text, documents=self.documents.attachments)

@@ -1,0 +1,220 @@
+"""Inspections, in which the association asks members to assess their own compliance."""
+
+import asyncio
+from functools import partial
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.base import all_pages
+from services.portal.client.inspections import Inspection, InspectionEntry
+from services.portal.client.violation_cases import Statement
+from services.portal.views.cases.opening import files_field
+from services.portal.views.disputes.common import (
+    ListFilter,
+    StatementForm,
+    Step,
+    cite_all,
+    days_of_term,
+    docket_proof,
+    last_entry,
+    officers_in,
+)
+from services.portal.web.citations import provision_choices
+from services.portal.web.fields import (
+    CheckboxesField,
+    DateField,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+)
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp, localized
+from services.portal.web.member_field import MemberField
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.progress import progress_line
+from services.portal.web.refusals import ActionUnavailable
+from shared.kernel.text import shortened
+
+router = APIRouter(prefix="/inspections")
+
+NEW = Action(
+    _l("Start an inspection"),
+    _l(
+        "The members that you choose are asked for a self-assessment, and are reminded before the deadline. "
+        "They all read the same text, but do not see who else was asked. The text cannot be changed afterwards."
+    ),
+    _l("The inspection has started, and the members have been notified."),
+)
+ANSWER = Step(
+    Action(
+        _l("Submit the self-assessment"),
+        _l("Only your organization and the association can read it. You can add to it later."),
+        _l("Your self-assessment has been submitted. The association will review it."),
+    ),
+    _l("Your self-assessment"),
+    _l("Say how you comply with each provision, and what you will do about any shortcomings."),
+)
+CLOSURE = Step(
+    Action(
+        _l("Close the inspection"),
+        _l("Members that have not answered can then no longer do so. This cannot be undone."),
+        _l("The inspection has been closed, and the members have been notified."),
+    ),
+    _l("Final report"),
+    _l("Every member that was asked can read this, so do not name any of them."),
+)
+STAGES = {
+    "opening": _lp("inspection stage", "Start"),
+    "open": _lp("inspection stage", "Self-assessment"),
+    "closure": _lp("inspection stage", "Final report"),
+}
+
+
+class InspectionForm(Form):
+    pointers = {
+        "audience/kind": "audience",
+        "audience/sector": "sector",
+        "audience/members": "members",
+    }
+
+    title = TextField(
+        _lp("inspection", "Title"),
+        _l("For example: Inspection of personal data protection."),
+        render_kw={"maxlength": 100},
+    )
+    text = TextAreaField(_l("What must members check and report?"))
+    provisions = CheckboxesField(_l("Provisions to check"))
+    audience = RadioField(
+        _l("Who must answer?"),
+        choices={
+            "all": _l("All members"),
+            "sector": _l("One sector"),
+            "members": _l("Named members"),
+        },
+        default="all",
+    )
+    sector = SelectField(_l("Sector"), when=("audience", "sector"))
+    members = MemberField(
+        _l("Names of the members"),
+        _l("One on each line. Part of a name is enough."),
+        multiple=True,
+        when=("audience", "members"),
+    )
+    due_on = DateField(_lp("inspection", "Deadline"), required=False)
+    documents = files_field()
+
+    @property
+    def request(self) -> Statement:
+        """The API takes the first line as the title."""
+        text = f"{self.title.value}\n{self.text.value}"
+        return Statement(text=text, documents=self.documents.attachments)
+
+
+@router.get("")
+async def inspection_list(
+    page: CurrentPage, filters: ListFilter, cursor: str | None = None
+) -> Response:
+    inspections = await page.api.inspections.listing(filters, cursor)
+    return await page.render("inspections/list.html", matters=inspections, query=filters, new=NEW)
+
+
+@router.api_route("/new", methods=FORM)
+async def new_inspection(page: CurrentPage) -> Response:
+    page.require("case_officer")
+    form = await page.form(InspectionForm)
+    convention, sectors = await page.site.texts.convention(), await page.site.texts.sectors()
+    repealed = {one.id for one in convention.provisions if one.is_repealed}
+    choices = provision_choices(convention).items()
+    form.provisions.choices = {id: label for id, label in choices if id not in repealed}
+    form.sector.choices = {key: localized(name) for key, name in sectors.items()}
+    if days := await days_of_term(page, "inspection.answer_term"):
+        form.due_on.description = _("Leave blank to give members %(days)s days.", days=days)
+    if await form.is_valid():
+        with form.sending() as api:
+            inspection = await api.inspections.open(
+                form.request,
+                form.provisions.value,
+                form.audience.value,
+                sector=form.sector.value,
+                members=form.members.ids,
+                due_on=form.due_on.optional,
+            )
+            return page.redirect(f"inspections/{inspection.id}", NEW.done)
+    back = Back("inspections", _("Inspections"))
+    return await page.render_form(form, NEW, back, "inspections/new.html")
+
+
+@router.get("/{id}")
+async def inspection_page(
+    page: CurrentPage, id: str, assessments_at: str | None = None, unanswered_at: str | None = None
+) -> Response:
+    (inspection, docket), answers = await asyncio.gather(
+        _read(page, id), page.api.inspections.answers(id, assessments_at)
+    )
+    unanswered = None
+    if page.has_role("case_officer"):
+        unanswered = await page.api.inspections.unanswered(id, unanswered_at)
+    request = last_entry(docket, "opening")
+    dates = {entry.action: entry.entered_at for entry in docket}
+    return await page.render(
+        "inspections/inspection.html",
+        inspection=inspection,
+        docket=docket,
+        request=request,
+        report=last_entry(docket, "closure"),
+        answers=answers,
+        unanswered=unanswered,
+        stages=progress_line(STAGES, inspection.status, dates),
+        citations=await cite_all(page, request.details.provisions if request else ()),
+        sectors=await page.site.texts.sectors(),
+        officers=await officers_in(page, inspection, docket),
+        proof=await docket_proof(page, inspection),
+        actions={"assessments": ANSWER.action, "closure": CLOSURE.action},
+    )
+
+
+@router.api_route("/{id}/assessments", methods=FORM)
+async def submit_assessment(page: CurrentPage, id: str) -> Response:
+    inspection, docket = await _read(page, id)
+    form = await page.form(StatementForm)
+    if not (form.is_posted or inspection.must_answer):
+        raise ActionUnavailable(None)
+    form.label_text(ANSWER)
+    if await form.is_valid():
+        with form.sending() as api:
+            assessment = await api.inspections.submit_assessment(id, form.statement)
+            return page.redirect(f"assessments/{assessment.id}", ANSWER.action.done)
+    return await _render_form(page, form, ANSWER.action, inspection, docket)
+
+
+@router.api_route("/{id}/closure", methods=FORM)
+async def close_inspection(page: CurrentPage, id: str) -> Response:
+    inspection, docket = await _read(page, id)
+    form = await page.form(StatementForm, inspection, "closure")
+    form.label_text(CLOSURE)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inspections.close(id, form.statement)
+            return page.redirect(f"inspections/{id}", CLOSURE.action.done)
+    return await _render_form(page, form, CLOSURE.action, inspection, docket)
+
+
+async def _read(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]:
+    api = page.api.inspections
+    return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
+
+
+async def _render_form(
+    page: Page, form: Form, action: Action, inspection: Inspection, docket: list[InspectionEntry]
+) -> Response:
+    request = last_entry(docket, "opening")
+    return await page.render_form(
+        form,
+        action,
+        Back(f"inspections/{inspection.id}", shortened(inspection.title or "", 40)),
+        "inspections/form.html",
+        inspection=inspection,
+        request=request,
+        citations=await cite_all(page, request.details.provisions if request else ()),
+    )

@@ -1,0 +1,108 @@
+"""The state of a dispute that follows from its docket: offers, consent to mediation, and requests for more time."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Literal
+
+from services.portal.client.disputes import Dispute, DisputeEntry
+from services.portal.web.i18n import _, _lp
+from services.portal.web.progress import Stage, progress_line
+
+OfferStatus = Literal["open", "agreed", "refused", "replaced", "lapsed"]
+
+STAGES = {
+    "filing": _lp("dispute stage", "Filing"),
+    "consultation": _lp("dispute stage", "Consultation"),
+    "mediation": _lp("dispute stage", "Mediation"),
+    "settlement": _lp("dispute stage", "Settlement"),
+    "ending": _lp("dispute stage", "Closure"),
+}
+
+
+@dataclass(frozen=True)
+class Offer:
+    """A settlement offer. ``addressees`` are the members that must accept it, and ``accepted_by`` those that have."""
+
+    entry: DisputeEntry
+    status: OfferStatus
+    addressees: list[str]
+    accepted_by: list[str]
+
+    def can_be_refused_by(self, member: str | None) -> bool:
+        return self.status == "open" and member in self.addressees
+
+    def can_be_accepted_by(self, member: str | None) -> bool:
+        """A party accepts a second time if the last party that had not accepted has left."""
+        is_complete = set(self.addressees) <= set(self.accepted_by)
+        return self.can_be_refused_by(member) and (is_complete or member not in self.accepted_by)
+
+
+def offers_in(dispute: Dispute, docket: Sequence[DisputeEntry]) -> dict[int, Offer]:
+    """Return all offers by the number of their entry, oldest first. A new offer replaces its author's previous one."""
+    statuses: dict[int | None, OfferStatus] = {}
+    latest: dict[str | int, int] = {}
+    mediators = 0  # parties do not see which mediator wrote an entry
+    for entry in docket:
+        if entry.action == "assignment":
+            mediators += 1
+        elif entry.action == "offer":
+            if previous := latest.get(entry.member_id or mediators):
+                statuses.setdefault(previous, "replaced")
+            latest[entry.member_id or mediators] = entry.number
+        elif entry.action == "offer-refusal":
+            statuses[entry.details.offer] = "refused"
+        elif entry.action in ("settlement", "partial-settlement"):
+            statuses[entry.details.offer] = "agreed"
+    acceptances = [entry for entry in docket if entry.action == "acceptance"]
+    return {
+        entry.number: Offer(
+            entry,
+            statuses.get(entry.number, "open" if dispute.is_running else "lapsed"),
+            _addressees(dispute, entry),
+            [a.member_id for a in acceptances if a.member_id and a.details.offer == entry.number],
+        )
+        for entry in docket
+        if entry.action == "offer"
+    }
+
+
+def _addressees(dispute: Dispute, offer: DisputeEntry) -> list[str]:
+    others = [party for party in dispute.current_party_ids if party != offer.member_id]
+    return [party for party in others if party in (offer.details.to or others)]
+
+
+def consents_to_mediation(docket: Sequence[DisputeEntry]) -> dict[str | None, bool]:
+    """Return the latest answer of each party that has agreed to or declined mediation."""
+    answers = (e for e in docket if e.action in ("mediation-consent", "mediation-refusal"))
+    return {entry.member_id: entry.action == "mediation-consent" for entry in answers}
+
+
+def extension_request(dispute: Dispute, docket: Sequence[DisputeEntry]) -> DisputeEntry | None:
+    """Return a party's latest request for more time, if it has not moved the running deadline yet."""
+    running = {one.rule: one.due_on for one in dispute.deadlines if one.status == "running"}
+    entry = next((e for e in reversed(docket) if e.action == "extension"), None)
+    if entry and entry.member_id and entry.details.until and entry.details.deadline in running:
+        return entry if entry.details.until > running[entry.details.deadline] else None
+    return None
+
+
+def commitment_line(due_on: date, text: str) -> str:
+    """Write a commitment as a line that starts with its date, which is how the API recognizes it."""
+    return _(
+        "%(year)d-%(month)02d-%(day)02d: %(text)s",
+        year=due_on.year,
+        month=due_on.month,
+        day=due_on.day,
+        text=text,
+    )
+
+
+def stages_of(dispute: Dispute, docket: Sequence[DisputeEntry]) -> list[Stage]:
+    """Mediation is a stage only if the parties have agreed to it."""
+    dates: dict[str, date | None] = {entry.action: entry.entered_at for entry in docket}
+    has_mediation = "mediation" in dates or dispute.status == "mediation"
+    last = "ending" if dispute.status == "ended" else "settlement"
+    names = ["filing", "consultation", *(["mediation"] if has_mediation else []), last]
+    shown = {"filing": dispute.created_at, last: dates.get(last)}
+    return progress_line({name: STAGES[name] for name in names}, dispute.status, shown)

@@ -1,0 +1,186 @@
+"""Complaints about the association, which only the supervising authority can read.
+
+The complainant's pages are offline pages: opening one causes no request, and its form is sent without a token.
+"""
+
+import base64
+from collections.abc import Iterator
+from contextlib import contextmanager
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+from wtforms import ValidationError
+
+from services.portal.api import Refused
+from services.portal.client.oversight import EncodedFile
+from services.portal.web.fields import FileField, TextAreaField, TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, OfflinePage, PublicPage
+from services.portal.web.params import OptionalBool
+
+router = APIRouter()
+
+MAX_FILES = 20
+MAX_FILES_KILOBYTES = 700
+"""With this much in Base64 and the longest text, a request stays below the API's limit of 1 MiB."""
+
+CODE_INPUT = {"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "false"}
+
+COMPLAIN = Action(
+    _l("Complain about the association"),
+    _l(
+        "Your complaint is encrypted, so that only the supervising authority can read it. "
+        "The association cannot read it, and is not told that it exists."
+    ),
+    "",
+    button=_l("Send to the authority"),
+)
+FOLLOW_UP = Action(
+    _l("Read the authority’s reply"),
+    _l("Enter the follow-up code that you received when you sent your complaint."),
+    "",
+    button=_l("Show the reply"),
+)
+ANSWER = Action(
+    _l("Reply to a sealed complaint"),
+    _l("Only the complainant can read your reply, with their follow-up code."),
+    _l("Your reply has been sent. The complainant can read it with their follow-up code."),
+    button=_l("Send the encrypted reply"),
+)
+
+
+class ComplaintForm(Form):
+    text = TextAreaField(
+        _l("What happened?"),
+        _l("Say when it happened, who was involved, and what you ask the authority to do."),
+        rows=10,
+    )
+    attachments = FileField(
+        _l("Attachments"),
+        _l(
+            "Up to %(size)s KB in total. They are encrypted too, but their contents may show who you are.",
+            size=MAX_FILES_KILOBYTES,
+        ),
+        multiple=True,
+        required=False,
+    )
+    member = TextField(
+        _l("Name of your organization"),
+        _l("Leave blank to stay anonymous."),
+        required=False,
+        render_kw={"autocomplete": "off"},
+    )
+    code = TextField(
+        _l("Earlier follow-up code"),
+        _l("Only if you are adding to a complaint that you have already sent."),
+        required=False,
+        render_kw=CODE_INPUT,
+    )
+
+    def validate_attachments(self, field: FileField) -> None:
+        if sum(len(file.content) for file in field.files) > MAX_FILES_KILOBYTES * 1024:
+            message = _(
+                "The files exceed %(size)s KB in total. Compress them, or send some of them later.",
+                size=MAX_FILES_KILOBYTES,
+            )
+            raise ValidationError(message)
+        if len(field.files) > MAX_FILES:
+            raise ValidationError(_("Choose at most %(count)s files.", count=MAX_FILES))
+
+    def encoded_files(self) -> list[EncodedFile]:
+        return [
+            EncodedFile(name=file.name, content=base64.b64encode(file.content).decode())
+            for file in self.attachments.files
+        ]
+
+
+class FollowUpForm(Form):
+    code = TextField(
+        _l("Follow-up code"),
+        _l("28 letters and digits. Spaces and capitals make no difference."),
+        render_kw=CODE_INPUT,
+    )
+
+
+class AnswerForm(Form):
+    sealed = TextAreaField(
+        _l("Encrypted reply"),
+        _l("Write and encrypt your reply in oversight.html, then paste the result here."),
+    )
+
+
+@router.api_route("/oversight", methods=FORM)
+async def complain_to_authority(page: OfflinePage) -> Response:
+    form = await page.form(ComplaintForm)
+    if not page.site.takes_complaints:
+        status = HTTPStatus.CONFLICT if form.is_posted else HTTPStatus.OK
+        return await page.render("oversight/no_key.html", status, text=form.text.value)
+    # The page with the replies posts only the code, to continue a complaint without putting the code in an address.
+    if form.pressed != "continue" and await form.is_valid():
+        with form.sending() as api, _explaining_wrong_code():
+            filed = await api.oversight.file(
+                form.text.value, form.member.value, form.encoded_files(), form.code.value
+            )
+            return await page.render("oversight/sent.html", filed=filed)
+    return await page.render_form(form, COMPLAIN, Back("", _("Home")), "oversight/form.html")
+
+
+@router.api_route("/oversight/follow-up", methods=FORM)
+async def read_replies(page: OfflinePage) -> Response:
+    form = await page.form(FollowUpForm)
+    if await form.is_valid():
+        with form.sending() as api, _explaining_wrong_code():
+            replies = await api.oversight.replies(form.code.value)
+            return await page.render(
+                "oversight/replies.html", replies=replies.items, code=form.code.value
+            )
+    return await page.render_form(form, FOLLOW_UP, Back("oversight", COMPLAIN.label))
+
+
+@router.get("/oversight-reports")
+async def sealed_complaints(
+    page: PublicPage, answered: OptionalBool = None, cursor: str | None = None
+) -> Response:
+    complaints = await page.api.oversight.listing(cursor, answered)
+    return await page.render("oversight/list.html", complaints=complaints)
+
+
+@router.api_route("/oversight-reports/{id}/answer", methods=FORM)
+async def answer_complaint(page: PublicPage, id: str) -> Response:
+    page.require("authority")
+    form = await page.form(AnswerForm)
+    if await form.is_valid():
+        message = _("This is not an encrypted reply. Copy the whole result from oversight.html.")
+        with form.sending() as api, _replacing_errors("/sealed", message):
+            await api.oversight.answer(id, "".join(form.sealed.value.split()))
+            return page.redirect("oversight-reports", ANSWER.done)
+    back = Back("oversight-reports", _("Sealed complaints"))
+    return await page.render_form(form, ANSWER, back, "oversight/answer.html", id=id)
+
+
+@contextmanager
+def _explaining_wrong_code() -> Iterator[None]:
+    message = _("No complaint has this code. Check all 28 characters.")
+    try:
+        with _replacing_errors("/code", message):
+            yield
+    except Refused as refusal:
+        if refusal.code == "not_found":
+            raise _refusal_at("/code", message, refusal.status) from None
+        raise
+
+
+@contextmanager
+def _replacing_errors(pointer: str, message: str) -> Iterator[None]:
+    """Replace the API's message about the format of a field, which is written for programmers."""
+    try:
+        yield
+    except Refused as refusal:
+        if any(one.get("pointer") == pointer for one in refusal.problem.get("errors") or ()):
+            raise _refusal_at(pointer, message, refusal.status) from None
+        raise
+
+
+def _refusal_at(pointer: str, message: str, status: int) -> Refused:
+    return Refused(status, {"errors": [{"pointer": pointer, "message": message}]})

@@ -1,0 +1,215 @@
+"""The actions on a complaint about a member, and their forms."""
+
+from collections.abc import Mapping
+
+from services.portal.client.reports import NewIncident, Sender, StatementAction
+from services.portal.client.violation_cases import Statement
+from services.portal.views.cases.opening import files_field
+from services.portal.views.disputes.common import Step
+from services.portal.web.fields import (
+    CheckboxField,
+    DateField,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+    UploadsField,
+)
+from services.portal.web.forms import Action, Form, Row, RowsField
+from services.portal.web.i18n import _l, _lp
+from services.portal.web.member_field import MemberField
+
+NO_CITATION = "–"
+"""The API requires the broken rule in words. Here a complainant chooses a provision, or leaves that to the officer."""
+
+NEW = Action(
+    _l("Complain about a member"),
+    _l("The association decides whether to investigate. The member is not told who you are."),
+    _l("Your complaint has been sent. Questions and the outcome will appear on this page."),
+    button=_l("Send the complaint"),
+)
+RECORD = Action(
+    _l("Record a complaint"),
+    _l(
+        "Use this for a complaint that came by letter or telephone, or for an anonymous tip. "
+        "The member is not told who complained."
+    ),
+    _l("The complaint has been recorded."),
+)
+"""The words of ``NEW`` for a case officer."""
+
+STATEMENTS: Mapping[StatementAction, Step] = {
+    "refusal": Step(
+        Action(
+            _l("Decline to investigate"),
+            _l(
+                "No case is opened. A member or the authority can object once, and another case officer "
+                "then decides again."
+            ),
+            _l("Your decision not to investigate has been recorded."),
+        ),
+        _l("Why will it not be investigated?"),
+        _l("The complainant can read this, even if they are a private person."),
+    ),
+    "question": Step(
+        Action(
+            _l("Ask the complainant"),
+            _l("Only the complainant and the association can read the question and its answer."),
+            _l("Your question has been recorded for the complainant."),
+            button=_l("Send"),
+        ),
+        _lp("complaint", "Your question"),
+    ),
+    "response": Step(
+        Action(
+            _l("Add to the complaint"),
+            _l(
+                "The member that you complained about cannot read this. You can add more at any time."
+            ),
+            _l("Your addition has been sent to the association."),
+            button=_l("Send"),
+        ),
+        _l("Your answer or further information"),
+    ),
+    "objection": Step(
+        Action(
+            _l("Object to the decision"),
+            _l("Another case officer will look at your complaint again. You can object only once."),
+            _l("Your objection has been sent. Another case officer will look at your complaint."),
+            button=_l("Send the objection"),
+        ),
+        _l("Why do you object?"),
+    ),
+    "withdrawal": Step(
+        Action(
+            _l("Withdraw the complaint"),
+            _l("If a case has been opened, it continues without you. This cannot be undone."),
+            _l("Your complaint has been withdrawn."),
+        ),
+        _l("Why are you withdrawing it?"),
+    ),
+}
+RECORD_REPLY = Step(
+    Action(
+        _l("Record the complainant’s reply"),
+        _l("Use this for what the complainant has added by letter or telephone."),
+        _l("The reply has been recorded."),
+        button=_l("Save"),
+    ),
+    _l("What did the complainant say?"),
+)
+"""The words of ``response`` for a case officer."""
+
+OPENING = Action(
+    _l("Open a case"),
+    _l(
+        "Rewrite the facts so that they do not reveal the complainant, and choose a provision for each. "
+        "The member does not see the case until the investigator serves the allegations."
+    ),
+    _l("The case has been opened."),
+)
+JOINING = Action(
+    _l("Add to an existing case"),
+    _l(
+        "Use this if a case about the same facts exists. The complainant does not learn which case it is. "
+        "A member or the authority can object once."
+    ),
+    _l("The complaint has been added to the case."),
+)
+SENDER = Action(
+    _l("Correct the name or address"),
+    _l("All letters get the new name and address. Print again any that were returned."),
+    _l("The name and address have been corrected."),
+    button=_l("Save"),
+)
+
+
+def steps_for(*, is_officer: bool) -> dict[StatementAction, Step]:
+    steps = dict(STATEMENTS)
+    if is_officer:
+        steps["response"] = RECORD_REPLY
+    return steps
+
+
+class IncidentRow(Row):
+    facts = TextAreaField(_l("What did the member do?"), rows=6)
+    from_on = DateField(_l("Date on which it happened or began"))
+    to_on = DateField(
+        _l("Date on which it ended"),
+        _l("Leave blank for a single day. If it continues, enter today’s date."),
+        required=False,
+    )
+    provision = SelectField(
+        _l("Which provision did it break?"),
+        _l("If you are not sure, leave this to the association."),
+        required=False,
+    )
+
+    @property
+    def incident(self) -> NewIncident:
+        return NewIncident(
+            facts=self.facts.value,
+            from_on=self.from_on.value,
+            to_on=self.to_on.optional or self.from_on.value,
+            citation=NO_CITATION,
+            provision=self.provision.value or None,
+        )
+
+
+class ReportForm(Form):
+    respondent = MemberField(_l("Which member is it about?"), _l("Part of the name is enough."))
+    is_self_report = CheckboxField(
+        _l("My organization is reporting itself"),
+        _l("Its other representatives will be able to read this complaint."),
+    )
+    allegations = RowsField(IncidentRow, _l("Incident"), add_label=_l("Add another incident"))
+    text = TextAreaField(
+        _l("What should the association do?"),
+        _l("The member does not read this. The association cannot order a refund or damages."),
+        rows=3,
+    )
+    documents = UploadsField(
+        _l("Evidence"), _l("For example, screenshots or contracts. Up to 20 MB for each file.")
+    )
+    by_post = CheckboxField(
+        _l("The complainant gave an address, and is answered by letter"),
+        _l("The acknowledgement, questions and the outcome become letters for you to print."),
+    )
+    sender_name = TextField(
+        _l("Complainant’s name"),
+        _l("Only case officers see the name and address. Do not put them in any other field."),
+        when=("by_post", True),
+    )
+    sender_postal_address = TextAreaField(_l("Postal address"), rows=2, when=("by_post", True))
+
+    @property
+    def incidents(self) -> list[NewIncident]:
+        return [row.incident for row in self.allegations.rows]
+
+    @property
+    def request(self) -> Statement:
+        return Statement(text=self.text.value, documents=self.documents.attachments)
+
+    @property
+    def sender(self) -> Sender | None:
+        name, address = self.sender_name.value, self.sender_postal_address.value
+        return Sender(name=name, postal_address=address) if self.by_post.value else None
+
+
+class JoiningForm(Form):
+    case_id = RadioField(_l("Which case?"))
+    text = TextAreaField(
+        _l("Why does it belong to that case?"),
+        _l("The complainant may read this. Do not name other complainants."),
+        rows=3,
+    )
+    documents = files_field()
+
+    @property
+    def reasons(self) -> Statement:
+        return Statement(text=self.text.value, documents=self.documents.attachments)
+
+
+class SenderForm(Form):
+    name = TextField(_l("Complainant’s name"))
+    postal_address = TextAreaField(_l("Postal address"), rows=3)

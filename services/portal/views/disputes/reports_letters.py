@@ -1,0 +1,58 @@
+"""The paper letters to a person who complained by letter or telephone."""
+
+import asyncio
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.client.reports import Sender
+from services.portal.views.cases.labels import MEASURES
+from services.portal.views.disputes.reports import SCREENING_TERM, read_file
+from services.portal.views.disputes.reports_forms import SENDER, SenderForm
+from services.portal.web.forms import FORM
+from services.portal.web.i18n import _
+from services.portal.web.page import Back, CurrentPage
+
+router = APIRouter(prefix="/reports")
+
+
+@router.get("/{id}/letters/{number}")
+async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
+    file, correspondence = await asyncio.gather(
+        read_file(page, id), page.api.reports.correspondence(id)
+    )
+    letter = next((one for one in correspondence.letters if one.number == number), None)
+    entry = next((one for one in file.docket if one.number == number), None)
+    if letter is None or entry is None:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    return await page.render(
+        "reports/letter.html",
+        report=file.report,
+        respondent=await file.respondent_name(page),
+        recipient=correspondence,
+        letter=letter,
+        entry=entry,
+        deadline=next((d for d in file.report.deadlines if d.rule == SCREENING_TERM), None),
+        is_correction=any(one.verdict and one.number < number for one in correspondence.letters),
+        citations=await file.citations(page),
+        measures=MEASURES,
+    )
+
+
+@router.post("/{id}/letters/{number}/posting")
+async def mark_letter_posted(page: CurrentPage, id: str, number: int) -> Response:
+    await page.api.reports.mark_posted(id, number)
+    return page.redirect(f"reports/{id}", _("The letter has been marked as posted."))
+
+
+@router.api_route("/{id}/sender", methods=FORM)
+async def correct_sender(page: CurrentPage, id: str) -> Response:
+    sender = await page.api.reports.correspondence(id)
+    form = await page.form(SenderForm, name=sender.name, postal_address=sender.postal_address)
+    if await form.is_valid():
+        with form.sending() as api:
+            corrected = Sender(name=form.name.value, postal_address=form.postal_address.value)
+            await api.reports.correct_sender(id, corrected)
+            return page.redirect(f"reports/{id}", SENDER.done)
+    return await page.render_form(form, SENDER, Back(f"reports/{id}", _("Complaint")))
