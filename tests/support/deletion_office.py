@@ -54,7 +54,7 @@ class DeletionOffice:
 
         Return a ``(location, reason for retention)`` pair for each data location listed in the response.
         """
-        sent = await self.first.submit_form(page, f"POST {page[1:]}/deletion")
+        sent = await self.first.submit(f"{page}/deletion")
         approval_page = sent.headers["location"].removeprefix("/en")
         question = await self.second.text(approval_page)
         assert "deleted for good" in question

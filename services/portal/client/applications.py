@@ -1,5 +1,193 @@
-from services.portal.client.base import Endpoints
+"""Applications for membership."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Literal
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.common import Provision, Version
+from services.portal.client.models import Input, Items, Listing, Model, Named, Record, Subject, Text
+
+
+class Particulars(Named):
+    """The names and contact details are empty once the personal data has been deleted."""
+
+    sectors: list[str]
+    legal_representative: str
+    contact_email: str
+    contact_phone: str | None
+    group: str | None
+
+
+class Account(Subject):
+    issuer: str
+
+
+class Signatory(Model):
+    """A person who is authorized to sign in place of the legal representative."""
+
+    name: str
+    subject: Subject
+    valid_from: datetime
+    valid_until: datetime | None
+
+
+class EarlierRefusal(Model):
+    """``taken_back_because`` is None if only the reasons were corrected."""
+
+    ground: str | None
+    reasons: str | None
+    decided_at: datetime | None
+    replaced_at: datetime
+    taken_back_because: str | None
+
+
+class Period(Model):
+    opened_on: date
+    ended_on: date | None
+    ending: str | None
+    evidence: str | None
+
+
+class FormerMembership(Model):
+    periods: list[Period]
+
+
+class SignedText(Model):
+    convention_version: int
+
+
+class Application(Record):
+    id: str
+    status: str
+    kind: str
+    identifier: str
+    particulars: Particulars
+    legal_representative_subject: Account
+    accepts_rules: bool
+    remark: str | None
+    entrusted: list[Signatory]
+    member_id: str | None
+    missing: list[str]
+    ground: str | None
+    reasons: str | None
+    review_due_on: date
+    review_overdue: bool
+    decided_at: datetime | None
+    decided_by: Subject | None
+    signed_at: datetime | None
+    signed_text: SignedText | None
+    signature_due_on: date | None
+    closed_because: str | None
+    former_membership: FormerMembership | None
+    formerly_used_by: list[str] | None
+    other_applications: list[str] | None
+    earlier_refusals: list[EarlierRefusal]
+    created_at: datetime
+    updated_at: datetime
+
+
+class Document(Model):
+    id: str
+    title: str
+    size: int
+
+
+class ProvisionToSign(Provision):
+    is_translation_older: bool
+
+
+class TextToSign(Model):
+    """The convention in force. ``to_come`` holds the published versions that take effect later."""
+
+    version: Version
+    to_come: list[Version]
+    binding: str
+    titles: Text
+    provisions: list[ProvisionToSign]
+
+
+class AccountInput(Input):
+    sub: str
+    issuer: str | None = None
+
+
+class ParticularsInput(Input):
+    legal_name_zh: str
+    legal_name_en: str | None
+    sectors: list[str]
+    legal_representative: str
+    contact_email: str
+    contact_phone: str | None
+    group: str | None
+
+
+class ApplicationInput(Input):
+    """Without ``legal_representative_subject``, the applicant is the legal representative."""
+
+    particulars: ParticularsInput
+    legal_representative_subject: AccountInput | None
+    accepts_rules: bool
+    remark: str | None
 
 
 class ApplicationsApi(Endpoints):
-    pass
+    async def listing(
+        self, cursor: str | None = None, *, status: str = "", q: str = ""
+    ) -> Listing[Application]:
+        return await self._get(
+            Listing[Application], "applications", status=status, q=q, cursor=cursor
+        )
+
+    async def get(self, id: str) -> Application:
+        return await self._get(Application, "applications", id)
+
+    async def documents(self, id: str) -> Items[Document]:
+        return await self._get(Items[Document], "applications", id, "documents")
+
+    async def text_to_sign(self) -> TextToSign:
+        return await self._get(TextToSign, "convention")
+
+    async def submit(self, identifier: str, details: ApplicationInput) -> Application:
+        body = {**dict(details), "identifier": identifier}
+        return await self._send("POST", Application, "applications", body=body)
+
+    async def resubmit(self, id: str, details: ApplicationInput) -> None:
+        await self._request("POST", "applications", id, "resubmission", body=details)
+
+    async def add_document(self, id: str, title: str, content: bytes) -> None:
+        await self._request("POST", "applications", id, "documents", body=content, title=title)
+
+    async def name_successor(self, id: str, name: str, account: str) -> None:
+        body = {"legal_representative": name, "subject": {"sub": account}}
+        await self._request("POST", "applications", id, "succession", body=body)
+
+    async def authorize_signatory(
+        self, id: str, name: str, account: str, start: datetime, end: datetime | None
+    ) -> None:
+        body = given(name=name, subject={"sub": account}, valid_from=start, valid_until=end)
+        await self._request("POST", "applications", id, "mandate", body=body)
+
+    async def send_back(self, id: str, missing: Sequence[str]) -> None:
+        await self._request("POST", "applications", id, "returning", body={"missing": missing})
+
+    async def approve(self, id: str, *, name_confirmed: bool) -> None:
+        body = {"name_confirmed": name_confirmed}
+        await self._request("POST", "applications", id, "approval", body=body)
+
+    async def refuse(
+        self, id: str, action: Literal["refusal", "correction"], ground: str, reasons: str
+    ) -> None:
+        body = {"ground": ground, "reasons": reasons}
+        await self._request("POST", "applications", id, action, body=body)
+
+    async def act_with_reasons(
+        self, id: str, action: Literal["closing", "reopening"], reasons: str
+    ) -> None:
+        await self._request("POST", "applications", id, action, body={"reasons": reasons})
+
+    async def retract(self, id: str) -> None:
+        await self._request("POST", "applications", id, "retraction")
+
+    async def sign(self, id: str) -> Application:
+        return await self._send("POST", Application, "applications", id, "instrument")

@@ -1,5 +1,93 @@
+"""Imports of member lists."""
+
+from datetime import date, datetime
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Input, Listing, Model, Named, Subject, Text
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class Import(Model):
+    """``columns`` and ``extra_columns`` map each field to the name of its column in the file."""
+
+    id: str
+    status: str
+    dry_run: bool
+    has_changes: bool
+    joins_today: bool
+    rows_total: int | None
+    rows_checked: int
+    rows_written: int
+    rows_accepted: int
+    rows_refused: int
+    left_out: list[str]
+    columns: dict[str, str]
+    extra_columns: dict[str, str]
+    created_at: datetime
+    finished_at: datetime | None
+    requested_by: Subject
+
+
+class Reason(Text):
+    column: str | None
+
+
+class ParsedRow(Named):
+    identifier: str
+    sectors: list[str]
+    legal_representative: str
+    contact_email: str
+    acceded_on: date
+    representative_email: str | None
+
+
+class Change(Model):
+    column: str
+    old: str
+    new: str
+
+
+class ImportRow(Model):
+    """Only the first rows of a check have an ``entry``."""
+
+    line: int
+    problems: list[str]
+    reasons: list[Reason]
+    member_id: str | None
+    entry: ParsedRow | None
+    changes: list[Change]
+
+
+class ImportOptions(Input):
+    """``seen`` is the id of an earlier import whose conflicts the registrar has reviewed."""
+
+    has_changes: bool
+    with_extras: bool
+    joins_today: bool
+    sector: str | None
+    acceded_on: date | None
+    seen: str | None
 
 
 class ImportsApi(Endpoints):
-    pass
+    async def listing(self, cursor: str | None = None) -> Listing[Import]:
+        return await self._get(Listing[Import], "imports", cursor=cursor)
+
+    async def get(self, id: str) -> Import:
+        return await self._get(Import, "imports", id)
+
+    async def rows(
+        self, id: str, cursor: str | None = None, *, only_refused: bool = False
+    ) -> Listing[ImportRow]:
+        return await self._get(
+            Listing[ImportRow],
+            *("imports", id, "rows"),
+            only_refused=only_refused,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
+
+    async def start(self, file: bytes, options: ImportOptions, *, dry_run: bool) -> Import:
+        return await self._send(
+            "POST", Import, "imports", body=file, dry_run=dry_run, **dict(options)
+        )

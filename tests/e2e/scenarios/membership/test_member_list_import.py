@@ -10,7 +10,6 @@ from typing import Any
 import pytest
 from openpyxl import Workbook, load_workbook
 
-from deploy.demo.caller import if_match
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
@@ -62,12 +61,14 @@ def registrar_of(suite: Suite) -> PortalClient:
     return PortalClient(suite, "registrar", Role.REGISTRAR)
 
 
-async def import_list(suite: Suite, file: bytes, status: str = "done", **fields: str) -> str:
+async def import_list(suite: Suite, file: bytes, status: str = "done", **fields: Any) -> str:
     """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
     registrar = registrar_of(suite)
-    sent = await registrar.upload("/imports", "POST imports", file, with_extras="true", **fields)
+    form = await registrar.open_form("/imports")
+    usual = {"press": "import"} | dict.fromkeys(form.names & {"joins_today"}, False)
+    sent = await registrar.send(form, {"file": ("会员名单", file), **usual, **fields})
     assert sent.status_code == 303, sent.text
-    path = sent.headers["location"].removeprefix("/en")
+    path = sent.headers["location"].removeprefix("/en").partition("?")[0]
 
     async def is_finished() -> bool:
         return bool((await registrar.api.get(f"/v1{path}"))["finished_at"])
@@ -94,23 +95,21 @@ async def download_rows(reader: PortalClient, address: str) -> list[Row]:
     return [dict(zip(map(str, header), line, strict=True)) for line in lines]
 
 
-async def change(reader: PortalClient, path: str, act: str, **fields: Any) -> None:
-    etag = if_match(await reader.api.get(f"/v1{path}"))["If-Match"]
-    await reader.submit_and_get_message(path, act, etag=etag, **fields)
+async def change(reader: PortalClient, path: str, **fields: str) -> None:
+    await reader.complete(f"{path}/change", fields)
 
 
 async def test_workbook_with_18_columns_and_blanks_is_exported_without_loss(
     suite: Suite,
 ) -> None:
     registrar, rows = registrar_of(suite), [a_row() for _ in range(4)]
-    page = await registrar.html("/imports")
-    assert 'name="with_extras" value="true" checked' in page
-    assert "gsxt.gov.cn" in page
+    assert (await registrar.open_form("/imports")).values["with_extras"] == ["true"]
+    assert "gsxt.gov.cn" in await registrar.html("/imports")
     report = await import_list(
         suite, workbook(rows), sector="product_maker", acceded_on="2019-05-06"
     )
     assert (await registrar.api.get(f"/v1{report}"))["left_out"] == ["1: 会员名单"]
-    assert "Line 1: 会员名单" in await registrar.text(report)
+    assert "Row 1: 会员名单" in await registrar.text(report)
     assert "openxmlformats" not in await registrar.text(report)
     out = {r["中文名称"]: r for r in await download_rows(registrar, "/zh/sheets/members.xlsx")}
     for row in rows:
@@ -153,12 +152,11 @@ async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
 
 async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:
     registrar, (row, path) = registrar_of(suite), await import_member(suite)
-    act = f"PUT {path[1:]}/extras"
-    form = await registrar.html(f"{path}?do={act}")
-    assert all(text in form for text in (row["联系人"], 'value="邮编"', "010020"))
-    await change(
-        registrar, path, act, function="理事", **{"others.0.column": "微信", "others.0.text": "qh"}
-    )
+    form = await registrar.open_form(f"{path}/extras")
+    assert all([text] in form.values.values() for text in (row["联系人"], "邮编", "010020"))
+    cleared = {name: "" for name in form.values if name not in ("key", "etag")}
+    typed = {"function": "理事", "others-0-column": "微信", "others-0-text": "qh"}
+    await registrar.follow(await registrar.send(form, cleared | typed))
     assert (await member_of(suite, row))["extras"] == {
         **dict.fromkeys(("contact_person", "postal_address", "remark")),
         "function": "理事",
@@ -169,7 +167,7 @@ async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:
 async def test_outdated_list_neither_clears_fields_nor_overwrites_unit_edits(suite: Suite) -> None:
     registrar, (row, path) = registrar_of(suite), await import_member(suite)
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, f"PATCH {path[1:]}", contact_person="赵新")
+    await change(unit, path, contact_person="赵新")
     report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar.text(report)
     assert all(
@@ -198,15 +196,17 @@ async def test_outdated_list_overwrites_units_phone_only_after_confirmation(
     row, path = await import_member(suite)
     await import_list(suite, workbook([row | {"联系电话": "010-61111111"}]), has_changes="true")
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
+    await change(unit, path, contact_phone="010-69999999")
     report = await import_list(suite, workbook([row]), has_changes="true")
     message = await registrar_of(suite).text(report)
     assert all(
         text in message for text in ("the list may be out of date", "010-69999999", row["联系电话"])
     )
     seen = report.rpartition("/")[2]
-    assert f"/en/imports?seen={seen}" in await registrar_of(suite).html(report)
-    assert f'name="seen" value="{seen}"' in await registrar_of(suite).html(f"/imports?seen={seen}")
+    assert f"/en/imports/new?seen={seen}" in await registrar_of(suite).html(report)
+    for address in ("/imports", "/imports/new"):
+        form = await registrar_of(suite).open_form(f"{address}?seen={seen}")
+        assert (form.values["seen"], form.values["has_changes"]) == ([seen], ["true"])
     await import_list(suite, workbook([row]), has_changes="true", seen=seen)
     assert (await member_of(suite, row))["contact"]["contact_phone"] == row["联系电话"]
 
@@ -224,9 +224,7 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
         before = await secretary.get(path)
         assert before["status"] == "open"
 
-        assert 'name="joins_today" value="true" checked' in await registrar_of(suite).html(
-            "/imports"
-        )
+        assert (await registrar_of(suite).open_form("/imports")).values["joins_today"] == ["true"]
         rows = [a_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
         *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
         await import_list(suite, workbook(rows), joins_today="true")
@@ -255,9 +253,8 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
 async def test_unit_clears_its_contact_person_on_the_page(suite: Suite) -> None:
     row, path = await import_member(suite)
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    form = (await unit.html(f"{path}?do=change")).partition('name="contact_person"')[2]
-    assert row["联系人"] in form.partition("</p>")[0]
-    await change(unit, path, f"PATCH {path[1:]}", contact_person="")
+    assert (await unit.open_form(f"{path}/change")).values["contact_person"] == [row["联系人"]]
+    await change(unit, path, contact_person="")
     extras = (await member_of(suite, row))["extras"]
     assert (extras["contact_person"], extras["postal_address"]) == (None, row["地址"])
 
@@ -294,5 +291,5 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
     unit = PortalClient.of_unit(suite, member["id"])
     assert (await unit.api.get("/v1/webhook-endpoints"))["items"] == []
     assert "circulars go by letter" in await unit.text("/")
-    await change(unit, path, f"PATCH {path[1:]}", contact_email="office@unit.example")
+    await change(unit, path, contact_email="office@unit.example")
     assert "none needs a letter" in await secretary.text(letters)

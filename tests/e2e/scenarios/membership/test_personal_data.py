@@ -34,7 +34,6 @@ from tests.support.world import a_circular, a_mandate, application_fields
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 REQUESTS = "/v1/deletion-requests"
-CREATE_REQUEST = "POST deletion-requests"
 LONG_AGO = "2020-01-01T00:00:00Z"
 
 ACCOUNT_COLUMNS = {
@@ -70,7 +69,7 @@ async def office(postgres: TestPostgres) -> AsyncIterator[DeletionOffice]:
 
 
 async def request_deletion(person: PortalClient, **fields: str) -> str:
-    sent = await person.submit_form("/deletion-requests?do=new", CREATE_REQUEST, **fields)
+    sent = await person.submit("/deletion-requests/new", fields)
     assert sent.status_code == 303, sent.text
     return sent.headers["location"].removeprefix("/en")
 
@@ -116,7 +115,7 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
     assert await find_traces(office.urls, *secrets) == set()
     await office.wait_for_email(own, "已有答复")
     assert "已删除" in await person.text(page, "zh")
-    assert "已删除。" in await cells(person, f"/zh{page}/data.xlsx")
+    assert "已删除" in await cells(person, f"/zh{page}/data.xlsx")
     assert "Your request for deletion was answered" in await person.text("/")
     assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
     assert (await registrar.get(path_of(application)))["allowed_actions"] == []
@@ -144,7 +143,7 @@ async def test_deleting_a_former_representative_leaves_the_register_intact(
 
     page = await request_deletion(person)
     text = await office.delete(page)
-    assert (await person.text(page)).count("The account, which") == 1
+    assert (await person.text(page)).count("The account in the register") == 1
     assert text == {
         *((place, None) for place in ("application", "mandate", "invitation", "contact")),
         *(("account", "record"), ("free_text", "record"), ("letter", "delivery")),
@@ -190,7 +189,7 @@ async def test_former_members_email_is_retained_while_a_petition_is_open(
     await chief.post(f"{unit}/withdrawal", {})
     page = await request_deletion(office.first, person_email=address)
     assert ("contact", "after_exit") in await office.delete(page)
-    assert "Kept until" in await office.first.text(page)
+    assert "Retained until" in await office.first.text(page)
     assert "is not listed here" in await office.first.text(page)
     assert "is not listed here" in (await office.first.download(f"/files{page}")).decode()
     await office.run_hourly_jobs()
@@ -228,9 +227,7 @@ async def test_request_for_unverified_email_shows_data_only_to_registrars(
     assert (await PortalClient(office.suite, address).get_page(page)).status_code == 404
     await stranger.api.post(f"/v1{page}/deletion", expect=404)
 
-    await office.first.submit_and_get_message(
-        page, f"POST {page[1:]}/closing", reasons="The address is not yours."
-    )
+    await office.first.complete(f"{page}/closing", {"reasons": "The address is not yours."})
     assert "The address is not yours." in await stranger.text(page)
     await office.first.api.post(f"/v1{page}/deletion", expect=409)
     assert "membership.particulars.contact_phone" in await find_traces(office.urls, phone)

@@ -67,27 +67,28 @@ async def test_import_report_shows_whether_each_change_was_applied(suite: Suite)
     wrong = stale | {"统一社会信用代码": a_row()["信用代码"]}
     report = await import_list(suite, workbook([wrong, good]), "refused", has_changes="true")
     page = await registrar.html(report)
-    assert "Nothing of this list is entered" in page
-    assert page.count(">not entered<") == 2
+    assert "Nothing was imported" in page
+    assert page.count(">Not applied<") == 2
 
     unit = PortalClient.of_unit(suite, path.rpartition("/")[2])
-    await change(unit, path, f"PATCH {path[1:]}", contact_phone="010-69999999")
+    await change(unit, path, contact_phone="010-69999999")
     file = workbook([stale, good])
-    report = await import_list(suite, file, "checked", has_changes="true", dry_run="true")
+    report = await import_list(suite, file, "checked", has_changes="true", press="check")
     page = await registrar.html(report)
-    assert [text in page for text in ("no mistakes", ">can be entered<")] == [False, True]
+    assert [text in page for text in ("No errors were found", ">Can be applied<")] == [False, True]
     assert "has_changes=true" in page
-    form = await registrar.html("/imports?has_changes=true")
-    assert 'name="has_changes" value="true" checked' in form
+    form = await registrar.open_form("/imports?has_changes=true")
+    assert form.values["has_changes"] == ["true"]
     page = await registrar.html(await import_list(suite, file, has_changes="true"))
-    assert (page.count(">entered<"), ">not entered<" in page) == (1, True)
+    assert (page.count(">Applied<"), ">Not applied<" in page) == (1, True)
 
 
 async def test_dry_run_counts_valid_rows_and_names_column_for_join_dates(suite: Suite) -> None:
     rows = [a_row() | {"入会日期": "2019-05-06"} for _ in range(7)]
-    report = await import_list(suite, workbook(rows), "checked", dry_run="true", joins_today="true")
+    await import_member(suite)  # the first list of an association has no option to join today
+    report = await import_list(suite, workbook(rows), "checked", press="check", joins_today="true")
     page = await registrar_of(suite).text(report, "zh")
-    assert all(text in page for text in ("本页有7行没有问题", "原入会日期"))
+    assert all(text in page for text in ("没有问题 7", "原入会日期"))
     assert page.count(rows[0]["单位名称"]) == 1
 
 

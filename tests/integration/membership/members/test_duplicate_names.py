@@ -11,6 +11,7 @@ from tests.integration.membership.imports.test_change_lists import export_member
 from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office, an_application, facts
+from tests.support.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
 
@@ -42,15 +43,15 @@ async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
 ) -> None:
     first = await office.member(office.unit(NAME))
     application = await office.apply(office.unit(NAME))
-    path, box = f"applications/{application['id']}", 'name="name_confirmed"'
-    form = {"act": f"POST {path}/approval", "etag": "*"}
+    page = f"/en/applications/{application['id']}/approval"
     async with office.portal_client("registrar", Role.REGISTRAR) as registrar:
-        page = f"/en/{path}?do=approval"
-        assert box not in (await registrar.get(page)).text
-        asked = (await registrar.post(page, data=form)).text
-        assert box in asked
-        assert f"The organization with the identifier {first.identifier} has this name" in asked
-        assert (await registrar.post(page, data=form | CONFIRMED)).status_code == 303
+        form = HtmlForm(await registrar.get(page))
+        assert "name_confirmed" not in form.names
+        asked = await registrar.post(**form.request({}))
+        assert (
+            f"The organization with the identifier {first.identifier} has this name" in asked.text
+        )
+        assert (await registrar.post(**HtmlForm(asked).request(CONFIRMED))).status_code == 303
 
 
 async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_member(

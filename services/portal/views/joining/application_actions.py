@@ -1,0 +1,265 @@
+"""Submitting, reviewing and signing an application."""
+
+from collections.abc import Sequence
+from datetime import datetime, time
+from hashlib import sha256
+from typing import Any, Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.client.applications import Application
+from services.portal.client.root import Client
+from services.portal.views.joining.application_forms import (
+    ACTIONS,
+    DOCUMENTS,
+    GROUNDS,
+    NEW,
+    AccountField,
+    ApplicationForm,
+    ApprovalForm,
+    DocumentsForm,
+    ReasonsForm,
+    RefusalForm,
+    ReturningForm,
+    SignatoryForm,
+    SuccessionForm,
+    initial_values,
+)
+from services.portal.views.joining.mandates import redirect_as_representative
+from services.portal.views.joining.signed_text import passages_of
+from services.portal.web.fields import ChosenFile
+from services.portal.web.forms import FORM, Form
+from services.portal.web.i18n import _, localized
+from services.portal.web.page import Back, Page, PublicPage
+
+router = APIRouter(prefix="/applications")
+
+MAX_TITLE_LENGTH = 200
+
+
+@router.api_route("/new", methods=FORM)
+async def new_application(page: PublicPage) -> Response:
+    page.require("signed-in")
+    form = await page.form(ApplicationForm)
+    await _prepare(page, form)
+    if await form.is_valid():
+        with form.sending() as api:
+            application = await api.applications.submit(form.identifier.value, form.details())
+            return await _attach_and_redirect(page, application.id, form, NEW.done)
+    back = Back("join", _("How to join"))
+    return await page.render_form(form, NEW, back, "applications/details.html", application=None)
+
+
+@router.api_route("/{id}/resubmission", methods=FORM)
+async def resubmit_application(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    initial = initial_values(application, page.visitor.sub)
+    form = await page.form(ApplicationForm, application, "resubmission", **initial)
+    form.omit(form.identifier)
+    await _prepare(page, form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.resubmit(id, form.details(application))
+            return await _attach_and_redirect(page, id, form, ACTIONS["resubmission"].done)
+    return await page.render_form(
+        form,
+        ACTIONS["resubmission"],
+        _back_to(application),
+        "applications/details.html",
+        application=application,
+    )
+
+
+@router.api_route("/{id}/documents", methods=FORM)
+async def add_documents(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    # Documents are accepted from the same person, and for as long, as a withdrawal is.
+    form = await page.form(DocumentsForm, application, "retraction")
+    if await form.is_valid():
+        with form.sending():
+            await _upload(page, id, form.documents.files)
+            return page.redirect(f"applications/{id}", DOCUMENTS.done)
+    return await page.render_form(form, DOCUMENTS, _back_to(application))
+
+
+@router.api_route("/{id}/succession", methods=FORM)
+async def name_successor(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(SuccessionForm, application, "succession")
+    _adapt_to_sign_in(page, form.account)
+    if await form.is_valid():
+        with form.sending() as api:
+            name = form.legal_representative.value
+            await api.applications.name_successor(id, name, form.account.value)
+            return _done(page, id, "succession")
+    return await _render_form(page, form, "succession", application)
+
+
+@router.api_route("/{id}/mandate", methods=FORM)
+async def authorize_signatory(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(SignatoryForm, application, "mandate")
+    _adapt_to_sign_in(page, form.account)
+    if await form.is_valid():
+        with form.sending() as api:
+            first_day = form.valid_from.optional or (await page.api.common.register()).as_of
+            start, end = datetime.combine(first_day, time.min, page.site.zone), None
+            if last_day := form.valid_until.optional:
+                end = datetime.combine(last_day, time(23, 59, 59), page.site.zone)
+            await api.applications.authorize_signatory(
+                id, form.name.value, form.account.value, start, end
+            )
+            return _done(page, id, "mandate")
+    return await _render_form(page, form, "mandate", application)
+
+
+@router.api_route("/{id}/returning", methods=FORM)
+async def return_application(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(ReturningForm, application, "returning")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.send_back(id, form.missing.lines)
+            return _done(page, id, "returning")
+    return await _render_form(page, form, "returning", application)
+
+
+@router.api_route("/{id}/approval", methods=FORM)
+async def approve_application(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(ApprovalForm, application, "approval")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.approve(id, name_confirmed=form.name_confirmed.value)
+            return _done(page, id, "approval")
+    is_name_taken = form.refusal and form.refusal.code == "name_taken"
+    form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)
+    return await _render_form(page, form, "approval", application)
+
+
+@router.api_route("/{id}/refusal", methods=FORM)
+async def refuse_application(page: PublicPage, id: str) -> Response:
+    return await _refuse(page, id, "refusal")
+
+
+@router.api_route("/{id}/correction", methods=FORM)
+async def correct_refusal(page: PublicPage, id: str) -> Response:
+    return await _refuse(page, id, "correction")
+
+
+@router.api_route("/{id}/instrument", methods=FORM)
+async def sign_instrument(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(Form, application, "instrument")
+    if await form.is_valid():
+        with form.sending() as api:
+            signed = await api.applications.sign(id)
+            if signed.member_id and signed.legal_representative_subject.sub == page.visitor.sub:
+                path, done = f"applications/{id}", ACTIONS["instrument"].done
+                return redirect_as_representative(page, signed.member_id, path, done)
+            return _done(page, id, "instrument")
+    text = await page.api.applications.text_to_sign()
+    return await _render_form(
+        page,
+        form,
+        "instrument",
+        application,
+        "applications/instrument.html",
+        text=text,
+        passages=passages_of(text.provisions),
+    )
+
+
+@router.api_route("/{id}/retraction", methods=FORM)
+async def withdraw_application(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(Form, application, "retraction")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.retract(id)
+            return _done(page, id, "retraction")
+    return await _render_form(page, form, "retraction", application)
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def act_with_reasons(
+    page: PublicPage, id: str, action: Literal["closing", "reopening"]
+) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(ReasonsForm, application, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.act_with_reasons(id, action, form.reasons.value)
+            return _done(page, id, action)
+    return await _render_form(page, form, action, application)
+
+
+async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"]) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(
+        RefusalForm, application, action, ground=application.ground, reasons=application.reasons
+    )
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.refuse(id, action, form.ground.value, form.reasons.value)
+            return _done(page, id, action)
+    return await _render_form(page, form, action, application)
+
+
+async def _prepare(page: Page, form: ApplicationForm) -> None:
+    rulebook = await page.site.texts.rulebook()
+    form.sectors.choices = {sector.key: localized(sector.name) for sector in rulebook.sectors}
+    _adapt_to_sign_in(page, form.account)
+
+
+def _adapt_to_sign_in(page: Page, field: AccountField) -> None:
+    if page.site.signs_in_by_mail:
+        field.require_email()
+
+
+async def _attach_and_redirect(page: Page, id: str, form: ApplicationForm, done: str) -> Response:
+    """Upload the documents of a submitted application. If that fails, the application still stands."""
+    try:
+        await _upload(page, id, form.documents.files)
+    except Refused:
+        done = _(
+            "The application was submitted, but some documents were not. Add them again below."
+        )
+    return page.redirect(f"applications/{id}", done)
+
+
+async def _upload(page: Page, id: str, files: Sequence[ChosenFile]) -> None:
+    """Each file has its own idempotency key, so that neither a double click nor a retry adds it twice."""
+    for file in files:
+        key = sha256(f"{id} {file.name} ".encode() + file.content).hexdigest()
+        api = Client(page.connection.with_headers({"Idempotency-Key": key}))
+        await api.applications.add_document(id, file.name[-MAX_TITLE_LENGTH:], file.content)
+
+
+def _done(page: Page, id: str, action: str) -> Response:
+    return page.redirect(f"applications/{id}", ACTIONS[action].done)
+
+
+def _back_to(application: Application) -> Back:
+    return Back(f"applications/{application.id}", application.particulars.name)
+
+
+async def _render_form(
+    page: Page,
+    form: Form,
+    action: str,
+    application: Application,
+    template: str = "applications/form.html",
+    **context: Any,
+) -> Response:
+    return await page.render_form(
+        form,
+        ACTIONS[action],
+        _back_to(application),
+        template,
+        application=application,
+        sectors=await page.site.texts.sectors(),
+        grounds=GROUNDS,
+        **context,
+    )

@@ -1,0 +1,266 @@
+"""The actions on an application, and their forms."""
+
+from collections.abc import Mapping
+from typing import Any, ClassVar
+
+from wtforms.form import BaseForm
+from wtforms.validators import ValidationError
+
+from services.portal.client.applications import (
+    AccountInput,
+    Application,
+    ApplicationInput,
+    ParticularsInput,
+)
+from services.portal.web.fields import (
+    CheckboxesField,
+    CheckboxField,
+    DateField,
+    FileField,
+    RadioField,
+    TextAreaField,
+    TextField,
+)
+from services.portal.web.forms import Action, Form
+from services.portal.web.i18n import _, _l, _lp
+from shared.kernel.addresses import is_mail_address
+
+MAX_DOCUMENT_BYTES = 5 * 2**20
+
+NEW = Action(
+    _l("Apply to join"),
+    _l("A registrar will review the application. You can withdraw it at any time before signing."),
+    _l("Your application has been submitted. You can follow it here and on your home page."),
+    button=_l("Submit the application"),
+)
+DOCUMENTS = Action(
+    _l("Add documents"),
+    _l("The registrars and the people named in the application can open them."),
+    _l("The documents have been added."),
+    button=_l("Upload"),
+)
+ACTIONS = {
+    "approval": Action(
+        _l("Approve the application"),
+        _l(
+            "You confirm that the organization works in this industry and accepts the convention. It becomes a member "
+            "when it signs the instrument of accession. An approval cannot be undone."
+        ),
+        _l("The application has been approved. The organization can now sign."),
+    ),
+    "resubmission": Action(
+        _l("Complete and resubmit"),
+        _l("What you enter here replaces the earlier details. A registrar will review it again."),
+        _l("Your application has been resubmitted for review."),
+        button=_l("Resubmit"),
+    ),
+    "instrument": Action(
+        _l("Sign the instrument of accession"),
+        _l("When you sign, the organization becomes a member and appears in the public register."),
+        _l("Signed. The organization is now a member of the convention."),
+        button=_l("Sign and join"),
+    ),
+    "returning": Action(
+        _l("Return for completion"),
+        _l("The applicant sees your list, adds what is missing, and resubmits the application."),
+        _l("The application has been returned to the applicant."),
+    ),
+    "refusal": Action(
+        _l("Refuse the application"),
+        _l(
+            "The convention allows only these two grounds. The applicant can read your reasons. Changing a refusal "
+            "later takes two registrars."
+        ),
+        _l("The application has been refused."),
+    ),
+    "mandate": Action(
+        _l("Authorize somebody else to sign"),
+        _l(
+            "This person can sign the instrument of accession, and nothing else. The legal representative in the "
+            "application still gets all permissions. If that person has changed, use “Change the legal "
+            "representative” instead."
+        ),
+        _l(
+            "The authorization has been recorded. This person can sign once the application is approved."
+        ),
+        button=_l("Save"),
+    ),
+    "succession": Action(
+        _l("Change the legal representative"),
+        _l(
+            "The previous legal representative can then neither sign nor act for the organization. An approved "
+            "application is reviewed again."
+        ),
+        _l("The legal representative has been changed. A registrar will review the application."),
+        button=_l("Save"),
+    ),
+    "correction": Action(
+        _l("Correct the reasons for refusal"),
+        _l(
+            "A second registrar must approve this. The application stays refused, the earlier reasons stay in its "
+            "history, and the applicant is notified."
+        ),
+        _l("The reasons have been corrected."),
+        button=_l("Submit for approval"),
+    ),
+    "reopening": Action(
+        _l("Revoke the refusal"),
+        _l(
+            "A second registrar must approve this. The application is then reviewed again. The applicant is notified "
+            "and can read your reasons."
+        ),
+        _l("The refusal has been revoked. The application is under review again."),
+        button=_l("Submit for approval"),
+    ),
+    "closing": Action(
+        _l("Close as unauthorized"),
+        _l(
+            "Use this if the applicant is not authorized to act for the organization. It is not a refusal: the "
+            "organization can still apply. The applicant can read your reasons."
+        ),
+        _l("The application has been closed."),
+        button=_l("Close the application"),
+    ),
+    "retraction": Action(
+        _l("Withdraw the application"),
+        _l("This cannot be undone, but you can apply again."),
+        _l("Your application has been withdrawn."),
+    ),
+}
+
+GROUNDS = {
+    "not_a_practitioner": _l("The organization does not work in this industry"),
+    "rules_not_accepted": _l("The organization does not accept the convention"),
+}
+
+
+class AccountField(TextField):
+    """The account of a person who is to sign."""
+
+    def __init__(self, **options: Any) -> None:
+        hint = _l("The user name or e-mail address with which they sign in here. Ask them for it.")
+        super().__init__(_l("This person’s account"), hint, **options)
+
+    def require_email(self) -> None:
+        """Ask for an e-mail address, because no other account could ever sign in."""
+        self.label.text = _("This person’s e-mail address")
+        self.description = _("They sign in with a code sent to this address, and then sign.")
+        self.input_type, self.validators = "email", [_is_email]
+
+
+class DocumentsField(FileField):
+    def __init__(self, **options: Any) -> None:
+        hint = _l("For example, the business licence. Each file can be up to 5 MB.")
+        label = _lp("application", "Documents")
+        super().__init__(label, hint, multiple=True, validators=[_is_small], **options)
+
+
+def _is_email(_form: BaseForm, field: TextField) -> None:
+    if not is_mail_address(field.value):
+        raise ValidationError(_("Enter an e-mail address such as name@company.cn."))
+
+
+def _is_small(_form: BaseForm, field: FileField) -> None:
+    for file in field.files:
+        if len(file.content) > MAX_DOCUMENT_BYTES:
+            raise ValidationError(_("%(file)s is too large. Split or compress it.", file=file.name))
+
+
+class ApplicationForm(Form):
+    pointers: ClassVar[Mapping[str, str]] = {"legal_representative_subject": "account"}
+
+    legal_name_zh = TextField(_l("Name of the organization"), _l("As on its business licence."))
+    identifier = TextField(
+        _l("Unified social credit code"), _l("The 18 characters on the business licence.")
+    )
+    sectors = CheckboxesField(_l("Sectors"), _l("Choose all that apply."))
+    legal_name_en = TextField(_l("English name"), required=False)
+    group = TextField(_l("Corporate group"), _l("If it belongs to one."), required=False)
+    legal_representative = TextField(
+        _l("Name of the legal representative"),
+        _l("This person signs the instrument of accession, and then acts for the organization."),
+    )
+    # There is no default, because the API would make a lawyer or an employee the legal representative.
+    is_legal_representative = RadioField(
+        _l("Are you the legal representative?"),
+        choices={"true": _l("Yes, I am"), "false": _l("No, I am applying on their behalf")},
+    )
+    account = AccountField(when=("is_legal_representative", "false"))
+    contact_email = TextField(
+        _l("Contact e-mail"), _l("The association sends its messages here."), input_type="email"
+    )
+    contact_phone = TextField(_l("Contact phone"), input_type="tel", required=False)
+    documents = DocumentsField(required=False)
+    remark = TextAreaField(_l("Note to the registrar"), required=False, rows=3)
+    accepts_rules = CheckboxField(_l("The organization accepts the convention"), required=True)
+
+    def details(self, earlier: Application | None = None) -> ApplicationInput:
+        known = earlier.legal_representative_subject if earlier else None
+        issuer = known.issuer if known and known.sub == self.account.value else None
+        account = AccountInput(sub=self.account.value, issuer=issuer)
+        return ApplicationInput(
+            particulars=ParticularsInput(
+                legal_name_zh=self.legal_name_zh.value,
+                legal_name_en=self.legal_name_en.value or None,
+                sectors=self.sectors.value,
+                legal_representative=self.legal_representative.value,
+                contact_email=self.contact_email.value,
+                contact_phone=self.contact_phone.value or None,
+                group=self.group.value or None,
+            ),
+            legal_representative_subject=account if account.sub else None,
+            accepts_rules=self.accepts_rules.value,
+            remark=self.remark.value or None,
+        )
+
+
+def initial_values(application: Application, visitor: str) -> dict[str, Any]:
+    """Fill the form from a returned application. ``visitor`` is the applicant's account."""
+    particulars, account = application.particulars, application.legal_representative_subject.sub
+    has_english_name = particulars.legal_name_en != particulars.legal_name_zh
+    return dict(particulars) | {
+        "legal_name_en": particulars.legal_name_en if has_english_name else "",
+        "is_legal_representative": "true" if account == visitor else "false",
+        "account": "" if account == visitor else account,
+        "remark": application.remark,
+        "accepts_rules": application.accepts_rules,
+    }
+
+
+class DocumentsForm(Form):
+    documents = DocumentsField(required=True)
+
+
+class SuccessionForm(Form):
+    pointers: ClassVar[Mapping[str, str]] = {"subject": "account"}
+
+    legal_representative = TextField(_l("Name of the new legal representative"))
+    account = AccountField()
+
+
+class SignatoryForm(Form):
+    pointers: ClassVar[Mapping[str, str]] = {"subject": "account"}
+
+    name = TextField(_l("Name of the person who signs"))
+    account = AccountField()
+    valid_from = DateField(
+        _l("First day of the authorization"), _l("Leave blank to start today."), required=False
+    )
+    valid_until = DateField(_l("Last day of the authorization"), required=False)
+
+
+class ReturningForm(Form):
+    missing = TextAreaField(_l("What is missing or wrong?"), _l("One item on each line."), rows=4)
+
+
+class ApprovalForm(Form):
+    name_confirmed = CheckboxField(_l("These are two different organizations with the same name"))
+
+
+class RefusalForm(Form):
+    ground = RadioField(_l("Ground for refusal"), choices=GROUNDS)
+    reasons = TextAreaField(_l("Reasons"), rows=4)
+
+
+class ReasonsForm(Form):
+    reasons = TextAreaField(_l("Reasons"), rows=4)

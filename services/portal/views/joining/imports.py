@@ -1,0 +1,220 @@
+"""Checking and importing a member list."""
+
+import asyncio
+import re
+from collections.abc import Sequence
+from typing import Annotated, Any
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Query, Response
+from pydantic import BaseModel
+
+from services.portal.client.imports import Import, ImportOptions, ImportRow
+from services.portal.client.models import Listing
+from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
+from services.portal.web.fields import (
+    CheckboxField,
+    DateField,
+    FileField,
+    HiddenField,
+    Option,
+    RadioField,
+    SelectField,
+)
+from services.portal.web.forms import FORM, Form
+from services.portal.web.i18n import _, _l, localized, pgettext
+from services.portal.web.page import Page, PublicPage
+from services.portal.web.params import OptionalBool, OptionalDate
+from services.portal.web.progress import Stage, progress_line
+from shared.http.paging import MAX_PAGE_SIZE
+from shared.http.spreadsheet import XLSX
+
+router = APIRouter()
+
+CONFLICTS = ("the unit has entered something else itself", "the register may have a newer one")
+"""The problems of rows that a registrar can override after comparing both values."""
+
+
+class Preset(BaseModel):
+    """The options in a link to the form. ``checked`` means that the file has passed a check with these options."""
+
+    has_changes: OptionalBool = None
+    joins_today: OptionalBool = None
+    with_extras: OptionalBool = None
+    sector: str = ""
+    acceded_on: OptionalDate = None
+    seen: str = ""
+    checked: OptionalBool = None
+
+
+class ImportForm(Form):
+    seen = HiddenField()
+    file = FileField(_l("Member list"), _l("An Excel file (.xlsx) or a CSV file."))
+    has_changes = RadioField(
+        _l("What is in the list?"),
+        choices={
+            "false": _l("Members that are not in the register yet"),
+            "true": Option(
+                _l("Changes to present members"),
+                _l("Download the register, edit it in Excel, and upload it here."),
+            ),
+        },
+    )
+    joins_today = CheckboxField(
+        _l("These members join today"),
+        _l(
+            "For example, if they come from another association. All members get one message about them, and any "
+            "date in the list is kept as their original joining date. Untick this for existing members that are "
+            "missing from the register."
+        ),
+        when=("has_changes", "false"),
+    )
+    sector = SelectField(
+        _l("Sector for rows without one"), required=False, when=("has_changes", "false")
+    )
+    acceded_on = DateField(
+        _l("Joining date for rows without one"),
+        _l(
+            "If you leave this blank, they join today and count as new in this year’s report. For existing members, "
+            "enter a date before this year. Correcting it later takes two registrars."
+        ),
+        required=False,
+        when=("has_changes", "false"),
+    )
+    with_extras = CheckboxField(
+        _l("Keep my own columns, and allow blank cells"),
+        _l("Contact persons, addresses, notes and your own columns are never public."),
+    )
+
+    @property
+    def options(self) -> ImportOptions:
+        return ImportOptions(
+            has_changes=self.has_changes.value == "true",
+            with_extras=self.with_extras.value,
+            joins_today=self.joins_today.value,
+            sector=self.sector.value or None,
+            acceded_on=self.acceded_on.optional,
+            seen=self.seen.value or None,
+        )
+
+
+@router.get("/members.xlsx")
+async def member_list_template(page: PublicPage) -> Response:
+    content = empty_member_list(with_sign_in_addresses=page.site.signs_in_by_mail)
+    return page.download(content, pgettext("file name", "Member list") + ".xlsx", XLSX)
+
+
+@router.get("/imports")
+async def import_list(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
+    imports, form = await asyncio.gather(
+        page.api.imports.listing(page.request.query_params.get("cursor")), _form(page, preset)
+    )
+    officers = await page.officer_names(one.requested_by.sub for one in imports.items)
+    return await page.render(
+        "imports/list.html", form=form, is_checked=False, imports=imports, officers=officers
+    )
+
+
+@router.api_route("/imports/new", methods=FORM)
+async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
+    page.require("registrar")
+    form = await _form(page, preset)
+    if await form.is_valid():
+        with form.sending() as api:
+            dry_run = form.pressed != "import"
+            job = await api.imports.start(form.file.value.content, form.options, dry_run=dry_run)
+            # An import does not report all its options, so the address keeps them for the next step.
+            options = urlencode(form.options.model_dump(mode="json", exclude_none=True))
+            return page.redirect(f"imports/{job.id}?{options}" if dry_run else f"imports/{job.id}")
+    return await page.render("imports/new.html", form.status, form=form, is_checked=preset.checked)
+
+
+@router.get("/imports/{id}")
+async def import_page(
+    page: PublicPage, id: str, only_refused: OptionalBool = None, rows_at: str | None = None
+) -> Response:
+    job = await page.api.imports.get(id)
+    if only_refused is None:  # in a long list, the problems may not be on the first page
+        only_refused = bool(job.rows_refused) and (job.rows_total or 0) > MAX_PAGE_SIZE
+    rows = Listing[ImportRow](items=[], next_cursor=None)
+    if job.finished_at:
+        rows = await page.api.imports.rows(id, rows_at, only_refused=only_refused)
+    names, officers, sectors = await asyncio.gather(
+        page.member_names(row.member_id for row in rows.items if row.member_id),
+        page.officer_names([job.requested_by.sub]),
+        page.site.texts.sectors(),
+    )
+    return await page.render(
+        "imports/import.html",
+        job=job,
+        rows=rows,
+        only_refused=only_refused,
+        stages=stages_of(job),
+        options=_options_of(page, job),
+        has_conflicts=has_conflicts(rows.items),
+        columns=column_descriptions(job),
+        left_out=[describe_left_out(part) for part in job.left_out],
+        names=names,
+        officers=officers,
+        sectors=sectors,
+    )
+
+
+def stages_of(job: Import) -> list[Stage]:
+    labels = {
+        "upload": pgettext("stage", "Upload"),
+        "check": pgettext("stage", "Check"),
+        "import": pgettext("stage", "Import"),
+    }
+    is_valid = job.status == "checked" or job.rows_written > 0
+    current = None if job.status == "done" else "import" if is_valid else "check"
+    dates = {"upload": job.created_at, "check": job.finished_at, "import": job.finished_at}
+    return progress_line(labels, current, dates)
+
+
+def has_conflicts(rows: Sequence[ImportRow]) -> bool:
+    return any(problem.endswith(CONFLICTS) for row in rows for problem in row.problems)
+
+
+def column_descriptions(job: Import) -> list[str]:
+    """Name the file's columns that were read, each with its field if that has another name."""
+    known = [
+        _("%(column)s (as “%(field)s”)", column=name, field=heading(key))
+        if key in HEADINGS and name != heading(key)
+        else name
+        for key, name in job.columns.items()
+    ]
+    return [*known, *job.extra_columns.values()]
+
+
+def describe_left_out(part: str) -> str:
+    """Describe an ignored part of a file. The API gives a row as ``31: text``, and a column without a name as ``#3``."""
+    if row := re.fullmatch(r"(\d+): (.*)", part, re.DOTALL):
+        return _("Row %(number)s: %(text)s", number=row[1], text=row[2])
+    if column := re.fullmatch(r"#(\d+)", part):
+        return _("Column %(number)s", number=column[1])
+    return part
+
+
+def _options_of(page: Page, job: Import) -> dict[str, Any]:
+    """Return the query parameters that open the form with the options of ``job``."""
+    query = page.request.query_params
+    kept = {name: query[name] for name in ImportOptions.model_fields if name in query}
+    reported = {"has_changes": job.has_changes, "joins_today": job.joins_today}
+    return kept | {name: str(value).lower() for name, value in reported.items()}
+
+
+async def _form(page: Page, preset: Preset) -> ImportForm:
+    register, sectors = await asyncio.gather(page.api.common.register(), page.site.texts.sectors())
+    form = await page.form(
+        ImportForm,
+        has_changes="true" if preset.has_changes or preset.seen else "false",
+        joins_today=preset.joins_today is not False and not preset.seen,
+        with_extras=preset.with_extras is not False,
+        sector=preset.sector,
+        acceded_on=preset.acceded_on,
+        seen=preset.seen,
+    )
+    form.sector.choices = {key: localized(name) for key, name in sectors.items()}
+    form.joins_today.is_omitted = not register.members_count
+    return form

@@ -1,0 +1,172 @@
+"""Applying, importing members, access codes and personal data, in a browser."""
+
+import csv
+import io
+from random import Random
+
+import pytest
+
+from deploy.demo.member_list import invented_identifier, invented_member_list
+from services.portal.views import joining
+from shared.kernel.actor import Role
+from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.support.scenario import Scenario
+from tests.support.unrepresented import revoke_test_accounts
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def apply(they: CoveringVisitor, name: str) -> str:
+    await they.open("/applications")
+    fields: dict[str, str | bool] = {
+        "legal_name_zh": name,
+        "identifier": invented_identifier(Random(name)),
+        "sectors": "Applications",
+        "legal_representative": "张磊",
+        "is_legal_representative": "Yes",
+        "contact_email": "office@xinghe.example",
+        "accepts_rules": True,
+    }
+    await they.do("Apply to join", fields)
+    return they.path
+
+
+async def approve_pending(they: CoveringVisitor, office: Scenario) -> None:
+    second = office.with_role(Role.REGISTRAR)
+    await second.approve(await second.get(f"/v1{they.path}"))
+
+
+async def join(they: CoveringVisitor) -> None:
+    await they.become("public")
+    await they.open("/join")
+    await they.become("applicant")
+    await they.open("/mandates")
+    path = await apply(they, "云川星河网络科技有限公司")
+    await they.do("Change the legal", {"legal_representative": "张雷", "account": "dev:applicant"})
+    await they.do("Authorize somebody else", {"name": "李娜", "account": "lina"})
+    await they.become("registrar")
+    await they.open(path)
+    await they.do("Return for completion", {"missing": "营业执照扫描件\n联系电话"})
+    await they.become("applicant")
+    await they.open(path)
+    await they.keep_snapshot("returned")
+    await they.do("Complete and resubmit", {"contact_phone": "0871-6312345", "remark": "已补充。"})
+    await they.do("Add documents", {"documents": "营业执照.pdf"})
+    await they.become("registrar")
+    await they.open(path)
+    await they.keep_snapshot("resubmitted")
+    await they.do("Approve the application")
+    await they.become("applicant")
+    await they.open(path)
+    await they.keep_snapshot("approved")
+    await they.do("Sign the instrument")
+    await they.sees("Signed. The organization is now a member")
+    await they.keep_snapshot("joined")
+
+
+async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
+    await they.become("applicant-2")
+    await apply(they, "云川远帆数据服务有限公司")
+    await they.do("Withdraw the application")
+    path = await apply(they, "云川青禾餐饮管理有限公司")
+    await they.become("registrar")
+    await they.open(path)
+    refusal = {"ground": "The organization does not work", "reasons": "经营范围不符。"}
+    await they.do("Refuse the application", refusal)
+    await they.do("Correct the reasons", {"reasons": "营业执照所载经营范围不含互联网业务。"})
+    await approve_pending(they, office)
+    await they.open(path)
+    await they.keep_snapshot("refused")
+    await they.do("Revoke the refusal", {"reasons": "该单位已增加互联网信息服务。"})
+    await approve_pending(they, office)
+    await they.open(path)
+    await they.do("Close as unauthorized", {"reasons": "经电话核实，该单位未委托申请人办理。"})
+    await they.keep_snapshot("closed")
+    await they.open("/applications")
+    await they.keep_snapshot("filled")
+
+
+async def import_members(they: CoveringVisitor) -> str:
+    """Import a list, and return an approved access code."""
+    members = invented_member_list(4, seed=68)
+    await they.become("registrar")
+    await they.open("/imports")
+    wrong = members + "云川示例有限公司,,9111,,,,\n".encode()
+    await they.attach("Check the list first", "名单.csv", "text/csv", wrong)
+    await they.sees("Nothing was imported")
+    await they.keep_snapshot("refused")
+    await they.follow("Upload again")
+    await they.attach("Check the list first", "名单.csv", "text/csv", members)
+    await they.sees("No errors were found")
+    await they.keep_snapshot("checked")
+    await they.follow("Continue to the import")
+    await they.keep_snapshot("checked")
+    await they.attach("Import", "名单.csv", "text/csv", members)
+    await they.sees("Imported members")
+    await they.keep_snapshot("done")
+    await revoke_test_accounts(they.suite, they.path)
+    await they.download("Issue access codes")
+    await they.open("/claim-codes")
+    letters = await they.download("Issue access codes", {"earlier_codes": "Replace"})
+    await they.become("registrar-2")
+    await they.open("/claim-codes")
+    await they.follow_first(".row")
+    await they.keep_snapshot("waiting")
+    await they.do("Approve the access codes")
+    return next(csv.DictReader(io.StringIO(letters.decode("utf-8-sig"))))["Access code"]
+
+
+async def choose_an_organization(they: CoveringVisitor, code: str) -> None:
+    await they.become("applicant")
+    await they.open("/mandates")
+    await they.do("Use an access code", {"code": code})
+    await they.keep_snapshot("two")
+    await they.do("Act for this organization")
+    await they.open("/mandates")
+    await they.do("Act for yourself")
+    await they.open("/mandates")
+    await they.do("Act for this organization")
+
+
+async def delete_personal_data(they: CoveringVisitor, office: Scenario) -> None:
+    await they.become("applicant-2")
+    await they.open("/my-data")
+    await they.keep_snapshot("filled")
+    await they.do("Request deletion")
+    await they.do("Withdraw the deletion request", {"reasons": "误操作。"})
+    await they.open("/my-data")
+    await they.do("Request deletion")
+    path = they.path
+    await they.become("registrar")
+    await they.open("/deletion-requests")
+    await they.do("Record a request", {"person_email": "zhao@home.example"})
+    await they.do("Close without deleting", {"reasons": "未能核实该邮箱属于请求人。"})
+    await they.open(path)
+    await they.keep_snapshot("open")
+    await they.do("Delete and answer")
+    await approve_pending(they, office)
+    await they.become("applicant-2")
+    await they.open(path)
+    await they.sees("What was deleted")
+    await they.keep_snapshot("answered")
+
+
+SAME_FOR_EVERYBODY = "Anybody who is signed in gets the same form, which another role sends."
+EXEMPT = {
+    "member /applications/new": SAME_FOR_EVERYBODY,
+    "registrar /applications/new": SAME_FOR_EVERYBODY,
+    "guest /claims/new": SAME_FOR_EVERYBODY,
+    "registrar /claims/new": SAME_FOR_EVERYBODY,
+    "guest /applications/{id}/instrument": "A guest sends it, but counts as a member by then.",
+}
+
+
+@pytest.mark.timeout(900)
+async def test_organizations_join_and_people_control_their_data(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, joining.ROUTERS, screenshots, EXEMPT) as they:
+        await join(they)
+        await apply_in_vain(they, office)
+        await choose_an_organization(they, await import_members(they))
+        await delete_personal_data(they, office)

@@ -1,0 +1,172 @@
+"""Details of the pages for applying, importing and using access codes."""
+
+import csv
+import io
+from random import Random
+from typing import Any
+
+import httpx
+import pytest
+
+from deploy.demo.member_list import invented_identifier
+from services.portal.sign_in import MEMBER
+from shared.kernel.actor import Role
+from tests.e2e.scenarios.membership.test_member_list_import import a_row, import_list, workbook
+from tests.support.eventually import eventually
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, text_of
+from tests.support.scenario import association
+from tests.support.topologies import Suite
+from tests.support.unrepresented import revoke_test_accounts
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+NEW = "/applications/new"
+
+
+@pytest.fixture
+def registrar(suite: Suite) -> PortalClient:
+    return PortalClient(suite, "registrar", Role.REGISTRAR)
+
+
+def application(seed: int, **changes: Any) -> dict[str, Any]:
+    return {
+        "legal_name_zh": f"云川第{seed}网络科技有限公司",
+        "identifier": invented_identifier(Random(700 + seed)),
+        "sectors": "application_service",
+        "legal_representative": "张磊",
+        "is_legal_representative": "true",
+        "contact_email": "office@unit.example",
+        "accepts_rules": True,
+        **changes,
+    }
+
+
+def page_after(sent: httpx.Response) -> str:
+    assert sent.status_code == 303, text_of(sent)
+    return sent.headers["location"].removeprefix("/en")
+
+
+@pytest.mark.parametrize(
+    ("wrong", "field"),
+    [
+        ({"is_legal_representative": []}, "is_legal_representative"),
+        ({"is_legal_representative": "false"}, "account"),
+        ({"accepts_rules": False}, "accepts_rules"),
+        ({"identifier": "9111"}, "identifier"),
+        ({"legal_name_zh": "=公司"}, "legal_name_zh"),
+        ({"documents": ("执照.pdf", bytes(5 * 2**20 + 1))}, "documents"),
+    ],
+)
+async def test_a_refused_application_marks_only_the_wrong_field_and_keeps_the_input(
+    suite: Suite, wrong: dict[str, Any], field: str
+) -> None:
+    applicant = PortalClient(suite, "hasty-applicant")
+    sent = await applicant.submit(NEW, application(1, **wrong))
+    form = HtmlForm(sent)
+    assert (sent.status_code, field in form.invalid) == (422, True)
+    assert form.invalid <= {field, "account"}
+    assert form.values["legal_representative"] == ["张磊"]
+    assert (await applicant.api.get("/v1/applications"))["items"] == []
+
+
+async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_file_once(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    lawyer = PortalClient(suite, "applying-lawyer")
+    fields = {
+        "is_legal_representative": "false",
+        "account": "boss",
+        "contact_phone": "010-62345678",
+    }
+    page = page_after(await lawyer.submit(NEW, application(2, **fields)))
+    await registrar.complete(f"{page}/returning", {"missing": "营业执照\n\n公章"})
+    assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
+    assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
+    form = await lawyer.open_form(f"{page}/resubmission")
+    assert (form.values["account"], form.values["legal_name_en"]) == (["boss"], [""])
+    assert "identifier" not in form.names
+    for _click in range(2):
+        changes = {"contact_phone": "", "documents": ("执照.pdf", b"%PDF-1.7")}
+        assert page_after(await lawyer.send(form, changes)) == page
+    stored = await lawyer.api.get(f"/v1{page}")
+    assert stored["legal_representative_subject"]["sub"] == "boss"
+    assert stored["particulars"]["contact_phone"] is None
+    documents = (await lawyer.api.get(f"/v1{page}/documents"))["items"]
+    assert [one["title"] for one in documents] == ["执照.pdf"]
+
+
+async def test_an_authorized_signatory_signs_but_does_not_act_for_the_member(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    chief, agent = PortalClient(suite, "busy-chief"), PortalClient(suite, "signing-agent")
+    page = page_after(await chief.submit(NEW, application(3)))
+    mandate = {"name": "李娜", "account": "signing-agent", "valid_until": "2099-12-31"}
+    assert "to 31 December 2099" in await chief.complete(f"{page}/mandate", mandate)
+    await registrar.complete(f"{page}/approval")
+    assert "张磊 must sign" in await registrar.text(page)
+    assert "第一条" in await agent.text(f"{page}/instrument")
+    sent = await agent.submit(f"{page}/instrument")
+    assert MEMBER not in sent.cookies
+    assert "version 1 of the convention" in text_of(await agent.follow(sent))
+
+
+async def test_a_former_member_rejoins_after_a_second_registrar_approves(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    async with association(suite, 1) as scenario:
+        (member,) = scenario.units
+        left = await scenario.unit(0).post(f"/v1/members/{member}/withdrawal", {})
+    chief, fields = PortalClient(suite, "new-chief"), application(4, identifier=left["identifier"])
+    page = page_after(await chief.submit(NEW, fields))
+    rival = page_after(await PortalClient(suite, "rival").submit(NEW, fields))
+    shown = await registrar.html(page)
+    assert ("Withdrew" in shown, rival in shown) == (True, True)
+    assert "a second registrar must also approve" in await registrar.text(f"{page}/approval")
+    approval = page_after(await registrar.submit(f"{page}/approval"))
+    assert f"{page}/approval" not in await registrar.html(page)
+    second = PortalClient(suite, "second-registrar", Role.REGISTRAR).api
+    await second.approve(await second.get(f"/v1{approval}"))
+    assert "Another application was approved" in await registrar.text(rival)
+    assert (await chief.submit(f"{page}/instrument")).cookies[MEMBER] == member
+
+
+async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
+    options = {"sector": "product_maker", "acceded_on": "2019-05-06"}
+    file = {"file": ("名单.xlsx", workbook([a_row()]))}
+    report = page_after(await registrar.submit("/imports", file | options))
+
+    async def link() -> str:
+        return (await registrar.html(report)).partition('href="/en/imports/new?')[2]
+
+    query = (await eventually(link)).partition('"')[0].replace("&amp;", "&")
+    assert "Checked, not imported" in await registrar.text(report)
+    form = await registrar.open_form(f"/imports/new?{query}")
+    assert {name: form.values[name][0] for name in options} == options
+
+
+async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(
+    suite: Suite, registrar: PortalClient
+) -> None:
+    report = await import_list(suite, workbook([a_row() | {"法定代表人": None}]))
+    await revoke_test_accounts(suite, report)
+    file = await registrar.submit(f"{report}/claim-codes", language="zh")
+    assert file.content.startswith(
+        "\ufeff中文名称,英文名称,统一社会信用代码,法定代表人,联系邮箱,联系电话,"
+        "联系人,通讯地址,启用码,截止日期,在此网页输入\r\n".encode()
+    )
+    (letter,) = csv.DictReader(io.StringIO(file.content.decode("utf-8-sig"), newline=""))
+    assert letter["在此网页输入"].endswith("/zh/mandates")
+    assert "Sign in and enter the code" in await PortalClient(suite).text("/mandates")
+
+    holder, code = PortalClient(suite, "code-holder"), letter["启用码"]
+    for typed, error in (code[:-1], "not known"), (code, "must approve"):
+        refused = await holder.submit("/claims/new", {"code": typed})
+        assert (HtmlForm(refused).invalid, error in text_of(refused)) == ({"code"}, True)
+    batch = (await registrar.api.get("/v1/claim-codes"))["items"][0]
+    page = f"/claim-codes/{batch['id']}"
+    assert "another registrar" in await registrar.text(page)
+    await PortalClient(suite, "second-registrar", Role.REGISTRAR).complete(f"{page}/release")
+    assert HtmlForm(await holder.submit("/claims/new", {"code": code})).invalid == {"name"}
+    used = await holder.submit("/claims/new", {"code": code, "name": "王芳"})
+    assert used.cookies[MEMBER] == batch["member_id"]
