@@ -1,17 +1,14 @@
 """An OpenID Connect provider for demos, in which the visitor picks a user to sign in as. Never use it in production."""
 
 from collections.abc import Mapping, Sequence
-from html import escape
-from urllib.parse import urlencode
 
 import httpx
 from starlette.requests import Request
-from starlette.responses import HTMLResponse, Response
+from starlette.responses import Response
 from starlette.routing import Route
 
 from deploy.issuer import DevelopmentIssuer
-from services.portal.association import KnownAssociation
-from services.signin.frame import PageLayout
+from services.signin.layout import PageLayout
 from services.signin.origins import Redirects
 from services.signin.protocol import Account, Provider
 from services.signin.systems import Systems
@@ -58,8 +55,8 @@ class DemonstrationProvider(Provider):
         super().__init__(issuer, suite.public_url, Redirects.of(suite))
         self._http = http
         self._example = example
-        frame = PageLayout(KnownAssociation(http), suite.organ_zone)
-        self._systems = Systems(self, issuer, http, self._url, frame)
+        self._layout = PageLayout(http, self._url, suite.organ_zone)
+        self._systems = Systems(self, issuer, http, self._url, self._layout)
 
     def routes(self) -> list[Route]:
         """Return the standard provider routes plus those of the page for connecting systems."""
@@ -71,15 +68,11 @@ class DemonstrationProvider(Provider):
 
     async def recognise(self, request: Request, _known: str) -> str | Response:
         """Return the ``login_hint`` query parameter, or a page for choosing a demo user if it is missing."""
-        params = dict(request.query_params)
-        if hint := params.get("login_hint"):
+        query = dict(request.query_params)
+        if hint := query.get("login_hint"):
             return hint
-        links = (
-            f'<li><a href="?{escape(urlencode({**params, "login_hint": hint}))}">{zh} · {en}</a>'
-            for hint, zh, en in PEOPLE
-        )
-        title = "<!doctype html><html lang=en><title>Sign in</title><h1>Who are you?</h1>"
-        return HTMLResponse(f"{title}<ul>{''.join(links)}</ul>")
+        await self._layout.association.refresh()
+        return self._layout.sign_in_page("signin/example.html", 200, people=PEOPLE, query=query)
 
     async def account_of(self, person: str) -> Account:
         """Return the subject and roles for a login hint.

@@ -14,8 +14,9 @@ from deploy.clock import ClockError, TestClock
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Refused
-from services.portal.app import check_site
-from services.portal.words import LANGUAGES
+from services.portal.web.i18n import LANGUAGES
+from services.portal.web.page import check_site
+from services.portal.web.refusals import message_of
 from shared.kernel.actor import Role
 
 TRY_LINKS = {
@@ -53,7 +54,7 @@ def try_routes(
         try:
             check_site(request)
         except Refused as exc:
-            return Response(str(exc.problem["title"]), exc.status)
+            return Response(message_of(exc), exc.status)
         secretary = Caller(http, issuer.token(sub="dev:secretary", roles=[Role.SECRETARY]))
         ballot = await secretary.get(f"/v1/proposals/{example['vote']}")
         if ballot["status"] == "open":

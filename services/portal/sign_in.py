@@ -20,7 +20,7 @@ from starlette.routing import Route
 
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
 from services.portal.redirects import address_of
-from services.portal.words import LANGUAGES
+from services.portal.web.i18n import LANGUAGES
 
 TOKEN, MEMBER, ATTEMPT = "gongyue_token", "gongyue_member", "gongyue_sign_in"
 TRIED = "gongyue_renewal"
@@ -150,6 +150,8 @@ class SignIn:
         given = request.query_params
         asked |= {name: given[name] for name in ("login_hint", "prompt") if name in given}
         to = given.get("to", "/")
+        if language := LANGUAGES.get(to[1:3]):
+            asked.setdefault("ui_locales", language)
         try:
             endpoint = (await self._endpoints())["authorization_endpoint"]
         except httpx.HTTPError:

@@ -14,21 +14,19 @@ from urllib.parse import urlsplit
 
 import httpx
 from aiosmtplib import SMTPException
-from jinja2 import Environment, FileSystemLoader
 from starlette.applications import Starlette
 from starlette.background import BackgroundTask  # noqa: TID251 - no transaction is open here
 from starlette.middleware import Middleware
 from starlette.requests import Request
-from starlette.responses import HTMLResponse, RedirectResponse, Response
+from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import GATEWAY, Api, Refused, Visitor
-from services.portal.app import HERE
-from services.portal.association import KnownAssociation
+from services.portal.web.i18n import _l
 from services.signin.authenticators import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
 from services.signin.code_emails import CodeEmails, MailSettings
 from services.signin.codes import CodeExpired, Codes, TooManyCodes, WrongCode, digits_in
-from services.signin.frame import HEADERS, PageLayout
+from services.signin.layout import PageLayout
 from services.signin.mailbox import MailboxStatusCache
 from services.signin.officer_directory import OfficerDirectory
 from services.signin.origins import Redirects
@@ -54,19 +52,23 @@ RETRY_DELAYS = (1, 4, 15, 40)
 """Delays in seconds between attempts to send a sign-in code while the API or the mail server is unavailable."""
 
 MESSAGES = {
-    "address": "请输入有效的电子邮箱。Enter a valid e-mail address.",
-    "wrong": "验证码不正确。This code is wrong.",
-    "over": "验证码已失效，请重新获取。This code is no longer valid. Ask for a new one.",
-    "number": "数字不正确或已使用，请输入新的数字，并确认手机时间准确。This number is wrong or was used before. Type the next one,"
-    " and check that the clock of your phone is right.",
-    "numbers": "错误次数过多，请明天再试，或当面请另一位官员给您一个代码。Too many numbers were wrong. Please try again tomorrow, or go to"
-    " another officer, who can give you a code.",
-    "untold": "暂时无法通知其他官员，新手机尚未生效，请稍后再输入数字。The other officers could not be told, so the new phone does not count"
-    " yet. Type its number again in a few minutes.",
-    "many": "发往此邮箱的验证码过多，请几分钟后再试。Too many codes were sent to this address. Please try again in a few minutes.",
-    "replaced": "您已改用另一个邮箱登录。You sign in with another address.",
-    "mailbox": "邮件未能发出，这与您的邮箱无关。The e-mail could not be sent. Your address is not the cause.",
-    "unsent": "邮件未能发出，请核对邮箱或稍后再试。The e-mail could not be sent. Check the address, or try again later.",
+    "address": _l("Enter a valid e-mail address."),
+    "wrong": _l("This code is wrong."),
+    "over": _l("This code has expired. Ask for a new one."),
+    "totp": _l(
+        "This code is wrong or has been used. Enter the next one, and check your phone’s clock."
+    ),
+    "totp_blocked": _l(
+        "Too many wrong codes. Try again tomorrow, or ask a colleague in person for a reset code."
+    ),
+    "untold": _l(
+        "The other staff could not be notified, so the new phone is not active yet. "
+        "Enter its code again in a few minutes."
+    ),
+    "many": _l("Too many codes were sent to this address. Please try again in a few minutes."),
+    "replaced": _l("Your account uses another e-mail address. Sign in with that one."),
+    "mailbox": _l("The e-mail could not be sent. The problem is not with your address."),
+    "unsent": _l("The e-mail could not be sent. Check the address, or try again later."),
 }
 
 
@@ -112,25 +114,23 @@ class SignInByMail(Provider):
         super().__init__(signer, suite.public_url.rstrip("/"), Redirects.of(suite))
         self._officers = OfficerDirectory(parse_officers(suite.officers), signer, api)
         self._api = api
-        self._association = KnownAssociation(api)
+        self._layout = PageLayout(api, self._url, suite.organ_zone)
+        self._association = self._layout.association
         self._emails = CodeEmails(suite, mail)
         self._mailbox = MailboxStatusCache(signer, api)
         self._codes = Codes(clock)
-        self._has_numbers = suite.has_second_factor
+        self._has_2fa = suite.has_second_factor
         self._apps = AuthenticatorStore(signer)
         self._second_factor = SecondFactor(self._apps, urlsplit(self._url).hostname or "")
-        frame = PageLayout(self._association, suite.organ_zone)
-        self._systems = Systems(self, signer, api, self._url, frame)
-        self._codes_page = RecoveryCodesPage(self, self._apps, api, self._url, frame)
-        loader = FileSystemLoader([Path(__file__).parent, HERE / "pages"])
-        self._template = Environment(loader=loader, autoescape=True).get_template("page.html")
+        self._systems = Systems(self, signer, api, self._url, self._layout)
+        self._codes_page = RecoveryCodesPage(self, self._apps, self._layout)
 
     def routes(self) -> list[Route]:
         """Return the standard provider routes, plus the pages for connected systems and 2FA recovery codes."""
         return [
             *super().routes(),
             *self._systems.routes(),
-            *self._codes_page.routes(has_numbers=self._has_numbers),
+            *self._codes_page.routes(has_2fa=self._has_2fa),
         ]
 
     async def admit(self, system: str) -> str:
@@ -153,7 +153,7 @@ class SignInByMail(Provider):
 
     def _holder(self, address: str) -> Holder | None:
         """Return the officer with this address, or None if the address is not an officer's or 2FA is disabled."""
-        officer = self._officers.of(address) if self._has_numbers else None
+        officer = self._officers.of(address) if self._has_2fa else None
         return Holder(officer.subject.sub, address, officer.departures) if officer else None
 
     async def account_of(self, person: str) -> Account:
@@ -174,7 +174,7 @@ class SignInByMail(Provider):
             return known
         await asyncio.gather(self._association.refresh(), self._mailbox.refresh())
         if request.method == "GET":
-            return self._page("address", 200)
+            return self._page(request, "address", 200)
         async with request.form() as form:
             address, code = str(form.get("address", "")), form.get("code")
             number, is_new_phone = form.get("number"), "new_phone" in form
@@ -182,17 +182,19 @@ class SignInByMail(Provider):
         if number is not None:
             return await self._verify_totp(request, attempt, str(number), is_new_phone=is_new_phone)
         if code is not None:
-            return await self._verify_email_code(attempt, str(code), address)
+            return await self._verify_email_code(request, attempt, str(code), address)
         address = normal_form("NFKC", address).strip().lower()
         return await self._send_code(request, attempt, address)
 
-    async def _verify_email_code(self, attempt: str, code: str, address: str) -> str | Response:
+    async def _verify_email_code(
+        self, request: Request, attempt: str, code: str, address: str
+    ) -> str | Response:
         """Verify the e-mailed code and return the person's address, or else the next page to show.
 
         Officers get the TOTP form next, even if they submit this form again.
         """
         if self._second_factor.has_attempt(attempt):
-            return self._totp_page(attempt)
+            return self._totp_page(request, attempt)
         is_recovery_code = len(digits_in(code)) == RECOVERY_CODE_DIGITS
         try:
             person = self._codes.address_of(attempt)
@@ -205,24 +207,26 @@ class SignInByMail(Provider):
             )
             self._codes.redeem(attempt, code, take)
         except WrongCode:
-            return self._page("code", 422, message=MESSAGES["wrong"], address=address)
+            return self._page(request, "code", 422, message=MESSAGES["wrong"], address=address)
         except CodeExpired:
             log.warning("sign_in_code_over", address=address)
-            return self._page("address", 422, message=MESSAGES["over"], address=address)
+            return self._page(request, "address", 422, message=MESSAGES["over"], address=address)
         if self._officers.is_replaced(person):
-            return self._page("address", 422, message=MESSAGES["replaced"])
+            return self._page(request, "address", 422, message=MESSAGES["replaced"])
         if holder:
             self._second_factor.start_attempt(attempt, holder, is_recovery_code=is_recovery_code)
-            return self._totp_page(attempt)
+            return self._totp_page(request, attempt)
         log.info("signed_in", person=person)
         return person
 
-    def _totp_page(self, attempt: str, status: int = 200, **shown: object) -> Response:
+    def _totp_page(
+        self, request: Request, attempt: str, status: int = 200, **shown: object
+    ) -> Response:
         if not self._second_factor.has_attempt(attempt):
-            return self._page("address", 422, message=MESSAGES["over"])
+            return self._page(request, "address", 422, message=MESSAGES["over"])
         setup = self._second_factor.setup(attempt)
         takes_codes = self._second_factor.takes_codes(attempt)
-        return self._page("number", status, setup=setup, takes_codes=takes_codes, **shown)
+        return self._page(request, "totp", status, setup=setup, takes_codes=takes_codes, **shown)
 
     async def _verify_totp(
         self, request: Request, attempt: str, number: str, *, is_new_phone: bool
@@ -236,16 +240,18 @@ class SignInByMail(Provider):
                 await self._report_new_authenticator(holder)
             passed = self._second_factor.redeem(attempt, number, is_new_phone=is_new_phone)
         except Refused:
-            return self._totp_page(attempt, 503, message=MESSAGES["untold"])
+            return self._totp_page(request, attempt, 503, message=MESSAGES["untold"])
         except WrongTotpCode:
-            message = MESSAGES["number"]
-            return self._totp_page(attempt, 422, message=message, is_new_phone=is_new_phone)
+            message = MESSAGES["totp"]
+            return self._totp_page(
+                request, attempt, 422, message=message, is_new_phone=is_new_phone
+            )
         except CodeExpired:
-            return self._page("address", 422, message=MESSAGES["over"])
+            return self._page(request, "address", 422, message=MESSAGES["over"])
         except TooManyTotpFailures:
-            return self._page("address", 429, message=MESSAGES["numbers"])
+            return self._page(request, "address", 429, message=MESSAGES["totp_blocked"])
         if passed is None:
-            return self._totp_page(attempt)
+            return self._totp_page(request, attempt)
         person, salt = passed
         if (holder := self._holder(person)) and (mark := self._apps.reset_marker(holder)):
             with suppress(Refused, OSError):  # must not block recovery; the next sign-in retries
@@ -269,7 +275,7 @@ class SignInByMail(Provider):
         is looked up.
         """
         if not is_mail_address(address):
-            return self._page("address", 422, message=MESSAGES["address"], address=address)
+            return self._page(request, "address", 422, message=MESSAGES["address"], address=address)
         is_known_browser = await self.signed_in(request, DEVICE_SECONDS) == address
         attempt, code = self._codes.issue(address, former)
         later = None
@@ -280,16 +286,18 @@ class SignInByMail(Provider):
             else:
                 later = BackgroundTask(self._send_if_known, address, code)
         except TooManyCodes:
-            return self._page("address", 429, message=MESSAGES["many"], address=address)
+            return self._page(request, "address", 429, message=MESSAGES["many"], address=address)
         except (SMTPException, OSError) as error:
             log.warning("sign_in_code_not_sent", reason=loggable_reason(error))
             is_busy = isinstance(error, PoolBusy)
             if own := None if is_busy else classify_send_error(error, address):
                 await self._mailbox.report(own)
             message = MESSAGES["mailbox" if own or is_busy else "unsent"]
-            response = self._page("address", 503, message=message, address=address, is_unsent=True)
+            response = self._page(
+                request, "address", 503, message=message, address=address, is_unsent=True
+            )
         else:
-            response = self._page("code", 200, address=address, is_busy=later is not None)
+            response = self._page(request, "code", 200, address=address, is_busy=later is not None)
         response.background = later
         self.set_provider_cookie(response, ATTEMPT_COOKIE, attempt)
         return response
@@ -312,10 +320,22 @@ class SignInByMail(Provider):
                     return
                 await asyncio.sleep(pause)
 
-    def _page(self, step: str, status: int, **shown: object) -> Response:
-        shown |= {"association": self._association.shown, "has_numbers": self._has_numbers}
-        shown["is_refusing"] = self._mailbox.is_refusing
-        return HTMLResponse(self._template.render(step=step, **shown), status, HEADERS)
+    def _page(self, request: Request, step: str, status: int, **context: object) -> Response:
+        context = {
+            **dict.fromkeys(("is_busy", "is_unsent", "is_new_phone"), False),
+            "message": "",
+            "address": "",
+            "query": dict(request.query_params),
+            **context,
+        }
+        return self._layout.sign_in_page(
+            "signin/by_mail.html",
+            status,
+            step=step,
+            has_2fa=self._has_2fa,
+            is_mailbox_down=self._mailbox.is_refusing,
+            **context,
+        )
 
 
 def _client_network(request: Request) -> str:

@@ -34,7 +34,7 @@ EMAIL = """\
 
 Your code to sign in: {code}
 
-Type it in the browser in which you asked for it, within ten minutes. Nobody will ask you for this code. If you did not ask \
+Enter it within ten minutes, in the browser where you asked for it. Nobody will ask you for this code. If you did not ask \
 for it, ignore this e-mail.
 
 {url}

@@ -20,6 +20,8 @@ from starlette.responses import JSONResponse, PlainTextResponse, RedirectRespons
 from starlette.routing import Route
 
 from services.portal.sign_in import TOKEN_COOKIES
+from services.portal.web.i18n import using_language
+from services.signin.layout import sign_in_language
 from services.signin.origins import CALLBACK_PATH, Redirects
 from services.signin.sessions import SESSION_SECONDS, Renewal, Sessions, session_expiry
 from services.signin.signer import DEFAULT_CLIENT_ID, LIFETIME_SECONDS, Signer
@@ -46,7 +48,7 @@ UNKNOWN_REDIRECT_MESSAGE = (
     f"unknown redirect_uri. It must be <origin>{CALLBACK_PATH}, and the operator must name the origin in GONGYUE_SIGN_IN_ORIGINS and GONGYUE_ALLOWED_ORIGINS."
     " The operator can list other addresses in GONGYUE_SIGN_IN_REDIRECT_URIS."
     " If this site has https, the page needs it too, except on localhost.\n"
-    f"redirect_uri 须为 <origin>{CALLBACK_PATH}，且运维人员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
+    f"redirect_uri 须为 <origin>{CALLBACK_PATH}，且系统管理员已将该来源列入 GONGYUE_SIGN_IN_ORIGINS 和 GONGYUE_ALLOWED_ORIGINS。"
     "其他地址须列入 GONGYUE_SIGN_IN_REDIRECT_URIS。"
     "本站使用 https 时，该页面也须使用 https（localhost 除外）。"
 )
@@ -168,7 +170,8 @@ class Provider(ABC):
         if known and _requires_reauth(params, session):
             known = ""
         is_silent = params.get("prompt") == "none"
-        person = known if is_silent else await self.recognise(request, known)
+        with using_language(sign_in_language(request)):
+            person = known if is_silent else await self.recognise(request, known)
         if isinstance(person, Response):
             return person
         if not person:

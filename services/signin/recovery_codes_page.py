@@ -10,36 +10,30 @@ from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 
-import httpx
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import Api, Refused, Visitor
-from services.portal.app import check_site
-from services.portal.words import LANGUAGES
+from services.portal.web.errors import error_page
+from services.portal.web.i18n import LANGUAGES, _l
+from services.portal.web.page import Page, check_site
+from services.portal.web.refusals import message_of
 from services.signin.authenticators import AuthenticatorStore, Holder
-from services.signin.frame import PageLayout
+from services.signin.layout import PageLayout, in_language
 from services.signin.protocol import PREFIX, Provider
 from services.signin.totp import Authenticator, TooManyTotpFailures, WrongTotpCode
 from shared.kernel.codes import in_groups
-from shared.kernel.text import Text
 
 Officer = Mapping[str, Any]
 """An officer as the API returns it."""
 
-WRONG = Text(
-    "数字不正确或已使用。请等应用显示新的数字后再输入。",
-    "This number is wrong or was used before. Wait for the next one in your app.",
+WRONG = _l("This code is wrong or has been used. Wait for the next one in your app.")
+BLOCKED = _l("Too many wrong codes. Please try again tomorrow.")
+NO_APP = _l(
+    "This colleague has no authenticator app and needs no code. They set one up at their next sign-in."
 )
-BLOCKED = Text(
-    "错误次数过多，请明天再试。", "Too many numbers were wrong. Please try again tomorrow."
-)
-NO_APP = Text(
-    "该官员目前没有验证器应用，不需要代码，下次登录时即可设置。",
-    "This officer has no app and needs no code. The next sign-in sets one up.",
-)
-NO_COLLEAGUE = Text("请选择一位在任的同事。", "Choose a colleague who is in office.")
+NO_COLLEAGUE = _l("Choose a colleague who is in office.")
 
 
 async def report_2fa_action(api: Api, what: str, colleague: Officer | None = None) -> None:
@@ -62,105 +56,103 @@ def holder_of(officer: Officer) -> Holder:
 class RecoveryCodesPage:
     """The web page for an officer's 2FA recovery codes and for reset codes for colleagues.
 
-    ``http`` is a client for the API, and ``url`` is the installation's public URL. ``apps`` stores the officers'
-    authenticator apps; an officer may have none.
+    ``apps`` stores the officers' authenticator apps; an officer may have none.
     """
 
-    def __init__(
-        self,
-        provider: Provider,
-        apps: AuthenticatorStore,
-        http: httpx.AsyncClient,
-        url: str,
-        frame: PageLayout,
-    ) -> None:
+    def __init__(self, provider: Provider, apps: AuthenticatorStore, layout: PageLayout) -> None:
         self._provider = provider
         self._apps = apps
-        self._http = http
-        self._url = url
-        self._frame = frame
+        self._layout = layout
 
-    def routes(self, *, has_numbers: bool) -> list[Route]:
+    def routes(self, *, has_2fa: bool) -> list[Route]:
         """Return the page's routes for both languages.
 
-        If ``has_numbers`` is false, 2FA is disabled and the page only says that there are no codes.
+        If ``has_2fa`` is false, 2FA is disabled and the page only says that there are no codes.
         """
         return [
             Route(
                 f"{PREFIX}/{known}/codes",
-                partial(self._serve, known, has_numbers),
+                in_language(known, partial(self._serve, has_2fa)),
                 methods=["GET", "POST"],
             )
             for known in LANGUAGES
         ]
 
-    async def _serve(self, language: str, has_numbers: bool, request: Request) -> Response:
+    async def _serve(self, has_2fa: bool, request: Request) -> Response:
         async with request.form() as form:
             number, chosen = str(form.get("number", "")), form.get("colleague")
         person = await self._provider.signed_in(request)
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': request.url.path})}", 303)
-        api = Api(self._http, Visitor(await self._provider.token_of(person)), language)
-        render = await self._frame.renderer(api, "/codes")
+        page = await self._layout.page_for(request, Visitor(await self._provider.token_of(person)))
+        api = page.connection
         try:
             own = await api.get("officers/self")
             everybody = (await api.get("officers?limit=200"))["items"] if api.visitor.roles else []
         except Refused as refused:
-            return render("refused", refused.status, refusal=refused)
-        app = self._apps.find(holder_of(own))
-        if app is None or not has_numbers:
-            return render("codes", 200, left=None)
+            return error_page(page, refused)
+        app = self._apps.find(holder_of(own)) if has_2fa else None
         others = [o for o in everybody if o["status"] != "left" and o["id"] != own["id"]]
-        show = partial(render, "codes", others=others, chosen=chosen, left=len(app.printed))
-        if request.method != "POST":
-            return show(200)
-        try:
-            check_site(request)
-            if chosen is None:
-                made = await self._print(api, own, number)
-            else:
+        status, error = 200, ""
+        if app and request.method == "POST":
+            try:
+                check_site(request)
+                if chosen is None:
+                    return await self._print(page, own, number)
                 colleague = next((one for one in others if one["id"] == chosen), None)
-                made = await self._issue_reset_code(api, own, number, colleague)
-        except Refused as refused:
-            return show(refused.status, refusal=refused)
-        return show(200, **made)
+                return await self._issue_reset_code(page, own, number, colleague)
+            except Refused as refused:
+                status, error = refused.status, message_of(refused)
+        left = len(app.printed) if app else None
+        return await page.render(
+            "signin/recovery_codes.html",
+            status,
+            left=left,
+            others=others,
+            chosen=chosen,
+            error=error,
+        )
 
-    async def _print(self, api: Api, own: Officer, number: str) -> dict[str, Any]:
-        self._confirm(api, own, number)
-        await report_2fa_action(api, "printed")
-        codes = self._apps.generate_recovery_codes(holder_of(own), self._app_of(api, own))
-        now = datetime.fromtimestamp(self._apps.clock(), UTC).isoformat()
-        return {"sheet": list(map(in_groups, codes)), "own": own, "url": self._url, "now": now}
+    async def _print(self, page: Page, own: Officer, number: str) -> Response:
+        self._confirm(own, number)
+        await report_2fa_action(page.connection, "printed")
+        codes = self._apps.generate_recovery_codes(holder_of(own), self._app_of(own))
+        now = datetime.fromtimestamp(self._apps.clock(), UTC)
+        return await page.render(
+            "signin/recovery_sheet.html", codes=list(map(in_groups, codes)), own=own, now=now
+        )
 
     async def _issue_reset_code(
-        self, api: Api, own: Officer, number: str, colleague: Officer | None
-    ) -> dict[str, Any]:
+        self, page: Page, own: Officer, number: str, colleague: Officer | None
+    ) -> Response:
         if colleague is None:
-            raise _page_error(api, 422, NO_COLLEAGUE)
-        self._app_of(api, colleague)
-        self._confirm(api, own, number)
-        await report_2fa_action(api, "given", colleague)
-        code = self._apps.generate_reset_code(holder_of(colleague), self._app_of(api, colleague))
-        return {"code": in_groups(code), "colleague": colleague}
+            raise _page_error(422, NO_COLLEAGUE)
+        self._app_of(colleague)
+        self._confirm(own, number)
+        await report_2fa_action(page.connection, "given", colleague)
+        code = self._apps.generate_reset_code(holder_of(colleague), self._app_of(colleague))
+        return await page.render(
+            "signin/reset_code.html", code=in_groups(code), colleague=colleague
+        )
 
-    def _confirm(self, api: Api, own: Officer, number: str) -> None:
+    def _confirm(self, own: Officer, number: str) -> None:
         try:
-            self._apps.consume_totp(holder_of(own), self._app_of(api, own), number)
+            self._apps.consume_totp(holder_of(own), self._app_of(own), number)
         except WrongTotpCode:
-            raise _page_error(api, 422, WRONG) from None
+            raise _page_error(422, WRONG) from None
         except TooManyTotpFailures:
-            raise _page_error(api, 429, BLOCKED) from None
+            raise _page_error(429, BLOCKED) from None
 
-    def _app_of(self, api: Api, officer: Officer) -> Authenticator:
+    def _app_of(self, officer: Officer) -> Authenticator:
         """Load the officer's current authenticator app, or raise ``Refused`` if there is none.
 
         Call this again after each API call, because concurrent requests may have changed the app.
         """
         app = self._apps.find(holder_of(officer))
         if app is None:
-            raise _page_error(api, 409, NO_APP)
+            raise _page_error(409, NO_APP)
         return app
 
 
-def _page_error(api: Api, status: int, why: Text) -> Refused:
-    return Refused(status, {"title": why.zh if api.language == "zh" else why.en})
+def _page_error(status: int, message: str) -> Refused:
+    return Refused(status, {"title": str(message)})

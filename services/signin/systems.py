@@ -9,7 +9,6 @@ import secrets
 import time
 from collections.abc import Sequence
 from datetime import UTC, datetime
-from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
@@ -22,10 +21,13 @@ from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
-from services.portal import app as portal
 from services.portal.api import Api, Refused, Visitor
-from services.portal.words import LANGUAGES
-from services.signin.frame import PageLayout
+from services.portal.client.models import Named
+from services.portal.web.errors import error_page
+from services.portal.web.i18n import LANGUAGES, _l
+from services.portal.web.page import check_site
+from services.portal.web.refusals import message_of
+from services.signin.layout import PageLayout, in_language
 from services.signin.protocol import PREFIX, SYSTEM_PREFIX, Provider
 from services.signin.signer import Signer
 
@@ -35,9 +37,7 @@ CREDENTIAL_SECONDS = 100 * 365 * 24 * 3600
 Access ends with the system's mandate. A separate expiry date would stop a system without warning.
 """
 
-SYSTEM_ENDED_ERROR = {
-    "title": "该系统已停用，请重新打开本页。This system was ended. Open the page again to connect another."
-}
+SYSTEM_ENDED = _l("This system was disconnected. Open the page again to connect another.")
 
 BUTTONS = {
     "end": ("removal", None),
@@ -65,8 +65,8 @@ class LastUseTracker:
             self._folder.mkdir(exist_ok=True)
             (self._folder / system).touch()
 
-    def last(self, system: str) -> str | None:
-        """Return when the system last obtained a token, in ISO 8601 format, or None if it never has.
+    def last(self, system: str) -> datetime | None:
+        """Return when the system last obtained a token, or None if it never has.
 
         ``system`` can be any ``sub`` from the member register, so it is not necessarily a safe file name.
         """
@@ -74,7 +74,7 @@ class LastUseTracker:
         if self._folder and re.fullmatch(f"{SYSTEM_PREFIX}[0-9a-f]+", system):
             file = self._folder / system
             at = file.stat().st_mtime if file.exists() else None
-        return datetime.fromtimestamp(at, UTC).isoformat() if at else None
+        return datetime.fromtimestamp(at, UTC) if at else None
 
 
 class Systems:
@@ -89,20 +89,22 @@ class Systems:
         signer: Signer,
         http: httpx.AsyncClient,
         url: str,
-        frame: PageLayout,
+        layout: PageLayout,
     ) -> None:
         self._provider = provider
         self._signer = signer
         self._http = http
         self._url = url
-        self._frame = frame
+        self._layout = layout
         self._uses = LastUseTracker(signer.folder and signer.folder / "systems")
 
     def routes(self) -> list[Route]:
         """Return the page's routes for both languages."""
         path = "systems/{member}"
         return [
-            Route(f"{PREFIX}/{known}/{path}", partial(self._serve, known), methods=["GET", "POST"])
+            Route(
+                f"{PREFIX}/{known}/{path}", in_language(known, self._serve), methods=["GET", "POST"]
+            )
             for known in LANGUAGES
         ]
 
@@ -122,41 +124,49 @@ class Systems:
         self._uses.add(system)
         return system
 
-    async def _serve(self, language: str, request: Request) -> Response:
+    async def _serve(self, request: Request) -> Response:
         person, here = await self._provider.signed_in(request), request.url.path
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': here})}", 303)
         member = quote(request.path_params["member"], safe="")
-        api = Api(self._http, Visitor(await self._provider.token_of(person), member), language)
-        render = partial(
-            await self._frame.renderer(api, f"/systems/{member}"),
-            token_endpoint=f"{self._url}{PREFIX}/token",
-            key=secrets.token_urlsafe(16),
-        )
-        path, refusal, typed = f"members/{member}", None, ""
+        visitor = Visitor(await self._provider.token_of(person), member)
+        page = await self._layout.page_for(request, visitor)
+        api, path, refusal, typed = page.connection, f"members/{member}", None, ""
         if request.method == "POST":
             async with request.form() as form:
                 typed = str(form.get("name", "")).strip()
                 try:
-                    portal.check_site(request)
+                    check_site(request)
                     if pressed := next((name for name in BUTTONS if name in form), None):
                         await _change(api, path, pressed, str(form[pressed]))
                         return RedirectResponse(here, 303)
-                    credential = await self._connect(api, path, typed, form)
-                    return render("systems", 200, credential=credential)
+                    client_id, secret = await self._connect(api, path, typed, form)
+                    return await page.render(
+                        "signin/credential.html",
+                        client_id=client_id,
+                        secret=secret,
+                        token_endpoint=f"{self._url}{PREFIX}/token",
+                    )
                 except Refused as refused:
                     refusal = refused
         try:
             unit, mandates = await api.get(path), await _system_mandates(api, path)
         except Refused as refused:
-            return render("refused", refused.status, refusal=refused)
-        systems = [
-            {**one, "used_at": self._uses.last(one["subject"]["sub"])}
-            for one in mandates
-            if one["status"] != "ended"
-        ]
-        status = refusal.status if refusal else 200
-        return render("systems", status, unit=unit, systems=systems, refusal=refusal, typed=typed)
+            return error_page(page, refused)
+        return await page.render(
+            "signin/systems.html",
+            refusal.status if refusal else 200,
+            member_id=member,
+            name=Named.model_validate(unit).name,
+            systems=[
+                {**one, "used_at": self._uses.last(one["subject"]["sub"])}
+                for one in mandates
+                if one["status"] != "ended"
+            ],
+            error=message_of(refusal) if refusal else "",
+            typed=typed,
+            key=secrets.token_urlsafe(16),
+        )
 
     async def _connect(self, api: Api, path: str, name: str, form: FormData) -> tuple[str, str]:
         """Give a new system a mandate and return its client id and secret. Raise ``Refused`` if the request is
@@ -170,7 +180,7 @@ class Systems:
             one for one in await _system_mandates(api, path) if one["subject"]["sub"] == system
         ]
         if any(one["status"] == "ended" for one in known):
-            raise Refused(409, SYSTEM_ENDED_ERROR)
+            raise Refused(409, {"title": str(SYSTEM_ENDED)})
         if not known:
             await api.send(
                 "POST",

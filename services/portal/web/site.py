@@ -3,6 +3,7 @@
 import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Generic, TypeVar
 from zoneinfo import ZoneInfo
 
@@ -89,6 +90,7 @@ class Site:
     example: Mapping[str, str] = field(default_factory=dict)
     signs_in_by_mail: bool = False
     takes_complaints: bool = True
+    template_folders: Sequence[Path] = ()
 
     def __post_init__(self) -> None:
         self.association = KnownAssociation(self.http)

@@ -128,7 +128,7 @@ async def test_recovery_codes_cannot_replace_both_factors(office: Office) -> Non
     _, recovery_codes = await set_up_with_recovery_codes(office)
     office.mails.refusals["DATA"] = "554 No"
     thief = office.browser()
-    assert "printed codes" in (await thief.send("POST", address=LI)).text
+    assert "备用码" in (await thief.send("POST", address=LI)).text
     assert "must come from your phone" in (await thief.send("POST", code=recovery_codes[0])).text
     refused = await thief.send("POST", number=recovery_codes[1], new_phone="on")
     assert (refused.status_code, shows_secret(refused)) == (422, False)
@@ -149,6 +149,6 @@ async def test_recovery_code_guesses_are_limited_without_locking_out_the_officer
         for _ in range(MAX_CODE_TRIES):
             await stranger.send("POST", code="0" * 12)
     assert (await stranger.send("POST", address=LI)).status_code == 429
-    assert "no longer valid" in (await stranger.send("POST", code=recovery_codes[0])).text
+    assert "验证码已失效" in (await stranger.send("POST", code=recovery_codes[0])).text
     await own.send("POST", address=LI)
     assert 'name="number"' in (await own.send("POST", code=recovery_codes[0])).text

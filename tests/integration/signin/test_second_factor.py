@@ -185,10 +185,10 @@ async def test_officer_is_not_signed_in_without_the_totp_code(office: Installati
     assert 'name="number"' in (await browser.send("POST", code="0")).text, (
         "the form of the code again"
     )
-    assert "no longer valid" in (await other.type_number(number)).text
+    assert "验证码已失效" in (await other.type_number(number)).text
 
     office.start(officers="wang@association.cn secretary")
-    assert "no longer valid" in (await browser.type_number(number)).text
+    assert "验证码已失效" in (await browser.type_number(number)).text
     assert await browser.roles(await browser.type_code()) == [], "a member's representative"
     office.start()
     assert (await browser.send("GET")).status_code == 200, "an officer needs more than this session"
@@ -201,7 +201,7 @@ async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(office: Ins
         for _ in range(2):
             await browser.type_code()
             answers = [await browser.type_number(WRONG) for _ in range(MAX_TOTP_TRIES)]
-            assert ["no longer valid" in one.text for one in answers] == [False] * 4 + [True]
+            assert ["验证码已失效" in one.text for one in answers] == [False] * 4 + [True]
         await browser.type_code()
         refused = await browser.type_number(phone.at(now + 30))
     assert (refused.status_code, "try again tomorrow" in refused.text) == (429, True)

@@ -115,7 +115,7 @@ async def test_sign_in_page_reports_a_mail_server_outage(tmp_path: Path) -> None
     query = f"redirect_uri={URL}/signed-in&code_challenge=x&code_challenge_method=S256"
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as visitor:
         page = await visitor.post(f"/issuer/authorize?{query}", data={"address": LI})
-        assert (page.status_code, "could not be sent" in page.text) == (503, True)
+        assert (page.status_code, "邮件未能发出" in page.text) == (503, True)
         stranger = await visitor.get(f"/issuer/authorize?{query.replace('association', 'other')}")
         assert stranger.status_code == 400
 
@@ -128,3 +128,23 @@ async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
     async with httpx.AsyncClient(transport=httpx.ASGITransport(provider), base_url=URL) as scanner:
         head, page = await scanner.head(form), await scanner.get(form)
     assert (head.status_code, head.headers) == (200, page.headers)
+
+
+@pytest.mark.parametrize(
+    ("to", "browser", "language"),
+    [("/en/inbox", "zh-CN", "en"), ("/zh/", "en", "zh"), ("/", "en", "en"), ("/", "fr", "zh")],
+)
+async def test_sign_in_page_has_the_language_of_the_portal_or_else_of_the_browser(
+    tmp_path: Path, to: str, browser: str, language: str
+) -> None:
+    provider = create_provider(tmp_path / "key.json", SUITE, mail("smtp://127.0.0.1:1"), NO_API)
+    async with httpx.AsyncClient(
+        transport=gateway_transport(provider),
+        base_url=URL,
+        follow_redirects=True,
+        headers={"Accept-Language": browser},
+    ) as visitor:
+        page = await visitor.get("/sign-in", params={"to": to})
+        assert f'href="/{language}/help"' in page.text
+        refused = await visitor.post(page.url, data={"address": "no address"})
+        assert f'href="/{language}/help/trouble"' in refused.text
