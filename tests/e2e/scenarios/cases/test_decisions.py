@@ -143,15 +143,15 @@ async def test_decision_notice_has_deadline_in_title_and_measure_in_body(suite: 
         await scenario.decide(await scenario.case(C), "circular")
 
         async def is_decided() -> bool:
-            return any("decided" in n["title"]["en"] for n in await scenario.inbox(C))
+            return any("Decision made" in n["title"]["en"] for n in await scenario.inbox(C))
 
         await eventually(is_decided)
         first, *_, last = notices = await scenario.inbox(C)
         assert {notice["kind"] for notice in notices} == {"cases.matter.updated.v1"}
-        assert first["title"]["en"].startswith("Answer an allegation by 20")
+        assert first["title"]["en"].startswith("Respond by ")
         assert any("on the findings in case" in n["title"]["en"] for n in notices)
-        assert "decided; you can ask for reconsideration until 20" in last["title"]["en"]
-        assert "已作出决定；可于" in last["title"]["zh"]
+        assert "Decision made (you can appeal until " in last["title"]["en"]
+        assert "已作出处理决定，可于" in last["title"]["zh"]
         body = (await scenario.unit(C).get(f"/v1/inbox/{last['id']}"))["body"]
         assert body["en"].startswith("Decision: internal circular.")
 

@@ -41,7 +41,7 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         events = Calendar.from_ical(answer.text).walk("VEVENT")
         assert [str(e["summary"]) for e in events] == [
             f"Last day: Response to a dispute {short_id(dispute['id'])}",
-            "Last day: Vote",
+            "Last day: Voting period",
         ]
         (second_opinion,) = vobject.readComponents(answer.text)
         assert [e.summary.value for e in second_opinion.vevent_list] == [

@@ -166,7 +166,7 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
             (ENDS, "membership.member.ending_notified", new["ending.objection_term"] + DAY),
             (LEAVES, "membership.member.withdrawal_moved", new["withdrawal.notice_term"] + DAY),
         ):
-            await wait_for_notice_text(scenario.unit(place), kind, str(day))
+            await wait_for_notice_text(scenario.unit(place), kind, f"{day.day} {day:%B %Y}")
         assert len(await wait_for_notices(scenario.unit(B), "amendments.days_off.", 1)) == 1
 
         # Submitting the same dates again changes nothing and needs no approval.
@@ -181,7 +181,7 @@ async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
         ] != "ceased"
         assert (await running_deadlines(readers)).items() <= after.items()
         (extension,) = (await secretary.get(ballot))["extensions"]
-        assert "day off" in extension["reason"]
+        assert "public holiday" in extension["reason"]
 
 
 def deadline_for_rule(terms: dict[tuple[str, str], date], key: str) -> date:

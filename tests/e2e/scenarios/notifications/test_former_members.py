@@ -108,7 +108,7 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
         await answer_petition(scenario, petition, ANSWER)
         answered = await wait_for_email(scenario, mails, address, ANSWER)
         assert page_of(petition) in answered
-        assert "If it does not open, ask office@association.example" in answered
+        assert "If the link does not open, ask office@association.example" in answered
         for case, text in ((own, "甲违反第十三条。"), (foreign, "乙违反第十三条。")):
             await scenario.decide(case, "circular")
             await scenario.do(scenario.officer(2), case, "publication", text={"zh": text})
