@@ -129,7 +129,7 @@ async def test_recovery_codes_cannot_replace_both_factors(office: Office) -> Non
     office.mails.refusals["DATA"] = "554 No"
     thief = office.browser()
     assert "备用码" in (await thief.send("POST", address=LI)).text
-    assert "must come from your phone" in (await thief.send("POST", code=recovery_codes[0])).text
+    assert "须输入手机上的验证码" in (await thief.send("POST", code=recovery_codes[0])).text
     refused = await thief.send("POST", number=recovery_codes[1], new_phone="on")
     assert (refused.status_code, shows_secret(refused)) == (422, False)
 

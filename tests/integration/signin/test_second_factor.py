@@ -204,7 +204,7 @@ async def test_repeated_wrong_totp_codes_are_rate_limited_and_logged(office: Ins
             assert ["验证码已失效" in one.text for one in answers] == [False] * 4 + [True]
         await browser.type_code()
         refused = await browser.type_number(phone.at(now + 30))
-    assert (refused.status_code, "try again tomorrow" in refused.text) == (429, True)
+    assert (refused.status_code, "请明天再试" in refused.text) == (429, True)
     logged = [
         line["address"] for line in lines if line["event"] == "sign_in_number_wrong_too_often"
     ]
