@@ -1,5 +1,58 @@
+"""The association's name and logo, and its own templates for messages."""
+
+from datetime import datetime
+
 from services.portal.client.base import Endpoints
+from services.portal.client.common import Association
+from services.portal.client.models import Input, Listing, Model, Text
+
+
+class Profile(Input):
+    name_zh: str
+    name_en: str | None
+    office_address: str | None
+    telephone: str | None
+    icp_number: str | None
+
+
+class Source(Input):
+    zh: str
+    en: str
+
+
+class Words(Model):
+    """The source of a template, or a message rendered from it."""
+
+    title: Text
+    body: Text
+
+
+class Wording(Model):
+    type: str
+    description: Text | None = None
+    builtin: Words
+    own: Words | None
+    builtin_changed: bool
+    saved_at: datetime | None
 
 
 class AssociationApi(Endpoints):
-    pass
+    async def save(self, profile: Profile) -> Association:
+        return await self._send("PUT", Association, "association", body=profile)
+
+    async def upload_logo(self, image: bytes) -> Association:
+        return await self._send("PUT", Association, "association", "seal", body=image)
+
+    async def remove_logo(self) -> None:
+        await self._request("DELETE", "association", "seal")
+
+    async def wordings(self) -> Listing[Wording]:
+        return await self._get(Listing[Wording], "wordings")
+
+    async def save_wording(self, type: str, title: Source, body: Source, dry_run: bool) -> Words:
+        """Return the template rendered with sample data."""
+        words = {"title": title, "body": body}
+        return await self._send("PUT", Words, "wordings", type, body=words, dry_run=dry_run)
+
+    async def restore_wording(self, type: str) -> None:
+        await self._request("DELETE", "wordings", type)

@@ -1,5 +1,49 @@
+"""The statistics for the board and the supervising authority."""
+
+from datetime import date
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Listing, Model, Service
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class Figure(Model):
+    name: str
+    count: int
+
+
+class Figures(Model):
+    from_day: date
+    to_day: date
+    figures: list[Figure]
+
+
+class ReportedChange(Model):
+    """A member that joined, left or was renamed. Only registrars get ``ending``."""
+
+    kind: str
+    on: date
+    identifier: str
+    legal_name_zh: str
+    legal_name_en: str
+    former_name_zh: str | None
+    former_name_en: str | None
+    ending: str | None
 
 
 class FiguresApi(Endpoints):
-    pass
+    async def get(self, service: Service, from_day: date | None, to_day: date | None) -> Figures:
+        return await self._get(Figures, f"{service}-figures", from_day=from_day, to_day=to_day)
+
+    async def member_changes(
+        self, from_day: date, to_day: date, cursor: str | None = None
+    ) -> Listing[ReportedChange]:
+        return await self._get(
+            Listing[ReportedChange],
+            "register",
+            "report",
+            from_day=from_day,
+            to_day=to_day,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )

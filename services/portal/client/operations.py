@@ -1,5 +1,34 @@
+"""The state of each service, for the system administrator."""
+
+from typing import Literal
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Listing, Model, Service
+
+
+class Gauges(Model):
+    gauges: dict[str, int]
+
+
+class QueuedEvent(Model):
+    id: str
+    type: str
+    attempts: int
+    last_error: str | None
 
 
 class OperationsApi(Endpoints):
-    pass
+    async def gauges(self, service: Service) -> Gauges:
+        return await self._get(Gauges, "/operations", service, "gauges")
+
+    async def incoming(
+        self, service: Service, status: Literal["dead", "refused"]
+    ) -> Listing[QueuedEvent]:
+        path = "/operations", service, "incoming-events"
+        return await self._get(Listing[QueuedEvent], *path, status=status)
+
+    async def outgoing(self, service: Service) -> Listing[QueuedEvent]:
+        return await self._get(Listing[QueuedEvent], "/operations", service, "outgoing-events")
+
+    async def resolve(self, service: Service, id: str, how: Literal["retry", "discarding"]) -> None:
+        await self._request("POST", "/operations", service, "incoming-events", id, how)

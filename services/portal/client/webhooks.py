@@ -1,5 +1,163 @@
-from services.portal.client.base import Endpoints
+"""The addresses to which members' messages are pushed, and the deliveries to them."""
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.models import Listing, Model, Record, Text
+from shared.http.paging import MAX_PAGE_SIZE
+
+ROBOT_PREFIXES = {
+    "https://qyapi.weixin.qq.com/": "wecom",
+    "https://oapi.dingtalk.com/": "dingtalk",
+    "https://open.feishu.cn/": "feishu",
+}
+
+
+class Endpoint(Record):
+    """A member's contact e-mail address, group chat robot or webhook."""
+
+    id: str
+    status: str
+    target_url: str
+    description: str | None
+    event_types: list[str]
+    ownership_check: str | None
+    verified_at: datetime | None
+    disabled_reason: str | None
+    is_recovering: bool
+    created_at: datetime
+
+    @property
+    def kind(self) -> str:
+        """``email``, ``webhook``, or the name of a chat service."""
+        kinds = {"mailto:": "email", **ROBOT_PREFIXES}
+        return next(
+            (k for start, k in kinds.items() if self.target_url.startswith(start)), "webhook"
+        )
+
+    @property
+    def is_robot(self) -> bool:
+        return self.kind in ROBOT_PREFIXES.values()
+
+
+class EndpointWithSecret(Endpoint):
+    """``secret`` is empty for a group chat robot."""
+
+    secret: str
+    former_secrets_until: datetime | None
+
+
+class EventType(Model):
+    type: str
+    description: Text
+    choosable: bool
+
+
+class Delivery(Model):
+    id: str
+    status: str
+    allowed_actions: list[str] = []
+    endpoint_id: str
+    webhook_id: str
+    type: str
+    test: bool
+    tried: int
+    last_outcome: str | None
+    last_status_code: int | None
+    next_attempt_at: datetime | None
+    created_at: datetime
+
+
+class Attempt(Model):
+    number: int
+    started_at: datetime
+    duration_ms: int
+    outcome: str
+    target_url: str | None
+    status_code: int | None
+    response_excerpt: str | None
+
+
+class SentRequest(Model):
+    body: str
+
+
+class DeliveryDetails(Delivery):
+    request: SentRequest
+    attempts: list[Attempt]
+
+
+class Receiver(Record):
+    """An endpoint as staff see it: without its address, and with the counts of the last seven days."""
+
+    id: str
+    member_id: str
+    channel: str
+    status: str
+    disabled_reason: str | None
+    failing_since: datetime | None
+    last_refusal: str | None
+    pending: int
+    delivered: int
+    failed: int
+    next_attempt_at: datetime | None
 
 
 class WebhooksApi(Endpoints):
-    pass
+    async def listing(self) -> Listing[Endpoint]:
+        return await self._get(Listing[Endpoint], "webhook-endpoints", limit=MAX_PAGE_SIZE)
+
+    async def get(self, id: str) -> Endpoint:
+        return await self._get(Endpoint, "webhook-endpoints", id)
+
+    async def add(self, url: str, description: str, types: Sequence[str]) -> EndpointWithSecret:
+        body = given(target_url=url, description=description, event_types=types)
+        return await self._send("POST", EndpointWithSecret, "webhook-endpoints", body=body)
+
+    async def change(self, id: str, url: str, description: str, types: Sequence[str]) -> None:
+        """An empty ``url`` leaves the address unchanged."""
+        body = given(target_url=url, event_types=types) | {"description": description or None}
+        await self._request("PATCH", "webhook-endpoints", id, body=body)
+
+    async def remove(self, id: str) -> None:
+        await self._request("DELETE", "webhook-endpoints", id)
+
+    async def rotate_secret(self, id: str, compromised: bool) -> EndpointWithSecret:
+        path, body = ("webhook-endpoints", id, "secret-rotation"), {"compromised": compromised}
+        return await self._send("POST", EndpointWithSecret, *path, body=body)
+
+    async def send_test(self, id: str, type: str) -> None:
+        await self._request("POST", "webhook-endpoints", id, "test-event", body={"type": type})
+
+    async def recover(self, id: str, since: datetime) -> None:
+        await self._request("POST", "webhook-endpoints", id, "recovery", body={"since": since})
+
+    async def enable(self, id: str) -> None:
+        await self._request("POST", "webhook-endpoints", id, "enabling")
+
+    async def confirm(self, id: str, code: str) -> None:
+        body = {"group_code": code}
+        await self._request("POST", "webhook-endpoints", id, "confirmation", body=body)
+
+    async def event_types(self) -> Listing[EventType]:
+        return await self._get(Listing[EventType], "event-types")
+
+    async def deliveries(self, id: str, cursor: str | None = None) -> Listing[Delivery]:
+        path = "webhook-endpoints", id, "deliveries"
+        return await self._get(Listing[Delivery], *path, cursor=cursor)
+
+    async def delivery(self, id: str) -> DeliveryDetails:
+        return await self._get(DeliveryDetails, "deliveries", id)
+
+    async def redeliver(self, id: str) -> None:
+        await self._request("POST", "deliveries", id, "redelivery")
+
+    async def receivers(self, failing: bool, cursor: str | None = None) -> Listing[Receiver]:
+        return await self._get(Listing[Receiver], "receivers", failing=failing, cursor=cursor)
+
+    async def receiver(self, id: str) -> Receiver:
+        return await self._get(Receiver, "receivers", id)
+
+    async def enable_receiver(self, id: str) -> None:
+        await self._request("POST", "receivers", id, "enabling")

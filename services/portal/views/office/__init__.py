@@ -2,6 +2,26 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.office import approvals, officers
+from services.portal.views.office import (
+    approvals,
+    association,
+    figures,
+    officers,
+    operations,
+    public_log,
+    receivers,
+    webhooks,
+    wordings,
+)
 
-ROUTERS: list[APIRouter] = [approvals.router, officers.router]
+ROUTERS: list[APIRouter] = [
+    approvals.router,
+    officers.router,
+    webhooks.router,
+    receivers.router,
+    association.router,
+    wordings.router,
+    figures.router,
+    public_log.router,
+    operations.router,
+]

@@ -39,6 +39,7 @@ async def test_notices_use_the_operators_custom_template(office: Office) -> None
         listed = (await operator.get("/v1/wordings"))["items"]
         (own,) = [item for item in listed if item["own"]]
         assert (own["type"], own["builtin_changed"]) == (ProposalExtended.type, False)
+        assert own["description"] == {"zh": "表决延期", "en": "A ballot has been extended."}
         await office.scalar(OLD_BRACES)
         assert await title_of_notice() == "｛延期｝"
         await office.scalar(BREAK)

@@ -1,0 +1,149 @@
+"""Statistics for the board, and the annual report to the supervising authority."""
+
+import asyncio
+from collections.abc import Sequence
+from datetime import date
+from functools import partial
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.base import all_pages
+from services.portal.client.figures import Figures, ReportedChange
+from services.portal.client.models import Service
+from services.portal.web.i18n import _, _l, _lp, localized, pgettext
+from services.portal.web.page import CurrentPage, Page
+from services.portal.web.params import OptionalDate
+from shared.http.spreadsheet import CSV, XLSX, Table, as_csv, as_workbook
+
+router = APIRouter()
+
+SECTIONS: dict[Service, str] = {
+    "membership": _lp("statistics", "Membership"),
+    "amendments": _lp("statistics", "Ballots"),
+    "cases": _l("Cases and disputes"),
+    "notifications": _l("Circulars"),
+}
+LABELS = {
+    "members_count": _lp("figure", "Members"),
+    "members_joined": _lp("figure", "Joined"),
+    "members_ceased": _lp("figure", "Left or ended"),
+    "applications_open_now": _lp("figure", "Applications in progress now"),
+    "applications_late_now": _lp("figure", "Applications that are late now"),
+    "ballots_adopted": _lp("figure", "Ballots adopted"),
+    "ballots_rejected": _lp("figure", "Ballots rejected"),
+    "ballots_open_now": _lp("figure", "Ballots open now"),
+    "promulgations_late_now": _lp("figure", "Amendments whose publication is late now"),
+    "cases_opened": _lp("figure", "Cases opened"),
+    "cases_open_now": _lp("figure", "Cases in progress now"),
+    "cases_late_now": _lp("figure", "Cases that are late now"),
+    "results_published": _lp("figure", "Results published"),
+    "results_cleared": _lp("figure", "Cases in which the member was cleared"),
+    "results_discontinued": _lp("figure", "Cases ended without a decision, such as settled ones"),
+    "disputes_opened": _lp("figure", "Disputes opened"),
+    "circulars_issued": _lp("figure", "Circulars issued"),
+    "acknowledgements_asked": _lp("figure", "Confirmations of receipt requested"),
+    "acknowledgements_given": _lp("figure", "Confirmations of receipt given"),
+}
+
+COLUMNS = {
+    "on": _lp("report", "Day"),
+    "former_name_zh": _lp("report", "Former name in Chinese"),
+    "legal_name_zh": _lp("report", "Name in Chinese"),
+    "former_name_en": _lp("report", "Former name in English"),
+    "legal_name_en": _lp("report", "Name in English"),
+    "identifier": _lp("report", "Identifier (USCC)"),
+    "ending": _lp("report", "How it ended"),
+}
+SHEETS = {
+    "joined": _lp("report", "Joined"),
+    "ceased": _lp("report", "Left"),
+    "renamed": _lp("report", "Renamed"),
+}
+ENDINGS = {
+    "withdrawn": _lp("report", "withdrawal from the convention"),
+    "cancelled": _lp("report", "cancellation of the membership"),
+    "merged": _lp("report", "merger"),
+    "dissolved": _lp("report", "dissolution"),
+}
+
+
+@router.get("/figures")
+async def figures_page(
+    page: CurrentPage, from_day: OptionalDate = None, to_day: OptionalDate = None
+) -> Response:
+    if not page.has_role("secretary", "authority"):
+        return await page.render("figures/restricted.html")
+    read = partial(page.api.figures.get, from_day=from_day, to_day=to_day)
+    first, *others = SECTIONS
+    register, period, rest = await asyncio.gather(
+        page.api.public.register(),
+        read(first),
+        asyncio.gather(*(page.optional(read(service)) for service in others)),
+    )
+    return await page.render(
+        "figures/figures.html",
+        today=register.as_of,
+        period=period,
+        sections=[
+            (title, _rows([part]))
+            for title, part in zip(SECTIONS.values(), [period, *rest], strict=True)
+            if part
+        ],
+    )
+
+
+@router.get("/figures.csv")
+async def figures_csv(
+    page: CurrentPage, from_day: OptionalDate = None, to_day: OptionalDate = None
+) -> Response:
+    parts = await _read_all(page, from_day, to_day)
+    text = as_csv([pgettext("report", "Figure"), _period(parts[0])], _rows(parts))
+    content = text.encode("utf-8-sig")  # Excel needs the byte order mark
+    return page.download(content, _("Statistics") + ".csv", CSV)
+
+
+@router.get("/report.xlsx")
+async def annual_report(
+    page: CurrentPage, from_day: OptionalDate = None, to_day: OptionalDate = None
+) -> Response:
+    parts = await _read_all(page, from_day, to_day)
+    changes, association = await asyncio.gather(
+        all_pages(partial(page.api.figures.member_changes, parts[0].from_day, parts[0].to_day)),
+        page.api.public.association(),
+    )
+    author, period = localized(association.name) or pgettext("report", "Figure"), _period(parts[0])
+    sheets: dict[str, Table] = {pgettext("report", "Figures"): ([author, period], _rows(parts))}
+    for kind, title in SHEETS.items():
+        sheets[str(title)] = _members_sheet(kind, [one for one in changes if one.kind == kind])
+    content = await asyncio.to_thread(as_workbook, sheets, wide=len(COLUMNS) - 1, width=40)
+    return page.download(content, _("Annual report %(period)s", period=period) + ".xlsx", XLSX)
+
+
+async def _read_all(page: Page, from_day: date | None, to_day: date | None) -> list[Figures]:
+    """A download fails if a service is down, because it would look complete."""
+    return await asyncio.gather(*(page.api.figures.get(one, from_day, to_day) for one in SECTIONS))
+
+
+def _rows(parts: Sequence[Figures]) -> list[tuple[str, int]]:
+    return [(str(LABELS.get(one.name, one.name)), one.count) for p in parts for one in p.figures]
+
+
+def _period(figures: Figures) -> str:
+    return f"{figures.from_day} – {figures.to_day}"
+
+
+def _members_sheet(kind: str, changes: Sequence[ReportedChange]) -> Table:
+    """A visitor who may not read why members left gets no column for it."""
+    names = [name for name in COLUMNS if kind == "renamed" or not name.startswith("former_")]
+    if kind != "ceased" or not any(one.ending for one in changes):
+        names.remove("ending")
+    rows = [[cells[name] for name in names] for cells in map(_cells, changes)]
+    return [str(COLUMNS[name]) for name in names], rows
+
+
+def _cells(change: ReportedChange) -> dict[str, object]:
+    cells = change.model_dump(mode="json")
+    for name in ("legal_name", "former_name"):
+        if cells[f"{name}_en"] == cells[f"{name}_zh"]:  # the member has no English name
+            cells[f"{name}_en"] = None
+    return cells | {"ending": change.ending and str(ENDINGS.get(change.ending, change.ending))}

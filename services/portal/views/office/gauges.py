@@ -1,0 +1,129 @@
+"""Turns the services' monitoring gauges into problems, each with advice."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from services.portal.web.i18n import _, _l, ngettext
+
+MINUTE, HOUR, DAY = 60, 3_600, 86_400
+
+
+@dataclass(frozen=True)
+class Check:
+    """A gauge is a problem above ``normal``. The limits are those of ``deploy/monitoring/alerts.yml``."""
+
+    title: str
+    advice: str
+    normal: int = 0
+
+
+CHECKS = {
+    "backup_age_seconds": Check(
+        _l("Time without a backup"),
+        _l("Run “gongyue backup”, and schedule it nightly. See docs/operations/containers.md."),
+        2 * DAY,
+    ),
+    "clock_ahead_seconds": Check(
+        _l("Clock difference between the database and the service"),
+        _l("Deadlines follow the database’s clock. Synchronize both machines with a time server."),
+        MINUTE,
+    ),
+    "deadlines_missed": Check(
+        _l("Deadlines that the association has missed"),
+        _l("This is not a technical problem. Ask the staff to check their to-do lists."),
+    ),
+    "deliveries_late_seconds": Check(
+        _l("Delay of webhooks and e-mails"),
+        _l("Check that a worker of the notifications service is running."),
+        10 * MINUTE,
+    ),
+    "incoming_dead": Check(
+        _l("Events that failed repeatedly"),
+        _l("Later events about the same record are blocked. Fix the error below, then retry."),
+    ),
+    "incoming_oldest_seconds": Check(
+        _l("Longest wait of an unprocessed event"),
+        _l("Check that a worker of the service is running, and that no failed event blocks it."),
+        5 * MINUTE,
+    ),
+    "incoming_refused": Check(
+        _l("Events rejected by a business rule"),
+        _l("Read the reason below, then retry or skip each event."),
+    ),
+    "mail_refused": Check(
+        _l("Addresses that reject e-mail"),
+        _l("Search the server log for email_refused, email_returned and mail_server_unreachable."),
+    ),
+    "outgoing_oldest_seconds": Check(
+        _l("Longest wait of an unpublished event"),
+        _l("Check that RabbitMQ and a worker of the service are running."),
+        5 * MINUTE,
+    ),
+    "outgoing_unroutable": Check(
+        _l("Events for which the broker has no queue"),
+        _l("Run “gongyue check”, and check that the workers of all services are running."),
+    ),
+    "poison_messages": Check(
+        _l("Unreadable messages in quarantine"),
+        _l("The API lists them with their reasons at /operations/{service}/poison-messages."),
+    ),
+    "receivers_disabled": Check(
+        _l("Disabled addresses of members"),
+        _l("The members are listed below. Ask them to fix the address and enable it again."),
+    ),
+    "receivers_failing_share": Check(
+        _l("All webhooks are failing"),
+        _l("Check that the notifications workers can reach the internet, DNS and the proxy."),
+    ),
+}
+
+QUEUES = {
+    "incoming_waiting": _l("Events waiting to be processed"),
+    "outgoing_waiting": _l("Events waiting to be published"),
+    "deliveries_waiting": _l("Messages waiting for delivery"),
+}
+
+
+@dataclass(frozen=True)
+class Problem:
+    title: str
+    advice: str
+    services: list[str] = field(default_factory=list)
+
+
+def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]:
+    """List the problems in the gauges, by service name. None stands for a service that did not answer.
+
+    A problem that several services report in the same words is listed once.
+    """
+    found: dict[str, Problem] = {}
+    for service, values in gauges.items():
+        for problem in _problems_of(values):
+            found.setdefault(problem.title, problem).services.append(service)
+    return list(found.values())
+
+
+def _problems_of(values: Mapping[str, int] | None) -> list[Problem]:
+    if values is None:
+        return [Problem(_("A service is not responding"), _("Run “gongyue check” on the server."))]
+    return [
+        Problem(_title(name, abs(values[name])), check.advice)
+        for name, check in CHECKS.items()
+        if abs(values.get(name, 0)) > check.normal
+    ]
+
+
+def _title(name: str, value: int) -> str:
+    if name.endswith("_share"):
+        return str(CHECKS[name].title)
+    shown = duration(value) if name.endswith("_seconds") else f"{value:,}"
+    return _("%(label)s: %(value)s", label=CHECKS[name].title, value=shown)
+
+
+def duration(seconds: int) -> str:
+    """Round down to whole days, hours or minutes, but to no less than one minute."""
+    if seconds >= DAY:
+        return ngettext("%(num)d day", "%(num)d days", seconds // DAY)
+    if seconds >= HOUR:
+        return ngettext("%(num)d hour", "%(num)d hours", seconds // HOUR)
+    return ngettext("%(num)d minute", "%(num)d minutes", max(1, seconds // MINUTE))

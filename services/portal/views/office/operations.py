@@ -1,0 +1,109 @@
+"""The system administrator's status page, and the events that a service could not process."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.models import Service
+from services.portal.client.operations import QueuedEvent
+from services.portal.views.office.gauges import CHECKS, QUEUES, duration, problems_in
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.page import Back, CurrentPage, Page
+
+router = APIRouter()
+
+SERVICES: dict[Service, str] = {
+    "membership": _l("Membership service"),
+    "cases": _l("Cases service"),
+    "amendments": _l("Amendments service"),
+    "notifications": _l("Notifications service"),
+}
+ACTIONS = {
+    "retry": Action(
+        _lp("event", "Retry"),
+        _l("The service processes the event again. Fix the cause of the error first."),
+        _l("The event has been queued again."),
+    ),
+    "discarding": Action(
+        _lp("event", "Skip"),
+        _l("The event is never processed, and later events can proceed. This cannot be undone."),
+        _l("The event has been skipped."),
+    ),
+}
+
+
+@dataclass(frozen=True)
+class EventList:
+    """``is_stuck`` means that the events wait until they are retried or skipped."""
+
+    service: Service
+    title: str
+    is_stuck: bool
+    events: list[QueuedEvent]
+
+
+@router.get("/operator")
+async def status_page(page: CurrentPage) -> Response:
+    page.require("operator")
+    receivers, states = await asyncio.gather(
+        page.optional(page.api.webhooks.receivers(failing=True)),
+        asyncio.gather(*(page.optional(page.api.operations.gauges(one)) for one in SERVICES)),
+    )
+    gauges = {one: s.gauges if s else None for one, s in zip(SERVICES, states, strict=True)}
+    names, lists = await asyncio.gather(
+        page.member_names(one.member_id for one in (receivers.items if receivers else ())),
+        asyncio.gather(*(_read_events(page, one, gauges[one] or {}) for one in SERVICES)),
+    )
+    return await page.render(
+        "operations/status.html",
+        services=SERVICES,
+        gauges=gauges,
+        problems=problems_in({str(SERVICES[one]): values for one, values in gauges.items()}),
+        queues=QUEUES,
+        duration=duration,
+        backup_advice=CHECKS["backup_age_seconds"].advice,
+        event_lists=[one for of_service in lists for one in of_service if one.events],
+        receivers=receivers,
+        names=names,
+        actions=ACTIONS,
+    )
+
+
+@router.api_route("/operations/{service}/incoming-events/{id}/{action}", methods=FORM)
+async def resolve_event(
+    page: CurrentPage, service: Service, id: str, action: Literal["retry", "discarding"]
+) -> Response:
+    page.require("operator")
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.operations.resolve(service, id, action)
+            return page.redirect("operator", ACTIONS[action].done)
+    read = page.api.operations.incoming
+    dead, refused = await asyncio.gather(read(service, "dead"), read(service, "refused"))
+    return await page.render_form(
+        form,
+        ACTIONS[action],
+        Back("operator", _("System status")),
+        "operations/event_form.html",
+        service=SERVICES[service],
+        event=next((one for one in dead.items + refused.items if one.id == id), None),
+    )
+
+
+async def _read_events(page: Page, service: Service, gauges: Mapping[str, int]) -> list[EventList]:
+    """Read the lists of events that are not empty according to the gauges."""
+    api, lists = page.api.operations, []
+    statuses: tuple[Literal["dead", "refused"], ...] = ("dead", "refused")
+    for status in statuses:
+        if gauges.get(f"incoming_{status}"):
+            events = await page.optional.items(api.incoming(service, status))
+            lists.append(EventList(service, CHECKS[f"incoming_{status}"].title, True, events))
+    if gauges.get("outgoing_waiting") or gauges.get("outgoing_unroutable"):
+        events = await page.optional.items(api.outgoing(service))
+        lists.append(EventList(service, QUEUES["outgoing_waiting"], False, events))
+    return lists

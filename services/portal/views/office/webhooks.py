@@ -1,0 +1,364 @@
+"""Where a member's messages are pushed: its contact e-mail address, group chat robots and webhooks."""
+
+import asyncio
+from dataclasses import replace
+from datetime import datetime
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.webhooks import Endpoint, EndpointWithSecret, EventType
+from services.portal.web.fields import (
+    CheckboxesField,
+    CheckboxField,
+    DateTimeField,
+    Option,
+    SelectField,
+    TextField,
+)
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, _lp, localized, pgettext
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.progress import Stage, progress_line
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter()
+
+DEFAULT_TEST_EVENT = "notifications.circular.issued.v1"
+
+KINDS = {
+    "email": _l("Contact e-mail"),
+    "wecom": _l("WeCom group"),
+    "dingtalk": _l("DingTalk group"),
+    "feishu": _l("Feishu group"),
+    "webhook": _lp("channel", "Webhook"),
+}
+
+NEW_ROBOT = Action(
+    _l("Add a group chat"),
+    _l("Your organization’s messages will be posted in a WeCom, DingTalk or Feishu group."),
+    _l("The group has been added. Enter the code that its robot posts."),
+    button=_l("Send the code to the group"),
+)
+NEW_WEBHOOK = Action(
+    _l("Add a webhook"),
+    _l("Your organization’s own system will receive a signed HTTPS request for each message."),
+    "",
+    button=_l("Add and verify"),
+)
+ACTIONS = {
+    "confirmation": Action(
+        _lp("webhook", "Enter the code"),
+        _l("The robot has posted a code in the group. Enter it to show that the group is yours."),
+        _l("The group is connected, and will receive new messages."),
+        button=_lp("webhook", "Confirm"),
+    ),
+    "enabling": Action(
+        _l("Enable again"),
+        _l("Fix the problem first. Once the address works, the waiting messages are sent."),
+        _l("The address is being tried again."),
+    ),
+    "test-event": Action(
+        _l("Send a test message"),
+        _l("The message has sample data and is marked as a test."),
+        _l("The test message is on its way. Reload this page to see the result."),
+    ),
+    "change": Action(
+        _l("Edit the settings"),
+        "",
+        _l("The settings have been saved."),
+        button=_l("Save"),
+    ),
+    "recovery": Action(
+        _l("Resend messages"),
+        _l("All messages since the time that you choose are sent again, oldest first."),
+        _l("The messages are being resent."),
+    ),
+    "secret-rotation": Action(
+        _l("Replace the secret"),
+        _l("The new secret is shown only once. The old one stays valid for another 24 hours."),
+        "",
+    ),
+}
+REMOVAL = Action(
+    _l("Delete this address"),
+    _l("Its secret and its delivery log are deleted permanently. The messages stay in your inbox."),
+    _l("The address has been deleted."),
+)
+REDELIVERY = Action(
+    _l("Send again"),
+    _l("The message is sent again, with the same content and the same ID."),
+    _l("The message is being sent again."),
+)
+
+
+class EndpointForm(Form):
+    target_url = TextField(
+        _l("Webhook URL"),
+        _l("A public https address, on port 443 or 8443."),
+        input_type="url",
+    )
+    description = TextField(
+        _lp("webhook", "Name"), _l("It helps you to tell your addresses apart."), required=False
+    )
+    event_types = CheckboxesField(
+        _l("Types of message"), _l("If you tick none, all types are sent."), required=False
+    )
+
+
+class CodeForm(Form):
+    group_code = TextField(
+        _l("Code from the group"),
+        _l("Eight digits."),
+        render_kw={"inputmode": "numeric", "autocomplete": "off"},
+    )
+
+
+class TestForm(Form):
+    type = SelectField(_l("Type of message"), default=DEFAULT_TEST_EVENT)
+
+
+class RecoveryForm(Form):
+    since = DateTimeField(_l("Resend from"), _l("For example, when your system went down."))
+
+
+class RotationForm(Form):
+    compromised = CheckboxField(
+        _l("The old secret has leaked"), _l("It then stops being valid at once.")
+    )
+
+
+@router.get("/webhook-endpoints")
+async def endpoint_list(page: CurrentPage) -> Response:
+    return await page.render(
+        "webhooks/list.html",
+        endpoints=(await page.api.webhooks.listing()).items,
+        name_of=name_of,
+        new_robot=NEW_ROBOT,
+        new_webhook=NEW_WEBHOOK,
+    )
+
+
+@router.api_route("/webhook-endpoints/new", methods=FORM)
+async def new_endpoint(page: CurrentPage, kind: str = "") -> Response:
+    page.require("member")
+    form, is_robot = await page.form(EndpointForm), kind == "robot"
+    form.event_types.choices = _type_choices(await _event_types(page), with_keys=not is_robot)
+    if is_robot:
+        form.target_url.label.text = _("The robot’s address")
+        form.target_url.description = _("Paste the whole address, and do not share it.")
+    if await form.is_valid():
+        with form.sending() as api:
+            added = await api.webhooks.add(
+                form.target_url.value, form.description.value, form.event_types.value
+            )
+            if added.secret:
+                return await _show_secret(page, added)
+            return page.redirect(f"webhook-endpoints/{added.id}", NEW_ROBOT.done)
+    return await page.render_form(
+        form,
+        NEW_ROBOT if is_robot else NEW_WEBHOOK,
+        Back("webhook-endpoints", _("E-mail and webhooks")),
+        "webhooks/settings.html",
+        instructions="robot" if is_robot else "webhook",
+    )
+
+
+@router.get("/webhook-endpoints/{id}")
+async def endpoint_page(page: CurrentPage, id: str, deliveries_at: str | None = None) -> Response:
+    endpoint, deliveries, types = await asyncio.gather(
+        page.api.webhooks.get(id),
+        page.api.webhooks.deliveries(id, deliveries_at),
+        _event_types(page),
+    )
+    return await page.render(
+        "webhooks/endpoint.html",
+        endpoint=endpoint,
+        name=name_of(endpoint),
+        kinds=KINDS,
+        stages=stages_of(endpoint),
+        deliveries=deliveries,
+        type_names=_type_names(types),
+        actions=ACTIONS | {"enabling": _enabling(endpoint)},
+        removal=REMOVAL,
+    )
+
+
+@router.api_route("/webhook-endpoints/{id}/change", methods=FORM)
+async def change_endpoint(page: CurrentPage, id: str) -> Response:
+    endpoint, types = await asyncio.gather(page.api.webhooks.get(id), _event_types(page))
+    shown = endpoint.model_dump(include={"target_url", "description", "event_types"})
+    form = await page.form(EndpointForm, endpoint, "change", **shown)
+    # Filters such as "cases.*" are set through the API, and must survive this form.
+    choices = _type_choices(types, with_keys=not endpoint.is_robot)
+    form.event_types.choices = {one: one for one in endpoint.event_types} | choices
+    form.target_url.description = _("A new URL is verified again. The secret stays the same.")
+    if endpoint.is_robot:
+        form.omit(form.target_url)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.change(
+                id, form.target_url.value, form.description.value, form.event_types.value
+            )
+            return page.redirect(f"webhook-endpoints/{id}", ACTIONS["change"].done)
+    return await page.render_form(
+        form, ACTIONS["change"], _back(endpoint), "webhooks/settings.html", instructions=""
+    )
+
+
+@router.api_route("/webhook-endpoints/{id}/confirmation", methods=FORM)
+async def confirm_robot(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    form = await page.form(CodeForm, endpoint, "confirmation")
+    form.etag.data = ""  # the verification changes the version in the background
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.confirm(id, form.group_code.value)
+            return page.redirect(f"webhook-endpoints/{id}", ACTIONS["confirmation"].done)
+    return await page.render_form(form, ACTIONS["confirmation"], _back(endpoint))
+
+
+@router.api_route("/webhook-endpoints/{id}/enabling", methods=FORM)
+async def enable_endpoint(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    form, action = await page.form(Form, endpoint, "enabling"), _enabling(endpoint)
+    form.etag.data = ""  # the verification changes the version in the background
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.enable(id)
+            return page.redirect(f"webhook-endpoints/{id}", action.done)
+    return await _confirm(page, form, action, endpoint)
+
+
+@router.api_route("/webhook-endpoints/{id}/test-event", methods=FORM)
+async def send_test_event(page: CurrentPage, id: str) -> Response:
+    endpoint, types = await asyncio.gather(page.api.webhooks.get(id), _event_types(page))
+    form = await page.form(TestForm, endpoint, "test-event")
+    form.type.choices = _type_choices(types, with_keys=False)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.send_test(id, form.type.value)
+            return page.redirect(f"webhook-endpoints/{id}", ACTIONS["test-event"].done)
+    return await page.render_form(form, ACTIONS["test-event"], _back(endpoint))
+
+
+@router.api_route("/webhook-endpoints/{id}/recovery", methods=FORM)
+async def resend_messages(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    form = await page.form(RecoveryForm, endpoint, "recovery")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.recover(id, form.since.value.replace(tzinfo=page.site.zone))
+            return page.redirect(f"webhook-endpoints/{id}", ACTIONS["recovery"].done)
+    return await page.render_form(form, ACTIONS["recovery"], _back(endpoint))
+
+
+@router.api_route("/webhook-endpoints/{id}/secret-rotation", methods=FORM)
+async def rotate_secret(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    form = await page.form(RotationForm, endpoint, "secret-rotation")
+    if await form.is_valid():
+        with form.sending() as api:
+            rotated = await api.webhooks.rotate_secret(id, form.compromised.value)
+            return await _show_secret(page, rotated)
+    return await _confirm(page, form, ACTIONS["secret-rotation"], endpoint)
+
+
+@router.api_route("/webhook-endpoints/{id}/removal", methods=FORM)
+async def remove_endpoint(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    if endpoint.kind == "email":
+        raise ActionUnavailable(None)
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.remove(id)
+            return page.redirect("webhook-endpoints", REMOVAL.done)
+    return await _confirm(page, form, REMOVAL, endpoint)
+
+
+@router.get("/deliveries")
+async def delivery_list(page: CurrentPage) -> Response:
+    """Deliveries are listed on the page of their endpoint."""
+    return page.redirect("webhook-endpoints")
+
+
+@router.get("/deliveries/{id}")
+async def delivery_page(page: CurrentPage, id: str) -> Response:
+    delivery, types = await asyncio.gather(page.api.webhooks.delivery(id), _event_types(page))
+    name = _type_names(types).get(delivery.type, delivery.type)
+    return await page.render(
+        "webhooks/delivery.html", delivery=delivery, name=name, redelivery=REDELIVERY
+    )
+
+
+@router.api_route("/deliveries/{id}/redelivery", methods=FORM)
+async def redeliver(page: CurrentPage, id: str) -> Response:
+    delivery, types = await asyncio.gather(page.api.webhooks.delivery(id), _event_types(page))
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.redeliver(id)
+            return page.redirect(f"deliveries/{id}", REDELIVERY.done)
+    back = Back(f"deliveries/{id}", _type_names(types).get(delivery.type, delivery.type))
+    return await page.render_form(form, REDELIVERY, back)
+
+
+def name_of(endpoint: Endpoint) -> str:
+    return endpoint.description or str(KINDS[endpoint.kind])
+
+
+def stages_of(endpoint: Endpoint) -> list[Stage]:
+    """The progress line of an address that is not verified yet."""
+    labels = {
+        "added": pgettext("stage", "Setup"),
+        "verification": pgettext("stage", "Verification"),
+        "active": pgettext("stage", "Delivery"),
+    }
+    dates: dict[str, datetime | None] = {"added": endpoint.created_at}
+    return progress_line(labels, "verification", dates)
+
+
+def _enabling(endpoint: Endpoint) -> Action:
+    action = ACTIONS["enabling"]
+    if endpoint.is_robot:
+        action = replace(action, done=_("The robot is posting a new code in the group."))
+    if endpoint.status != "unverified":
+        return action
+    return replace(action, label=_("Send a new code") if endpoint.is_robot else _("Verify again"))
+
+
+async def _event_types(page: Page) -> list[EventType]:
+    return await page.optional.items(page.api.webhooks.event_types())
+
+
+def _type_names(types: list[EventType]) -> dict[str, str]:
+    """The first sentence of a type's description is its name. The rest says who gets it."""
+    names = {
+        one.type: localized(one.description).partition("。")[0].partition(". ")[0].removesuffix(".")
+        for one in types
+    }
+    return names | {"notifications.endpoint.verification_requested.v1": _("Address verification")}
+
+
+def _type_choices(types: list[EventType], *, with_keys: bool) -> dict[str, str | Option]:
+    """Programmers also need the keys of the types."""
+    names = _type_names(types)
+    return {
+        one.type: Option(names[one.type], one.type if with_keys else "")
+        for one in types
+        if one.choosable
+    }
+
+
+def _back(endpoint: Endpoint) -> Back:
+    return Back(f"webhook-endpoints/{endpoint.id}", name_of(endpoint))
+
+
+async def _confirm(page: Page, form: Form, action: Action, endpoint: Endpoint) -> Response:
+    return await page.render_form(
+        form, action, _back(endpoint), "webhooks/confirm.html", endpoint=endpoint
+    )
+
+
+async def _show_secret(page: Page, endpoint: EndpointWithSecret) -> Response:
+    return await page.render("webhooks/secret.html", endpoint=endpoint, name=name_of(endpoint))
