@@ -42,7 +42,7 @@ class _ResponseStream(httpx.AsyncByteStream):
     async def _run(self, app: ASGIApp, scope: Scope) -> None:
         try:
             await app(scope, self._receive, self._send)
-        except Exception as error:  # noqa: BLE001 - raised again in the reader's task
+        except Exception as error:  # the reader raises it
             await self._send({"type": "end", "error": error})
         else:
             await self._send({"type": "end", "error": None})

@@ -1,5 +1,202 @@
-from services.portal.client.base import Endpoints
+"""Circulars and their attachments."""
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Literal
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.common import MemberName
+from services.portal.client.models import Input, Items, Listing, Model, Record, Text
+from shared.http.paging import MAX_PAGE_SIZE
+
+
+class Audience(Model):
+    """Only secretaries see ``members``."""
+
+    kind: str
+    sector: str | None
+    members: list[str] | None
+
+
+class Block(Model):
+    """A withdrawn file or, without ``file_name``, the withdrawn text."""
+
+    file_name: str | None
+    sha256: str
+    reasons: str
+    blocked_at: datetime
+
+
+class Deadline(Model):
+    on: date
+
+
+class Question(Model):
+    """A question on a reply form. A ``repeated`` one is answered once per person or comment."""
+
+    text: str
+    kind: str
+    options: list[str]
+    repeated: bool
+
+
+class Circular(Record):
+    id: str
+    version: int
+    status: str
+    number: str | None
+    category: str
+    subcategory: str | None
+    title: Text
+    body: Text
+    audience: Audience
+    acknowledgement_required: bool
+    acknowledge_by: date | None
+    reply_slip: str | None
+    issue_at: datetime | None
+    scheduling_refused: str | None
+    ordered_by: str | None
+    issued_at: datetime | None
+    corrects: str | None
+    correction_id: str | None
+    corrected_by: str | None
+    mistake: str | None
+    blocked: list[Block]
+    created_at: datetime
+    updated_at: datetime
+
+
+class ListedCircular(Circular):
+    """Only secretaries see the counts."""
+
+    addressed: int | None
+    acknowledged: int | None
+    due_on: date | None
+
+
+class Preview(Model):
+    """What members would get if the circular were sent now. ``reach`` is their number."""
+
+    title: Text
+    body: Text
+    acknowledge_by: Deadline | None
+    reach: int
+    questions: list[Question]
+
+
+class Document(Model):
+    id: str
+    title: str
+    size: int
+
+
+class Function(Model):
+    """A position in the association, such as council member."""
+
+    function: str
+    members_count: int
+
+
+class TextInput(Input):
+    zh: str
+    en: str | None
+
+
+class AudienceInput(Input):
+    kind: str
+    sector: str = ""
+    members: Sequence[str] = ()
+
+
+class DraftInput(Input):
+    category: str
+    subcategory: str | None
+    title: TextInput
+    body: TextInput
+    audience: AudienceInput
+    acknowledgement_required: bool
+    acknowledge_by: date | None
+    reply_slip: str | None
+    mistake: str | None
 
 
 class CircularsApi(Endpoints):
-    pass
+    async def listing(
+        self,
+        cursor: str | None = None,
+        *,
+        status: str = "",
+        category: str = "",
+        subcategory: str = "",
+        to_named: bool | None = None,
+        unit: str = "",
+        q: str = "",
+    ) -> Listing[ListedCircular]:
+        return await self._get(
+            Listing[ListedCircular],
+            "circulars",
+            status=status,
+            category=category,
+            subcategory=subcategory,
+            to_named=to_named,
+            unit=unit,
+            q=q,
+            cursor=cursor,
+        )
+
+    async def get(self, id: str) -> Circular:
+        return await self._get(Circular, "circulars", id)
+
+    async def preview(self, id: str) -> Preview:
+        return await self._get(Preview, "circulars", id, "preview")
+
+    async def create(self, draft: DraftInput) -> Circular:
+        return await self._send("POST", Circular, "circulars", body=draft)
+
+    async def change(self, id: str, draft: DraftInput) -> Circular:
+        return await self._send("PUT", Circular, "circulars", id, "draft", body=draft)
+
+    async def act(
+        self, id: str, action: Literal["issue", "unscheduling", "discarding", "reminder"]
+    ) -> None:
+        await self._request("POST", "circulars", id, action)
+
+    async def schedule(self, id: str, at: datetime) -> None:
+        await self._request("POST", "circulars", id, "scheduling", body={"issue_at": at})
+
+    async def correct(self, id: str, mistake: str) -> Circular:
+        body = given(mistake=mistake)
+        return await self._send("POST", Circular, "circulars", id, "correction", body=body)
+
+    async def block_text(self, id: str, reasons: str) -> None:
+        await self._request("POST", "circulars", id, "blocking", body={"reasons": reasons})
+
+    async def documents(self, id: str) -> Items[Document]:
+        return await self._get(Items[Document], "circulars", id, "documents")
+
+    async def attach(self, id: str, title: str, content: bytes) -> None:
+        await self._request("POST", "circulars", id, "documents", body=content, title=title)
+
+    async def remove_document(self, id: str, document_id: str) -> None:
+        await self._request("DELETE", "circulars", id, "documents", document_id)
+
+    async def block_document(self, id: str, document_id: str, reasons: str) -> None:
+        body = {"reasons": reasons}
+        await self._request(
+            "POST", "circulars", id, "documents", document_id, "blocking", body=body
+        )
+
+    async def functions(self) -> Items[Function]:
+        return await self._get(Items[Function], "register", "functions")
+
+    async def members_with_function(
+        self, function: str, sector: str, cursor: str | None = None
+    ) -> Listing[MemberName]:
+        return await self._get(
+            Listing[MemberName],
+            "members",
+            function=function,
+            sector=sector,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )

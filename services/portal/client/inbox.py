@@ -1,5 +1,118 @@
+"""The inbox of a member or an officer."""
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Literal
+
 from services.portal.client.base import Endpoints
+from services.portal.client.circulars import Block, Deadline, Question
+from services.portal.client.common import Upload
+from services.portal.client.models import Items, Listing, Model, Record, Text
+from services.portal.client.notices import Answers, Reply
+
+
+class Heading(Record):
+    """A message without its text. It supersedes earlier messages with the same ``topic``, unless that is empty."""
+
+    id: str
+    url: str
+    status: str
+    kind: str
+    category: str
+    subcategory: str | None
+    number: str | None
+    title: Text
+    link: str
+    topic: str
+    acknowledge_by: Deadline | None
+    is_overdue: bool
+    issued_at: datetime
+    acknowledged_at: datetime | None
+
+
+class Message(Heading):
+    body: Text
+    corrected_by: str | None
+    blocked: list[Block]
+    questions: list[Question]
+    reply: Reply | None
+
+
+class Due(Model):
+    rule: str
+    url: str
+
+
+class Muted(Model):
+    """The categories that a member does not want in its inbox, and by e-mail."""
+
+    inbox: list[str]
+    email: list[str]
+
+
+class OfficerEmail(Model):
+    """``refusal`` is the mail server's response if it rejected the latest e-mail."""
+
+    email: str | None
+    refusal: str | None
 
 
 class InboxApi(Endpoints):
-    pass
+    async def listing(
+        self,
+        cursor: str | None = None,
+        *,
+        unread: bool | None = None,
+        unacknowledged: bool | None = None,
+        q: str = "",
+        about_id: str = "",
+        limit: int = 50,
+    ) -> Listing[Heading]:
+        return await self._get(
+            Listing[Heading],
+            "inbox",
+            unread=unread,
+            unacknowledged=unacknowledged,
+            q=q,
+            about_id=about_id,
+            cursor=cursor,
+            limit=limit,
+        )
+
+    async def deadlines(self) -> Items[Due]:
+        """List the acknowledgements and replies that the member still owes."""
+        return await self._get(
+            Items[Due], "notifications-agenda", overdue=True, days=366, limit=100
+        )
+
+    async def get(self, id: str) -> Message:
+        return await self._get(Message, "inbox", id)
+
+    async def mark(self, id: str, action: Literal["read", "acknowledgement"]) -> None:
+        await self._request("POST", "inbox", id, action)
+
+    async def mark_all_read(self) -> None:
+        await self._request("POST", "inbox", "read")
+
+    async def reply(self, id: str, answers: Answers) -> None:
+        await self._request("PUT", "inbox", id, "reply", body={"answers": answers})
+
+    async def upload(self, id: str, title: str, content: bytes) -> Upload:
+        return await self._send(
+            "POST", Upload, "inbox", id, "reply", "files", body=content, title=title
+        )
+
+    async def muted(self) -> Muted:
+        return await self._get(Muted, "inbox", "muted")
+
+    async def mute(self, inbox: Sequence[str], email: Sequence[str]) -> None:
+        await self._request("PUT", "inbox", "muted", body={"inbox": inbox, "email": email})
+
+    async def email(self) -> OfficerEmail:
+        return await self._get(OfficerEmail, "inbox", "email")
+
+    async def set_email(self, email: str) -> None:
+        await self._request("PUT", "inbox", "email", body={"email": email})
+
+    async def remove_email(self) -> None:
+        await self._request("DELETE", "inbox", "email")

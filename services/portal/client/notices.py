@@ -1,5 +1,175 @@
+"""Delivery records and replies, as a secretary sees them."""
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from urllib.parse import quote
+
+import httpx
+
 from services.portal.client.base import Endpoints
+from services.portal.client.circulars import Deadline, Document, Question
+from services.portal.client.common import Upload
+from services.portal.client.models import Items, Listing, Model, Named, Text
+from shared.http.paging import MAX_PAGE_SIZE
+
+CIRCULAR_ISSUED = "notifications.circular.issued.v1"
+"""The kind of the notice that delivers a circular."""
+
+Answers = Sequence[Mapping[str, str | int]]
+"""Rows of answers by question. Only the first row has those that are not repeated."""
+
+
+class SentNotice(Model):
+    id: str
+    kind: str
+    about_id: str
+    number: str | None
+    title: Text
+    audience: str
+    sector: str | None
+    acknowledge_by: Deadline | None
+    issued_at: datetime
+
+
+class Addressee(Named):
+    member_id: str
+    email_at: datetime | None
+    webhook_at: datetime | None
+    read_at: datetime | None
+    acknowledged_at: datetime | None
+
+
+class DeliveryRecord(SentNotice):
+    """A notice with its counts and one page of its addressees."""
+
+    register_version: int
+    addressed: int
+    acknowledged: int
+    outstanding: int
+    items: list[Addressee]
+    next_cursor: str | None
+
+
+class Reply(Model):
+    answers: list[dict[str, str | int]]
+    files: list[Document]
+    answered_at: datetime
+    by_office: bool
+
+
+class MemberReply(Named):
+    """A reply ``is_outstanding`` if it was carried over to a correction and has not been confirmed."""
+
+    member_id: str
+    has_left: bool
+    is_outstanding: bool
+    reply: Reply | None
+
+
+class Replies(Listing[MemberReply]):
+    about_id: str
+    number: str | None
+    title: Text
+    acknowledge_by: Deadline | None
+    questions: list[Question]
+
+
+class OptionCount(Model):
+    option: str
+    count: int
+
+
+class QuestionTotal(Model):
+    text: str
+    sum: int | None
+    options: list[OptionCount]
+
+
+class Totals(Model):
+    """``people`` counts the rows that answer a repeated question."""
+
+    replied: int
+    people: int
+    files: int
+    questions: list[QuestionTotal]
+
+
+class OptionTotals(Totals):
+    option: str
+
+
+class ReplyTotals(Totals):
+    addressed: int
+    outstanding: int
+    by_first_answer: list[OptionTotals]
+
+
+class PhoneContact(Model):
+    member_id: str
+    contact_person: str | None
+    contact_phone: str | None
+
+
+class PostalContact(Model):
+    contact_person: str | None
+    postal_address: str | None
+
+
+class MemberWithoutEmail(Named):
+    id: str
+    extras: PostalContact | None
 
 
 class NoticesApi(Endpoints):
-    pass
+    async def listing(
+        self, cursor: str | None = None, *, q: str = "", about_id: str = "", kind: str = ""
+    ) -> Listing[SentNotice]:
+        return await self._get(
+            Listing[SentNotice], "notices", q=q, about_id=about_id, kind=kind, cursor=cursor
+        )
+
+    async def record(
+        self, id: str, cursor: str | None = None, *, status: str = "", limit: int = MAX_PAGE_SIZE
+    ) -> DeliveryRecord:
+        return await self._get(
+            DeliveryRecord, "notices", id, "addressees", status=status, cursor=cursor, limit=limit
+        )
+
+    async def replies(
+        self,
+        id: str,
+        cursor: str | None = None,
+        *,
+        replied: bool | None = None,
+        limit: int = MAX_PAGE_SIZE,
+    ) -> Replies:
+        return await self._get(
+            Replies, "notices", id, "replies", replied=replied, cursor=cursor, limit=limit
+        )
+
+    async def reply_totals(self, id: str) -> ReplyTotals:
+        return await self._get(ReplyTotals, "notices", id, "reply-totals")
+
+    async def reply_files(self, id: str) -> httpx.Response:
+        """Start the download of a ZIP archive. The caller closes the response."""
+        return await self._api.stream(f"notices/{quote(id, safe='')}/reply-files")
+
+    async def enter_reply(self, id: str, member_id: str, answers: Answers) -> None:
+        await self._request("PUT", "notices", id, "replies", member_id, body={"answers": answers})
+
+    async def upload(self, id: str, member_id: str, title: str, content: bytes) -> Upload:
+        return await self._send(
+            "POST", Upload, "notices", id, "replies", member_id, "files", body=content, title=title
+        )
+
+    async def phone_contacts(self, ids: Sequence[str]) -> Items[PhoneContact]:
+        return await self._get(Items[PhoneContact], "register", "phone-contacts", id=ids)
+
+    async def members_without_email(self, cursor: str | None = None) -> Listing[MemberWithoutEmail]:
+        return await self._get(
+            Listing[MemberWithoutEmail],
+            "members",
+            lacks="contact_email",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )

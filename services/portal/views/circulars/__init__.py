@@ -2,6 +2,12 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.circulars import petitions
+from services.portal.views.circulars import circulars, drafting, inbox, notices, petitions
 
-ROUTERS: list[APIRouter] = [petitions.router]
+ROUTERS: list[APIRouter] = [
+    drafting.router,
+    circulars.router,
+    notices.router,
+    inbox.router,
+    petitions.router,
+]

@@ -14,13 +14,14 @@ from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, main_of, text_of
 from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-WRITE = ("/circulars?do=new", "POST circulars")
-TEXT: dict[str, Any] = {"title.zh": "开会通知", "body.zh": "请出席。", "category": "policy"}
+NEW = "/circulars/new"
+TEXT = {"title_zh": "开会通知", "body_zh": "请出席。", "category": "policy"}
 FUNCTIONS = (
     *("副会长；标准工作组", "副 會 長单位", "常务理事", "理事兼标准工作组", "副会长", ""),
     *["理事"] * 60,
@@ -54,16 +55,12 @@ def secretary(suite: Suite) -> PortalClient:
 
 
 async def submit_draft(secretary: PortalClient, kind: str, **fields: Any) -> httpx.Response:
-    return await secretary.submit_form(*WRITE, **TEXT, **{"audience.kind": kind}, **fields)
+    return await secretary.submit(NEW, {**TEXT, "audience": kind, **fields})
 
 
 async def draft_of(secretary: PortalClient, sent: httpx.Response) -> Any:
     assert sent.status_code == 303, main_of(sent)
     return await secretary.api.get(sent.headers["location"].replace("/en/", "/v1/"))
-
-
-def names_in(form: str) -> str:
-    return unescape(re.findall(r'name="audience.members"[^>]*>([^<]*)<', form)[0])
 
 
 def ids(units: Units) -> list[str]:
@@ -74,9 +71,9 @@ def ids(units: Units) -> list[str]:
 async def test_the_form_offers_each_function_once_however_it_was_typed(
     secretary: PortalClient,
 ) -> None:
-    offered = re.findall(r'name="functions" value="([^"]+)"', await secretary.html(WRITE[0], "zh"))
+    offered = re.findall(r'name="functions" value="([^"]+)"', await secretary.html(NEW, "zh"))
     assert sorted(offered) == sorted(["副会长", "标准工作组", "常务理事", "理事", "监事"])
-    assert "理事（61家）" in await secretary.text(WRITE[0], "zh")
+    assert "理事（61家）" in await secretary.text(NEW, "zh")
 
 
 async def test_unit_with_two_selected_functions_is_listed_once(
@@ -87,9 +84,9 @@ async def test_unit_with_two_selected_functions_is_listed_once(
     )
     expected = [units[place] for place in (0, 1, 3, 4)]
     assert sorted(draft["audience"]["members"]) == ids(expected)
-    for query in ("", "?do=issue"):
+    for query in ("", "/issue"):
         page = await secretary.text(f"/circulars/{draft['id']}{query}", "zh")
-        assert "收件单位（4家）" in page
+        assert "指定单位（4家）" in page
         assert [unit for unit in units if unit["legal_name_zh"] in page] == expected
 
 
@@ -103,31 +100,55 @@ async def test_a_sector_narrows_a_function(secretary: PortalClient, units: Units
     assert sorted(draft["audience"]["members"]) == ids(expected) != ids(council)
 
 
-@pytest.mark.parametrize("kind", ["function", "again"])
+@pytest.mark.parametrize(("kind", "field"), [("function", "functions"), ("members", "recipients")])
 @pytest.mark.usefixtures("units")
 async def test_empty_audience_is_rejected_and_the_form_retains_the_text(
-    secretary: PortalClient, kind: str
+    secretary: PortalClient, kind: str, field: str
 ) -> None:
     sent = await submit_draft(secretary, kind)
-    assert sent.status_code == 422
-    assert re.search('class="mistake">(No member fits|Choose a circular)', sent.text)
+    assert (sent.status_code, HtmlForm(sent).invalid) == (422, {field})
     assert ">请出席。</textarea>" in sent.text
+
+
+async def test_a_function_that_no_member_of_the_sector_holds_is_rejected(
+    secretary: PortalClient, units: Units
+) -> None:
+    sector = next(one["sectors"] for one in units if one["sectors"] != units[2]["sectors"])
+    sent = await submit_draft(secretary, "function", functions="常务理事", of_sector=sector[0])
+    assert (sent.status_code, HtmlForm(sent).invalid) == (422, {"functions"})
+
+
+@pytest.mark.parametrize(
+    "pasted",
+    [
+        "{0}\n{1}\n{0}",
+        "{0}、{1}、{0}。",
+        "序号\t单位名称\t联系人\t电话\r\n1\t{0}\t王敏\t13800000001\r\n2\t{1}\t李强\t13800000002\r\n",
+    ],
+)
+async def test_pasted_recipients_count_once(
+    secretary: PortalClient, units: Units, pasted: str
+) -> None:
+    names = pasted.format(*(unit["legal_name_zh"] for unit in units))
+    draft = await draft_of(secretary, await submit_draft(secretary, "members", recipients=names))
+    assert draft["audience"]["members"] == [units[0]["id"], units[1]["id"]]
+
+
+async def test_an_unknown_recipient_is_named(secretary: PortalClient, units: Units) -> None:
+    names = f"{units[0]['legal_name_zh']}、查无此名有限公司"
+    sent = await submit_draft(secretary, "members", recipients=names)
+    assert "No member is called “查无此名有限公司”" in text_of(sent)
+    assert HtmlForm(sent).values["recipients"] == [names]
 
 
 async def test_long_recipient_list_is_edited_as_a_list_of_names(
     secretary: PortalClient, units: Units
 ) -> None:
     draft = await draft_of(secretary, await submit_draft(secretary, "function", functions="理事"))
-    page = f"/circulars/{draft['id']}?do=draft"
-    form = await secretary.html(page)
-    council = [units[3], *units[6:66]]
-    assert sorted(names_in(form).splitlines()) == sorted(u["legal_name_zh"] for u in council)
-    typed = {
-        "etag": unescape(re.findall(r'name="etag" value="([^"]+)"', form)[0]),
-        "audience.kind": "members",
-        "audience.members": f"{names_in(form)}\n{units[2]['legal_name_en']}",
-    }
-    sent = await secretary.submit_form(page, f"PUT circulars/{draft['id']}/draft", **TEXT, **typed)
+    form = await secretary.open_form(f"/circulars/{draft['id']}/change")
+    council, (names,) = [units[3], *units[6:66]], form.values["recipients"]
+    assert sorted(names.splitlines()) == sorted(unit["legal_name_zh"] for unit in council)
+    sent = await secretary.send(form, {"recipients": f"{names}\n{units[2]['legal_name_en']}"})
     assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(
         [*council, units[2]]
     )
@@ -145,12 +166,10 @@ async def test_reusing_an_audience_reports_and_excludes_former_members(
     await eventually(reaches_all)
     await secretary.api.act(first, "issue")
     page = await secretary.html(f"/circulars/{first['id']}")
-    form = await secretary.html(unescape(re.findall(r'href="/en([^"]+again=[^"]+)"', page)[0]))
-    assert 'value="again" required checked' in form
-    assert (
-        form.count(f'value="{first["id"]}"') == form.count(f'value="{first["id"]}" selected') == 1
-    )
-    assert re.search(r"开会通知 \([\d-]+, to 3\)", await secretary.text(WRITE[0]))
+    form = await secretary.open_form(unescape(re.findall(r'href="/en([^"]+again=[^"]+)"', page)[0]))
+    assert (form.values["audience"], form.values["again"]) == (["again"], [first["id"]])
+    assert re.search(r"开会通知 \([\w ]+, recipients: 3\)", await secretary.text(NEW))
+    assert HtmlForm(await submit_draft(secretary, "again")).invalid == {"again"}
     waiting = await draft_of(secretary, await submit_draft(secretary, "again", again=first["id"]))
     assert waiting["audience"] == first["audience"]
 
@@ -158,12 +177,12 @@ async def test_reusing_an_audience_reports_and_excludes_former_members(
         f"/v1/members/{gone['id']}/withdrawal", {}
     )
     draft_page = await secretary.text(f"/circulars/{waiting['id']}")
-    assert f"Take them out of the draft: {gone['legal_name_en']}" in draft_page
-    form = main_of(await submit_draft(secretary, "again", again=first["id"]))
-    assert f"left out: {gone['legal_name_en']}. The other 2 are" in form
-    assert 'value="members" required checked' in form
+    assert f"Remove them from the draft: {gone['legal_name_en']}" in draft_page
+    refused = await submit_draft(secretary, "again", again=first["id"])
+    assert f"These members have left: {gone['legal_name_en']}" in text_of(refused)
+    assert HtmlForm(refused).values["audience"] == ["members"]
     for sent in (
-        await submit_draft(secretary, "members", **{"audience.members": names_in(form)}),
+        await secretary.send(HtmlForm(refused)),
         await submit_draft(secretary, "function", functions="监事"),
     ):
         assert sorted((await draft_of(secretary, sent))["audience"]["members"]) == ids(rest)
@@ -174,8 +193,9 @@ async def test_only_officers_can_filter_members_by_function(
 ) -> None:
     page = await secretary.html("/members?function=常务理事", "zh")
     assert [unit for unit in units if unit["legal_name_zh"] in page] == [units[2]]
-    (address,) = re.findall(r'href="([^"]+members\.csv[^"]+)"', page)
-    assert len((await secretary.download(unescape(address))).splitlines()) == 2
+    (address,) = re.findall(r'href="([^"]+members\.xlsx[^"]+)"', page)
+    csv_address = unescape(address).replace(".xlsx", ".csv")
+    assert len((await secretary.download(csv_address)).splitlines()) == 2
     for other in (PortalClient(suite), PortalClient.of_unit(suite, units[0]["id"])):
         await other.api.request("GET", "/v1/members?function=理事", expect=403)
         assert 'name="function"' not in await other.html("/members")
@@ -185,4 +205,4 @@ async def test_circular_can_list_3000_recipients(secretary: PortalClient) -> Non
     named = {"kind": "members", "members": [new_id("mem") for _ in range(3000)]}
     body = {"category": "policy", "title": {"zh": "通知"}, "body": {"zh": "文"}, "audience": named}
     draft = await secretary.api.post("/v1/circulars", body, expect=201)
-    assert "Receivers (3,000)" in await secretary.text(f"/circulars/{draft['id']}")
+    assert "Selected members (3,000)" in await secretary.text(f"/circulars/{draft['id']}")

@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from io import BytesIO
 from typing import Any
+from zipfile import ZipFile
 
 import pytest
 from openpyxl import load_workbook
@@ -10,7 +11,8 @@ from openpyxl import load_workbook
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, main_of, page_of, text_of
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import a_circular
@@ -21,6 +23,7 @@ SLIP = "是否参加：参加/不参加\n大人/小孩：数字\n盖章件：文
 ATTENDING = [{"是否参加": "参加", "大人/小孩": 2, "姓名": "=甲", "手机": "0138"}, {"姓名": "乙"}]
 NOT_ATTENDING = [{"是否参加": "不参加"}]
 PDF = b"%PDF-1.7"
+NO_EXTRAS = {"postal_address": None, "function": None, "remark": None, "others": []}
 
 
 @dataclass
@@ -44,9 +47,9 @@ class Slip:
         path, unit = f"/v1/inbox/{self.id}/reply", self.scenario.unit(place)
         return (await unit.request("PUT", path, {"answers": answers}, expect=expect)).json()
 
-    async def reply_with_file(self, place: int) -> str:
+    async def reply_with_file(self, place: int, title: str = "a.pdf") -> str:
         """Submit a reply with an attached file and return the file's path."""
-        path = f"/v1/inbox/{self.id}/reply/files?title=a.pdf"
+        path = f"/v1/inbox/{self.id}/reply/files?title={title}"
         file = await self.scenario.unit(place).post(path, content=PDF, expect=201)
         await self.reply(place, [{"是否参加": "参加", "盖章件": file["id"]}])
         return f"/v1/inbox/reply-files/{file['id']}"
@@ -68,8 +71,8 @@ async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(su
         assert not (await system.get("/v1/inbox?unacknowledged=true"))["items"]
         assert (await system.get("/v1/notifications-agenda"))["items"]
         member = PortalClient.of_unit(suite, scenario.units[0])
-        assert "Fill in the reply slip" in await member.text("/")
-        assert "reply by" in await member.text("/inbox")
+        assert f"/inbox/{slip.id}" in await member.html("/")
+        assert "Reply by" in await member.text("/inbox")
         await scenario.with_role(Role.SECRETARY).act(slip.circular, "reminder")
 
         async def is_reminded() -> bool:
@@ -79,7 +82,7 @@ async def test_unit_is_notified_of_a_reply_slip_and_reminded_until_it_replies(su
         assert not await scenario.inbox(1, "notifications.circular.acknowledgement_due")
         assert (await slip.reply(0, ATTENDING))["reply"]["answers"] == ATTENDING
         assert not (await system.get("/v1/notifications-agenda"))["items"]
-        assert "reply by" not in await member.text("/inbox")
+        assert "Reply by" not in await member.text("/inbox")
 
 
 async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: Suite) -> None:
@@ -91,15 +94,19 @@ async def test_only_the_secretary_can_change_a_reply_after_the_deadline(suite: S
         assert (await slip.reply(0, NOT_ATTENDING, 409))["code"] == "reply_fixed"
         assert (await slip.reply(1, NOT_ATTENDING))["allowed_actions"] == []
         office, page = PortalClient(suite, "li", Role.SECRETARY), f"/notices/{slip.id}/replies"
-        act = f"PUT {page[1:]}/{scenario.units[0]}"
-        assert "=甲" in await office.html(f"{page}?do={act}")
-        await office.submit_and_get_message(page, act, **{"answers.0.是否参加": "不参加"})
+        path = f"{page}/{scenario.units[0]}"
+        released = await office.get_page(f"{page}?do=PUT {path[1:]}")
+        assert released.headers["location"] == f"/en{path}"
+        assert "=甲" in await office.html(path)
+        cleared = dict.fromkeys(("q1", "rows-0-q3", "rows-0-q4", "rows-1-q3"), "")
+        await office.complete(path, {"q0": "不参加", **cleared})
         assert [one["reply"]["answers"] for one in await slip.table()] == [
             NOT_ATTENDING,
             NOT_ATTENDING,
         ]
         seen = await PortalClient.of_unit(suite, scenario.units[0]).text(f"/inbox/{slip.id}")
         assert "The office entered your reply" in seen
+        assert "To change it, contact the secretariat." in seen
 
 
 async def test_only_the_unit_and_the_secretary_read_a_file(suite: Suite) -> None:
@@ -127,13 +134,11 @@ async def test_reply_totals_and_workbook_include_former_members(suite: Suite) ->
             return bool((await slip.table())[1]["has_left"])
 
         await eventually(has_left)
-        assert "reply by" not in await PortalClient.of_unit(suite, scenario.units[1]).text("/inbox")
+        assert "Reply by" not in await PortalClient.of_unit(suite, scenario.units[1]).text("/inbox")
         page = f"/notices/{slip.id}/replies"
         assert page in await office.html(page_of(slip.circular))
         text = await office.text(page, "zh")
-        assert all(
-            part in text for part in ("参加 2 · 不参加 0", "已不是成员", "尚缺哪些单位（1）")
-        )
+        assert all(part in text for part in ("参加 2 不参加 0", "已退出", "未反馈 1"))
         sheet = load_workbook(BytesIO(await office.download(f"/zh{page}.xlsx"))).worksheets[0]
         assert {(*row[1:6], row[7] or None) for row in sheet.values} == {
             ("是否参加", "大人/小孩", "盖章件", "姓名", "手机", "状态"),
@@ -142,6 +147,7 @@ async def test_reply_totals_and_workbook_include_former_members(suite: Suite) ->
             ("参加", None, "a.pdf", None, None, "已不是成员"),
             (None, None, None, None, None, "未填写"),
         }
+        assert (sheet["A1"].value, sheet["G1"].value) == ("单位", "填写时间")
         assert "f" not in {cell.data_type for row in sheet.rows for cell in row}
 
 
@@ -153,32 +159,93 @@ async def test_totals_are_separate_for_attending_and_non_attending_units(suite: 
         text = await PortalClient(suite, "li", Role.SECRETARY).text(
             f"/notices/{slip.id}/replies", "zh"
         )
-        for message in ("参加 1 · 不参加 1", "小孩 (参加)2", "姓名 (参加)2", "小孩 (不参加)5"):
+        totals = "参加 1 不参加 1", "小孩（参加） 2", "人数（参加） 2", "小孩（不参加） 5"
+        for message in totals:
             assert message in text
 
 
 async def test_invalid_form_retains_typed_values_and_uploads(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
-        page, act = f"/inbox/{slip.id}", f"PUT inbox/{slip.id}/reply"
-        typed = {
-            "answers.0.是否参加": "参加",
-            "answers.0.大人/小孩": "两个",
-            "answers.1.姓名": "<乙>",
-        }
-        html = main_of(await member.upload(page, act, PDF, "answers.0.盖章件", **typed))
-        assert '大人/小孩</label><strong class="mistake">Enter a whole number' in html
-        assert "&lt;乙&gt;" in html
-        document_id = "doc_" + html.partition('value="doc_')[2].partition('"')[0]
-        typed |= {
-            "answers.0.大人/小孩": "0",
-            "answers.0.盖章件": document_id,
-            "file:answers.0.盖章件": "",
-        }
-        await member.submit_and_get_message(page, act, **typed)
+        form = await member.open_form(f"/inbox/{slip.id}")
+        typed = {"q0": "参加", "q1": "两个", "q2": ("盖章件.pdf", PDF), "rows-0-q3": "<乙>"}
+        refused = await member.send(form, typed)
+        assert (refused.status_code, HtmlForm(refused).invalid) == (422, {"q1"})
+        assert "大人/小孩: Enter a whole number" in text_of(refused)
+        assert "&lt;乙&gt;" in main_of(refused)
+        by_api = await member.send(HtmlForm(refused), {"q1": "-1", "rows-0-q4": "1\u202e3"})
+        assert HtmlForm(by_api).invalid >= {"rows-0-q4"}
+        await member.follow(await member.send(HtmlForm(by_api), {"q1": "0", "rows-0-q4": ""}))
         (unit,) = await slip.table()
-        assert [file["title"] for file in unit["reply"]["files"]] == ["answers.0.盖章件"]
-        assert 'value="0"' in await member.html(page)
+        assert [file["title"] for file in unit["reply"]["files"]] == ["盖章件.pdf"]
+        assert (await member.open_form(f"/inbox/{slip.id}/reply")).values["q1"] == ["0"]
+        await member.complete(f"/inbox/{slip.id}/reply", {"q2": ("新.pdf", PDF)})
+        (unit,) = await slip.table()
+        assert [file["title"] for file in unit["reply"]["files"]] == ["新.pdf"]
+
+
+async def test_a_member_replies_on_the_page_of_the_circular(suite: Suite) -> None:
+    async with association(suite, 1) as scenario:
+        slip, member = await Slip.issued(scenario), PortalClient.of_unit(suite, scenario.units[0])
+        assert "You replied on" in await member.complete(page_of(slip.circular), {"q0": "不参加"})
+        assert (await slip.table())[0]["reply"]["answers"] == NOT_ATTENDING
+        assert f"/inbox/{slip.id}/reply" in await member.html(page_of(slip.circular))
+
+
+async def test_a_reply_for_170_people_survives_an_error(suite: Suite) -> None:
+    columns = ("姓名", "职务", "手机", "部门", "住宿", "备注")
+    async with association(suite, 1) as scenario:
+        body = a_circular(reply_slip="\n".join(("是否参加：参加/不参加", "每人", *columns)))
+        draft = await scenario.with_role(Role.SECRETARY).post("/v1/circulars", body, 201)
+        slip = await Slip.issued(scenario, draft)
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        people = [{text: f"{text}{row}" for text in columns} for row in range(170)]
+        await slip.reply(0, [{"是否参加": "参加", **people[0]}, *people[1:160]])
+        form = HtmlForm(await member.submit(f"/inbox/{slip.id}/reply", {"add": "10"}))
+        typed = {
+            f"rows-{row}-q{number}": people[row][text]
+            for row in range(160, 170)
+            for number, text in enumerate(columns, 1)
+        }
+        refused = await member.send(form, {**typed, "q0": ""})
+        assert (refused.status_code, HtmlForm(refused).invalid) == (422, {"q0"})
+        await member.follow(await member.send(HtmlForm(refused), {"q0": "参加"}))
+        saved = (await member.api.get(f"/v1/inbox/{slip.id}"))["reply"]["answers"]
+        assert saved == [{"是否参加": "参加", **people[0]}, *people[1:]]
+
+
+async def test_all_reply_files_download_at_once_named_after_their_members(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        page, archive = f"/notices/{slip.id}/replies", f"/notices/{slip.id}/reply-files.zip"
+        assert archive not in await office.html(page)
+        for place in range(2):
+            await slip.reply_with_file(place, "回执.pdf")
+        assert f'href="/zh{archive}"' in await office.html(page, "zh")
+        download = await office.get(f"/zh{archive}")
+        assert download.headers["content-disposition"].endswith(".zip")
+        with ZipFile(BytesIO(download.content)) as files:
+            assert {name: files.read(name) for name in files.namelist()} == {
+                f"{one['legal_name_zh']}_回执.pdf": PDF for one in await slip.table()
+            }
+        refused = await PortalClient.of_unit(suite, scenario.units[0]).get_page(archive)
+        assert refused.status_code == 404
+
+
+async def test_members_that_have_not_replied_are_listed_with_their_phone(suite: Suite) -> None:
+    async with association(suite, 2) as scenario:
+        slip, office = await Slip.issued(scenario), PortalClient(suite, "li", Role.SECRETARY)
+        registrar, star = scenario.with_role(Role.REGISTRAR), {"If-Match": "*"}
+        for place, unit in enumerate(scenario.units):
+            path = f"/v1/members/{unit}"
+            phone = {"contact_phone": f"010-555010{place}"}
+            person = {**NO_EXTRAS, "contact_person": f"王{place}"}
+            await registrar.request("PATCH", path, phone, headers=star, expect=200)
+            await registrar.request("PUT", f"{path}/extras", person, headers=star, expect=200)
+        await slip.reply(0, NOT_ATTENDING)
+        for page in (page_of(slip.circular), f"/notices/{slip.id}", f"/notices/{slip.id}/replies"):
+            text = await office.text(f"{page}?status=outstanding")
+            assert ("王1 010-5550101" in text, "010-5550100" in text) == (True, False)
 
 
 async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite: Suite) -> None:
@@ -186,11 +253,8 @@ async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite
     draft = await office.api.post("/v1/circulars", a_circular(reply_slip=SLIP), 201)
     path, star = f"{path_of(draft)}/draft", {"If-Match": "*"}
     await office.api.request("PUT", path, a_circular(), headers=star, expect=200)
-    assert 'name="answers.0.盖章件"' in await office.html(page_of(draft))
-    form = {"category": "policy", "title.zh": "题", "body.zh": "文", "audience.kind": "all"}
-    await office.submit_and_get_message(
-        page_of(draft), f"PUT {path[4:]}", etag="*", reply_slip="", **form
-    )
+    assert "盖章件 File upload" in await office.text(page_of(draft))
+    await office.complete(f"{page_of(draft)}/change", {"response": "none"})
     assert (await office.api.get(path_of(draft)))["reply_slip"] is None
 
 
@@ -205,6 +269,11 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         assert unit["is_outstanding"]
         assert unit["reply"]["files"][0]["id"] in file
         assert (await old.reply(0, NOT_ATTENDING, 409))["code"] == "reply_to_corrected"
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        office = PortalClient(suite, "li", Role.SECRETARY)
+        assert "Confirm it, or change it" in await member.text(page_of(new.circular))
+        assert "Not confirmed since the correction" in await office.text(page_of(new.circular))
+        assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]
 
@@ -218,6 +287,7 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
             ):
                 assert "是否参加" not in (await reader.request("GET", path, expect=200)).text
         await secretary.get(file, 404)
+        assert "has no reply form" in await office.text(f"/notices/{new.id}/replies")
         assert (await new.reply(0, NOT_ATTENDING, 409))["code"] == "no_reply_asked"
 
 

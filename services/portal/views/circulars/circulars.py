@@ -1,0 +1,270 @@
+"""Circulars: the list, a circular's page for each role, and the secretary's actions."""
+
+import asyncio
+from typing import Any, Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.circulars import Circular
+from services.portal.client.common import Association
+from services.portal.client.inbox import Message
+from services.portal.client.notices import CIRCULAR_ISSUED
+from services.portal.views.circulars.drafting import back_to, render_file_form
+from services.portal.views.circulars.follow_up import read_follow_up
+from services.portal.views.circulars.inbox import first_reply_form
+from services.portal.views.circulars.labels import CATEGORIES, split_category
+from services.portal.views.circulars.recipients import members_with
+from services.portal.web.fields import DateTimeField, TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _l, pgettext
+from services.portal.web.page import CurrentPage, Page
+from services.portal.web.params import OptionalBool
+from services.portal.web.progress import Stage, progress_line
+from shared.http.paging import MAX_PAGE_SIZE
+
+router = APIRouter(prefix="/circulars")
+
+ACTIONS = {
+    "issue": Action(
+        _l("Send now"),
+        _l(
+            "The circular goes to all its recipients at once, and cannot be changed afterwards. "
+            "If it has a mistake, you can send a correction."
+        ),
+        _l("The circular has been sent."),
+        button=_l("Send the circular"),
+    ),
+    "scheduling": Action(
+        _l("Schedule sending"),
+        _l("It goes to those that are members at that time. You can cancel until then."),
+        _l("Scheduled. The circular will be sent automatically."),
+        button=_l("Save"),
+    ),
+    "unscheduling": Action(
+        _l("Cancel the schedule"),
+        _l("The circular becomes a draft again, which you can edit."),
+        _l("The schedule has been cancelled. The circular is a draft again."),
+    ),
+    "discarding": Action(
+        _l("Discard this draft"),
+        _l("It stays in the list, but can no longer be edited or sent."),
+        _l("The draft circular has been discarded."),
+    ),
+    "reminder": Action(
+        _l("Send a reminder"),
+        _l("Members that have not replied get a reminder. You can send one a day."),
+        _l("The reminder has been sent."),
+    ),
+    "correction": Action(
+        _l("Send a correction"),
+        _l(
+            "You get a draft with the same content, to edit and send. Once it is sent, all recipients of the "
+            "original are told, even those that have left, and the original needs no more replies."
+        ),
+        _l("The correction is a draft. You must still edit and send it."),
+        button=_l("Create the draft"),
+    ),
+    "blocking": Action(
+        _l("Withdraw the text"),
+        _l(
+            "For a text that was sent by mistake. It stays readable until another secretary or a registrar approves. "
+            "Then the text, the reply form and all replies are erased for good, also in corrections with the same "
+            "text. The title and attachments remain. E-mails and messages already delivered cannot be recalled."
+        ),
+        _l("The text has been withdrawn."),
+        button=_l("Submit for approval"),
+    ),
+}
+BLOCK_FILE = Action(
+    _l("Withdraw the attachment"),
+    _l(
+        "For a file that was sent by mistake. It stays available until another secretary or a registrar approves. "
+        "Then it is erased for good, also in corrections; only its name remains. "
+        "Copies already downloaded cannot be recalled."
+    ),
+    _l("The attachment has been withdrawn."),
+    button=_l("Submit for approval"),
+)
+
+
+class ScheduleForm(Form):
+    issue_at = DateTimeField(_l("Send at"))
+
+
+class CorrectionForm(Form):
+    mistake = TextAreaField(
+        _l("What was wrong"),
+        _l("All recipients of the original circular will read this."),
+        required=False,
+        rows=3,
+    )
+
+
+class BlockingForm(Form):
+    reasons = TextAreaField(
+        _l("Reason for withdrawing it"),
+        _l("All recipients will read this, so do not quote what you are withdrawing."),
+        rows=3,
+    )
+
+
+@router.get("")
+async def circular_list(
+    page: CurrentPage,
+    status: str = "",
+    category: str = "",
+    to_named: OptionalBool = None,
+    unit: str = "",
+    q: str = "",
+    cursor: str | None = None,
+) -> Response:
+    main, sub = split_category(category)
+    subcategory = sub or ("none" if main == "self_discipline" else "")
+    filters = {"status": status, "category": main, "subcategory": subcategory, "unit": unit, "q": q}
+    circulars = await page.api.circulars.listing(cursor, to_named=to_named, **filters)
+    return await page.render(
+        "circulars/list.html",
+        circulars=circulars,
+        categories=CATEGORIES,
+        exported={**filters, "to_named": to_named and "true"},
+    )
+
+
+@router.get("/{id}")
+async def circular_page(
+    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+) -> Response:
+    circular, _pending = await asyncio.gather(
+        page.api.circulars.get(id), page.load_pending("notifications", f"circulars/{id}")
+    )
+    if not page.has_role("secretary"):
+        context, message = await asyncio.gather(
+            _read_letter(page, circular), _own_message(page, circular)
+        )
+        form = await first_reply_form(page, message)
+        return await page.render("circulars/received.html", message=message, form=form, **context)
+    context = await _read_letter(page, circular)
+    officers = await page.officer_names(filter(None, [circular.ordered_by]))
+    context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
+    if circular.status != "issued":
+        return await page.render("circulars/draft.html", stages=_stages_of(circular), **context)
+    notice, *_others = (await page.api.notices.listing(about_id=id, kind=CIRCULAR_ISSUED)).items
+    follow_up = await read_follow_up(
+        page, notice.id, circular.reply_slip, cursor, outstanding=status == "outstanding"
+    )
+    return await page.render("circulars/sent.html", notice=notice, follow_up=follow_up, **context)
+
+
+async def _read_letter(page: Page, circular: Circular) -> dict[str, Any]:
+    """Read what the templates need to show a circular and its recipients."""
+    api = page.api.circulars
+
+    async def issuer() -> Association:
+        at = circular.issued_at
+        then = await page.optional(page.api.public.association(at)) if at else None
+        await page.site.association.refresh()
+        return then or page.association
+
+    association, documents, recipients, sectors = await asyncio.gather(
+        issuer(),
+        api.documents(circular.id),
+        page.optional(members_with(page.api, circular.audience.members or [])),
+        page.site.texts.sectors(),
+    )
+    return {
+        "circular": circular,
+        "issuer": association,
+        "documents": documents.items,
+        "recipients": recipients or {},
+        "sectors": sectors,
+        "categories": CATEGORIES,
+        "preview": await api.preview(circular.id) if "issue" in circular.allowed_actions else None,
+    }
+
+
+async def _own_message(page: Page, circular: Circular) -> Message | None:
+    """Find the message that delivered the circular to the member, if that needs a confirmation or a reply."""
+    if not (page.has_role("member") and circular.acknowledgement_required):
+        return None
+    found = page.api.inbox.listing(about_id=circular.id, limit=MAX_PAGE_SIZE)
+    for heading in await page.optional.items(found):
+        if heading.kind == CIRCULAR_ISSUED:
+            return await page.api.inbox.get(heading.id)
+    return None
+
+
+def _stages_of(circular: Circular) -> list[Stage]:
+    labels = {"draft": pgettext("stage", "Drafting"), "issue": pgettext("stage", "Sending")}
+    if circular.acknowledgement_required:
+        labels["replies"] = pgettext("stage", "Replies")
+    return progress_line(labels, "issue", {"draft": circular.created_at})
+
+
+@router.api_route("/{id}/scheduling", methods=FORM)
+async def schedule_circular(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    at = circular.issue_at and circular.issue_at.astimezone(page.site.zone)
+    form = await page.form(ScheduleForm, circular, "scheduling", issue_at=at)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.schedule(id, form.issue_at.value.replace(tzinfo=page.site.zone))
+            return page.redirect(f"circulars/{id}", ACTIONS["scheduling"].done)
+    return await _render_form(page, form, "scheduling", circular)
+
+
+@router.api_route("/{id}/correction", methods=FORM)
+async def correct_circular(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(CorrectionForm, circular, "correction")
+    if await form.is_valid():
+        with form.sending() as api:
+            draft = await api.circulars.correct(id, form.mistake.value)
+            return page.redirect(f"circulars/{draft.id}", ACTIONS["correction"].done)
+    return await _render_form(page, form, "correction", circular)
+
+
+@router.api_route("/{id}/blocking", methods=FORM)
+async def withdraw_text(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(BlockingForm, circular, "blocking")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.block_text(id, form.reasons.value)
+            return page.redirect(f"circulars/{id}", ACTIONS["blocking"].done)
+    return await _render_form(page, form, "blocking", circular)
+
+
+@router.api_route("/{id}/documents/{document_id}/blocking", methods=FORM)
+async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> Response:
+    page.require("secretary")
+    circular = await page.api.circulars.get(id)
+    form = await page.form(BlockingForm)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.block_document(id, document_id, form.reasons.value)
+            return page.redirect(f"circulars/{id}", BLOCK_FILE.done)
+    return await render_file_form(page, form, BLOCK_FILE, circular, document_id)
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def confirm_action(
+    page: CurrentPage, id: str, action: Literal["issue", "unscheduling", "discarding", "reminder"]
+) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(Form, circular, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.act(id, action)
+            return page.redirect(f"circulars/{id}", ACTIONS[action].done)
+    return await _render_form(page, form, action, circular)
+
+
+async def _render_form(page: Page, form: Form, action: str, circular: Circular) -> Response:
+    return await page.render_form(
+        form,
+        ACTIONS[action],
+        back_to(circular),
+        "circulars/form.html",
+        is_sending=action in ("issue", "scheduling"),
+        **await _read_letter(page, circular),
+    )

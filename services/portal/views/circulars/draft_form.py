@@ -1,0 +1,230 @@
+"""The form for a draft circular, with the builder for its reply form."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from wtforms.validators import ValidationError
+
+from services.portal.client.circulars import (
+    AudienceInput,
+    Circular,
+    DraftInput,
+    Question,
+    TextInput,
+)
+from services.portal.views.circulars.labels import CATEGORIES, split_category
+from services.portal.views.circulars.recipients import RecipientsField
+from services.portal.views.circulars.slip_text import (
+    meeting_questions,
+    options_in,
+    repeated_for,
+    slip_text,
+)
+from services.portal.web.fields import (
+    CheckboxesField,
+    DateField,
+    FileField,
+    Option,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    TextField,
+)
+from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.i18n import _, _l, _lp
+
+MAX_FILE_BYTES = 20 * 2**20
+
+AUDIENCES = {
+    "all": _l("All members"),
+    "sector": _l("The members in one sector"),
+    "members": _l("Members that I name"),
+    "function": _l("Members with a position in the association"),
+    "again": _l("The same members as an earlier circular"),
+}
+RESPONSES = {
+    "none": Option(_l("Nothing, it is for information")),
+    "acknowledgement": Option(_lp("response", "Confirm receipt")),
+    "meeting": Option(
+        _l("Return the attendance form"),
+        _l("A ready template: whether they attend, and each person’s name, job title and mobile."),
+    ),
+    "reply": Option(_l("Answer my own questions"), _l("Set up the reply form below.")),
+}
+ANSWER_TYPES = {
+    "text": _lp("answer type", "Text"),
+    "choice": _lp("answer type", "Choose one option"),
+    "number": _lp("answer type", "Number"),
+    "file": _lp("answer type", "File upload"),
+}
+
+
+def files_field(*, required: bool) -> FileField:
+    too_large = _l("These files are larger than 20 MB. Choose fewer files, or compress them.")
+    return FileField(
+        _l("Attachments"),
+        _l("You can choose several files, up to 20 MB at a time."),
+        multiple=True,
+        required=required,
+        render_kw={"data-max-bytes": MAX_FILE_BYTES, "data-too-large": too_large},
+    )
+
+
+class QuestionRow(Row):
+    text = TextField(_lp("reply", "Question"))
+    answer = SelectField(_l("Type of answer"), choices=ANSWER_TYPES, default="text")
+    choices = TextAreaField(
+        _lp("reply", "Options"), _l("One per line."), rows=3, when=("answer", "choice")
+    )
+
+    def validate_choices(self, field: TextAreaField) -> None:
+        if len(options_in(field.value)) < 2:
+            raise ValidationError(_("Enter at least two options."))
+
+    def question(self, *, repeated: bool) -> Question:
+        options = options_in(self.choices.value)
+        return Question(
+            text=self.text.value, kind=self.answer.value, options=options, repeated=repeated
+        )
+
+
+def _rows_of(questions: Sequence[Question], *, repeated: bool) -> list[dict[str, str]]:
+    return [
+        {"text": one.text, "answer": one.kind, "choices": "\n".join(one.options)}
+        for one in questions
+        if one.repeated == repeated
+    ]
+
+
+class DraftForm(Form):
+    pointers = {
+        "title": "title_zh",
+        "body": "body_zh",
+        "subcategory": "category",
+        "audience/sector": "sector",
+        "audience/members": "recipients",
+        "reply_slip": "response",
+    }
+
+    mistake = TextAreaField(
+        _l("What was wrong"),
+        _l("All recipients of the original circular will read this."),
+        required=False,
+        rows=2,
+    )
+    title_zh = TextField(_lp("circular", "Title in Chinese"))
+    body_zh = TextAreaField(
+        _lp("circular", "Text in Chinese"),
+        _l("The letterhead, number, signature and date are added for you."),
+        rows=12,
+    )
+    title_en = TextField(_lp("circular", "Title in English"), required=False)
+    body_en = TextAreaField(_lp("circular", "Text in English"), required=False, rows=8)
+    category = RadioField(_l("Category"), choices=CATEGORIES)
+    audience = RadioField(_lp("circular", "Send to"), choices=AUDIENCES, default="all")
+    sector = SelectField(_lp("circular", "Sector"), when=("audience", "sector"))
+    recipients = RecipientsField(
+        _l("Names of the members"),
+        _l(
+            "One per line, or separated by commas. You can paste columns from Excel. Part of a name is enough."
+        ),
+        when=("audience", "members"),
+    )
+    functions = CheckboxesField(
+        _l("Positions"),
+        _l("You see the members’ names after saving, and can still change the list."),
+        when=("audience", "function"),
+    )
+    of_sector = SelectField(
+        _l("Only in this sector"), required=False, when=("audience", "function")
+    )
+    again = SelectField(_l("Earlier circular"), when=("audience", "again"))
+    response = RadioField(_l("What should members do?"), choices=RESPONSES, default="none")
+    questions = RowsField(QuestionRow, _lp("reply", "Question"), required=False, min_entries=1)
+    repeated = RowsField(QuestionRow, _lp("reply", "Column"), required=False)
+    repeated_for = RadioField(
+        _l("One row for each"),
+        choices={"person": _lp("row", "Person"), "comment": _lp("row", "Comment")},
+        default="person",
+    )
+    acknowledge_by = DateField(_l("Reply by"), required=False)
+    removed = CheckboxesField(
+        _l("Files already attached"), _l("Tick a file to remove it."), required=False
+    )
+    files = files_field(required=False)
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """A button of the builder only shows the form again."""
+        if self.pressed == "template" or self.pressed.startswith("up "):
+            self._rearrange()
+            return False
+        if self.response.value != "reply":
+            self.omit(self.questions, self.repeated)
+        return super().validate(extra_validators)
+
+    def validate_response(self, field: RadioField) -> None:
+        if field.value == "reply" and not (self.questions.rows or self.repeated.rows):
+            raise ValidationError(_("Enter at least one question."))
+
+    def _rearrange(self) -> None:
+        """Move a question up, or put the missing questions of the template before those that have been typed."""
+        for field in (self.questions, self.repeated):
+            rows = [row.data for row in field.all_rows]
+            if self.pressed == "template":
+                typed = [row.data for row in field.rows]
+                template = _rows_of(meeting_questions(), repeated=field is self.repeated)
+                texts = {row["text"] for row in typed}
+                rows = [row for row in template if row["text"] not in texts] + typed
+            for index in range(1, len(rows)):
+                if self.pressed == f"up {field.name}-{index}":
+                    rows[index - 1], rows[index] = rows[index], rows[index - 1]
+            field.process(None, rows)
+
+    def entered_questions(self) -> list[Question]:
+        if self.response.value == "meeting":
+            return meeting_questions()
+        once = [row.question(repeated=False) for row in self.questions.rows]
+        return once + [row.question(repeated=True) for row in self.repeated.rows]
+
+    def draft(
+        self, audience: AudienceInput, saved_slip: str | None, saved: Sequence[Question]
+    ) -> DraftInput:
+        """Build the request. If the ``saved`` questions are unchanged, their text is sent back as it was."""
+        questions = self.entered_questions()
+        unit = self.repeated_for.value if self.response.value == "reply" else "person"
+        is_unchanged = questions == list(saved) and unit == repeated_for(saved_slip)
+        category, subcategory = split_category(self.category.value)
+        needs_response = self.response.value != "none"
+        return DraftInput(
+            category=category,
+            subcategory=subcategory,
+            title=TextInput(zh=self.title_zh.value, en=self.title_en.value or None),
+            body=TextInput(zh=self.body_zh.value, en=self.body_en.value or None),
+            audience=audience,
+            acknowledgement_required=needs_response,
+            acknowledge_by=self.acknowledge_by.optional if needs_response else None,
+            reply_slip=saved_slip if is_unchanged else slip_text(questions, unit) or None,
+            mistake=self.mistake.value or None,
+        )
+
+
+def initial_values(
+    circular: Circular, questions: Sequence[Question], recipients: Sequence[str]
+) -> dict[str, Any]:
+    response = "acknowledgement" if circular.acknowledgement_required else "none"
+    return {
+        "mistake": circular.mistake,
+        "title_zh": circular.title.zh,
+        "title_en": circular.title.en,
+        "body_zh": circular.body.zh,
+        "body_en": circular.body.en,
+        "category": circular.subcategory or circular.category,
+        "audience": circular.audience.kind,
+        "sector": circular.audience.sector,
+        "recipients": "\n".join(recipients),
+        "response": "reply" if questions else response,
+        "questions": _rows_of(questions, repeated=False),
+        "repeated": _rows_of(questions, repeated=True),
+        "repeated_for": repeated_for(circular.reply_slip),
+        "acknowledge_by": circular.acknowledge_by,
+    }

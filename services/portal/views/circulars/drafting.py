@@ -1,0 +1,296 @@
+"""Writing a circular, and attaching files to a draft."""
+
+import asyncio
+from collections.abc import Sequence
+from hashlib import sha256
+from http import HTTPStatus
+from typing import Annotated
+
+from fastapi import APIRouter, Query, Response
+
+from services.portal.api import Refused
+from services.portal.client.circulars import AudienceInput, Circular, Document
+from services.portal.client.common import Term
+from services.portal.client.root import Client
+from services.portal.views.circulars.draft_form import (
+    AUDIENCES,
+    DraftForm,
+    files_field,
+    initial_values,
+)
+from services.portal.views.circulars.recipients import members_by_function, members_with
+from services.portal.web.fields import ChosenFile
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, localized, pgettext
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.refusals import ActionUnavailable, message_of
+from shared.http.strict import LINE_LENGTH
+
+router = APIRouter(prefix="/circulars")
+
+_SAVED = _l("Draft saved. It has not been sent yet: check it below, then send it.")
+NEW = Action(
+    _l("New circular"),
+    _l("You can check the draft before you send it. Until then, only the secretariat sees it."),
+    _SAVED,
+    button=_l("Save and preview"),
+)
+CHANGE = Action(_l("Edit the draft"), "", _SAVED, button=_l("Save and preview"))
+ATTACH = Action(
+    _l("Attach files"),
+    _l(
+        "Everybody who can read the circular can download them. They cannot be changed after it is sent."
+    ),
+    _l("The files have been attached."),
+    button=_l("Upload"),
+)
+DETACH = Action(
+    _l("Remove the attachment"),
+    _l("You can attach the file again until the circular is sent."),
+    _l("The attachment has been removed."),
+)
+
+
+class AttachForm(Form):
+    files = files_field(required=True)
+
+
+@router.api_route("/new", methods=FORM)
+async def new_circular(
+    page: CurrentPage, kind: Annotated[str, Query(alias="audience.kind")] = "all", again: str = ""
+) -> Response:
+    page.require("secretary")
+    form = await page.form(DraftForm, audience=kind, again=again)
+    form.omit(form.mistake, form.removed)
+    await _offer_choices(page, form, None)
+    if await form.is_valid() and (audience := await _audience_of(page, form)):
+        saved = None
+        with form.sending() as api:
+            saved = await api.circulars.create(form.draft(audience, None, ()))
+        if saved:
+            return await _attach(page, saved, form.files.files, NEW.done)
+    back = Back("circulars", _("Circulars"))
+    return await page.render_form(form, NEW, back, "circulars/draft_form.html", circular=None)
+
+
+@router.api_route("/{id}/change", methods=FORM)
+async def change_circular(page: CurrentPage, id: str) -> Response:
+    circular = await _get_draft(page, id)
+    ids = circular.audience.members or []
+    members, documents, preview = await asyncio.gather(
+        members_with(page.api, ids if page.formdata is None else []),
+        page.api.circulars.documents(id),
+        page.api.circulars.preview(id),
+    )
+    names = [(one in members and members[one].name.zh) or one for one in ids]
+    initial = initial_values(circular, preview.questions, names)
+    form = await page.form(DraftForm, circular, "draft", **initial)
+    form.mistake.is_omitted = not circular.corrects
+    form.removed.choices = {one.id: one.title for one in documents.items}
+    form.removed.is_omitted = not documents.items
+    await _offer_choices(page, form, circular)
+    if await form.is_valid() and (audience := await _audience_of(page, form)):
+        saved = None
+        with form.sending() as api:
+            draft = form.draft(audience, circular.reply_slip, preview.questions)
+            saved = await api.circulars.change(id, draft)
+        if saved:
+            for document_id in form.removed.value:
+                await page.api.circulars.remove_document(id, document_id)
+            return await _attach(page, saved, form.files.files, CHANGE.done)
+    return await page.render_form(
+        form, CHANGE, back_to(circular), "circulars/draft_form.html", circular=circular
+    )
+
+
+@router.api_route("/{id}/documents", methods=FORM)
+async def attach_files(page: CurrentPage, id: str) -> Response:
+    circular = await _get_draft(page, id)
+    form = await page.form(AttachForm)
+    if await form.is_valid():
+        return await _attach(page, circular, form.files.files, ATTACH.done)
+    return await _render_attach_form(page, form, circular, [])
+
+
+@router.api_route("/{id}/documents/{document_id}/removal", methods=FORM)
+async def remove_attachment(page: CurrentPage, id: str, document_id: str) -> Response:
+    circular = await _get_draft(page, id)
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.remove_document(id, document_id)
+            return page.redirect(f"circulars/{id}", DETACH.done)
+    return await render_file_form(page, form, DETACH, circular, document_id)
+
+
+def back_to(circular: Circular) -> Back:
+    return Back(f"circulars/{circular.id}", circular.title)
+
+
+async def render_file_form(
+    page: Page, form: Form, action: Action, circular: Circular, document_id: str
+) -> Response:
+    """Render a form about one attachment."""
+    documents = (await page.api.circulars.documents(circular.id)).items
+    chosen: list[Document] = [one for one in documents if one.id == document_id]
+    if not chosen:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    return await page.render_form(
+        form,
+        action,
+        back_to(circular),
+        "circulars/files_form.html",
+        circular=circular,
+        documents=chosen,
+        refused=[],
+    )
+
+
+async def _get_draft(page: Page, id: str) -> Circular:
+    circular = await page.api.circulars.get(id)
+    if "draft" not in circular.allowed_actions:
+        raise ActionUnavailable(None)
+    return circular
+
+
+async def _attach(
+    page: Page, circular: Circular, files: Sequence[ChosenFile], done: str
+) -> Response:
+    """Upload files to a saved draft. If any is refused, say so and offer the upload form."""
+    refused = []
+    for file in files:
+        try:
+            client = _client_for(page, file)
+            await client.circulars.attach(circular.id, file.name[-LINE_LENGTH:], file.content)
+        except Refused as refusal:
+            refused.append(_refusal_of(file, refusal))
+    if not refused:
+        return page.redirect(f"circulars/{circular.id}", done)
+    form = AttachForm(page.connection, None, "", {})
+    return await _render_attach_form(page, form, circular, refused)
+
+
+def _client_for(page: Page, file: ChosenFile) -> Client:
+    """Give each file of a form its own idempotency key, so that a double click attaches it once."""
+    key = page.formdata.get("key") if page.formdata else None
+    digest = sha256(f"{key} {file.name} ".encode() + file.content).hexdigest()
+    return Client(page.connection.with_headers({"Idempotency-Key": digest} if key else {}))
+
+
+def _refusal_of(file: ChosenFile, refusal: Refused) -> str:
+    if refusal.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        return _("%(file)s is too large. Split or compress it.", file=file.name)
+    return _("%(file)s was not uploaded. %(reason)s", file=file.name, reason=message_of(refusal))
+
+
+async def _render_attach_form(
+    page: Page, form: Form, circular: Circular, refused: Sequence[str]
+) -> Response:
+    return await page.render(
+        "circulars/files_form.html",
+        HTTPStatus.UNPROCESSABLE_ENTITY if refused else form.status,
+        form=form,
+        action=ATTACH,
+        back=back_to(circular),
+        circular=circular,
+        documents=await page.optional.items(page.api.circulars.documents(circular.id)),
+        refused=refused,
+        to=page.formats.url("circulars", circular.id, "documents"),
+    )
+
+
+async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) -> None:
+    sectors, functions, earlier, days = await asyncio.gather(
+        page.site.texts.sectors(),
+        page.optional.items(page.api.circulars.functions()),
+        _earlier_circulars(page, form.again.data),
+        _default_days(page),
+    )
+    form.sector.choices = form.of_sector.choices = {k: localized(v) for k, v in sectors.items()}
+    form.functions.choices = {
+        one.function: pgettext(
+            "members", "%(group)s (%(count)s)", group=one.function, count=one.members_count
+        )
+        for one in functions
+    }
+    form.again.choices = {
+        one.id: _(
+            "%(title)s (%(date)s, recipients: %(count)s)",
+            title=localized(one.title),
+            date=page.formats.day(one.issued_at or one.created_at),
+            count=len(one.audience.members or ()),
+        )
+        for one in earlier
+    }
+    kinds = ["members", *(["function"] if functions else []), *(["again"] if earlier else [])]
+    if not (draft and draft.corrects):
+        kinds = ["all", "sector", *kinds]
+    else:
+        form.audience.description = _(
+            "A correction goes to the same kind of recipients as the original."
+        )
+        kinds = kinds if draft.audience.kind == "members" else [draft.audience.kind]
+    form.audience.choices = {kind: AUDIENCES[kind] for kind in kinds}
+    if days:
+        form.acknowledge_by.description = _(
+            "Leave blank for %(days)s days after sending. Members that have not replied are reminded automatically.",
+            days=days,
+        )
+
+
+async def _earlier_circulars(page: Page, chosen: str | None) -> list[Circular]:
+    """List the latest circulars to named members, and the ``chosen`` one however old it is."""
+    api = page.api.circulars
+    found: list[Circular] = [
+        *await page.optional.items(api.listing(status="issued", to_named=True))
+    ]
+    if chosen and all(one.id != chosen for one in found):
+        older = await page.optional(api.get(chosen))
+        found += [older] if older and older.audience.members else []
+    return found
+
+
+async def _default_days(page: Page) -> int | None:
+    rulebook = await page.optional(page.site.texts.rulebook())
+    for rule in rulebook.entries if rulebook else ():
+        if rule.key == "circular.acknowledgement_term" and isinstance(rule.value, Term):
+            return None if rule.value.months else rule.value.days
+    return None
+
+
+async def _audience_of(page: Page, form: DraftForm) -> AudienceInput | None:
+    """Return the chosen audience, or None after adding an error to the form."""
+    match form.audience.value:
+        case "all":
+            return AudienceInput(kind="all")
+        case "sector":
+            return AudienceInput(kind="sector", sector=form.sector.value)
+        case "function":
+            ids = await members_by_function(page.api, form.functions.value, form.of_sector.value)
+            if not ids:
+                form.functions.add_error(_("No member in this sector holds such a position."))
+        case "again":
+            ids = await _earlier_recipients(page, form)
+        case _:
+            ids = form.recipients.ids
+    return AudienceInput(kind="members", members=ids) if ids else None
+
+
+async def _earlier_recipients(page: Page, form: DraftForm) -> list[str]:
+    """Return their ids. If some have left, the form lists the others, so that the secretary confirms them."""
+    earlier = await page.api.circulars.get(form.again.value)
+    members = (await members_with(page.api, earlier.audience.members or [])).values()
+    present = [one for one in members if one.status == "member"]
+    left = _(", ").join(localized(one.name) for one in members if one.status != "member")
+    if not present:
+        form.again.add_error(_("All recipients of that circular have left."))
+    elif left:
+        form.audience.data = "members"
+        form.recipients.data = "\n".join(one.name.zh or one.id for one in present)
+        form.recipients.add_error(
+            _(
+                "These members have left: %(names)s. Check the remaining list, then save again.",
+                names=left,
+            )
+        )
+    return [] if left else [one.id for one in present]

@@ -1,0 +1,245 @@
+"""The inbox: messages, confirming receipt, replying, and the settings for messages."""
+
+import asyncio
+from collections.abc import Sequence
+from functools import partial
+from typing import Literal
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.client.base import path_of
+from services.portal.client.inbox import Heading, Message
+from services.portal.client.notices import CIRCULAR_ISSUED
+from services.portal.views.cases.results import render_result
+from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
+from services.portal.views.circulars.reply_form import ReplyForm, reply_form
+from services.portal.web.fields import CheckboxesField, TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.menu import STAFF
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.params import OptionalBool
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter(prefix="/inbox")
+
+RESULT_PUBLISHED = "cases.matter.result_published.v1"
+
+MARK_ALL = Action(
+    _l("Mark all as read"),
+    _l(
+        "For a member, this applies to the whole organization. It does not confirm receipt of any circular."
+    ),
+    _l("All messages have been marked as read."),
+)
+MUTE = Action(
+    _l("Message settings"),
+    _l(
+        "You can turn off two kinds of messages. The setting applies to your whole organization. "
+        "Circulars, ballots and cases cannot be turned off."
+    ),
+    _l("Your message settings have been saved."),
+    button=_l("Save"),
+)
+SET_EMAIL = Action(
+    _l("E-mail reminder"),
+    _l(
+        "On working days, you get an e-mail in the morning if you have unread messages. It contains no details."
+    ),
+    _l("Saved. Reminders start on the next working day."),
+    button=_l("Save"),
+)
+STOP_EMAIL = Action(
+    _l("Turn off the reminder"),
+    _l("You will get no e-mail about unread messages. They still arrive in your inbox."),
+    _l("The e-mail reminder has been turned off."),
+)
+REPLY = Action(
+    _l("Fill in the reply form"),
+    _l(
+        "The reply is for your whole organization, and can be changed until the deadline. "
+        "Only your organization and the secretariat can see it."
+    ),
+    _l("Your reply has been sent to the secretariat."),
+    button=_l("Send the reply"),
+)
+MARKS = {
+    "read": Action(
+        _l("Mark as read"),
+        _l("For a member, this applies to the whole organization."),
+        _l("Marked as read."),
+    ),
+    "acknowledgement": Action(
+        _l("Confirm receipt"),
+        _l("You confirm for your whole organization. The secretariat can see it."),
+        _l("You have confirmed receipt."),
+    ),
+}
+_MUTABLE = {name: MESSAGE_CATEGORIES[name] for name in ("register", "proposal")}
+
+
+class MuteForm(Form):
+    inbox = CheckboxesField(_l("Hide in the inbox"), choices=_MUTABLE, required=False)
+    email = CheckboxesField(_l("Do not send by e-mail"), choices=_MUTABLE, required=False)
+
+
+class EmailForm(Form):
+    email = TextField(_l("Your e-mail address"), input_type="email")
+
+
+@router.get("")
+async def message_list(
+    page: CurrentPage,
+    unread: OptionalBool = None,
+    unacknowledged: OptionalBool = None,
+    q: str = "",
+    cursor: str | None = None,
+) -> Response:
+    api = page.api.inbox
+    if page.has_role("guest"):
+        return await page.render("inbox/none.html")
+    messages, owed, reminder = await asyncio.gather(
+        api.listing(cursor, unread=unread, unacknowledged=unacknowledged, q=q),
+        page.optional.items(api.deadlines()) if page.has_role("member") else _nothing(),
+        page.optional(api.email()) if page.has_role(*STAFF) else _nothing(),
+    )
+    return await page.render(
+        "inbox/list.html",
+        threads=threads_of(messages.items),
+        unread=unread,
+        unacknowledged=unacknowledged,
+        has_unread=any(one.status == "unread" for one in messages.items),
+        next_cursor=messages.next_cursor,
+        to_reply={one.url for one in owed or () if one.rule == "circular.reply"},
+        reminder=reminder,
+        category_of=category_of,
+    )
+
+
+async def _nothing() -> None:
+    return None
+
+
+def threads_of(messages: Sequence[Heading]) -> list[list[Heading]]:
+    """Group the messages by topic. The latest of each group comes first."""
+    threads: dict[str, list[Heading]] = {}
+    for message in messages:
+        threads.setdefault(message.topic or message.id, []).append(message)
+    return list(threads.values())
+
+
+@router.api_route("/read", methods=FORM)
+async def mark_all_read(page: CurrentPage) -> Response:
+    page.require("member", *STAFF)
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.mark_all_read()
+            return page.redirect("inbox", MARK_ALL.done)
+    return await page.render_form(form, MARK_ALL, Back("inbox", _("Inbox")))
+
+
+@router.api_route("/muted", methods=FORM)
+async def mute_categories(page: CurrentPage) -> Response:
+    muted = await page.api.inbox.muted()
+    form = await page.form(MuteForm, inbox=muted.inbox, email=muted.email)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.mute(form.inbox.value, form.email.value)
+            return page.redirect("inbox", MUTE.done)
+    return await page.render_form(form, MUTE, Back("inbox", _("Inbox")))
+
+
+@router.api_route("/email", methods=FORM)
+async def set_email(page: CurrentPage) -> Response:
+    reminder = await page.api.inbox.email()
+    form = await page.form(EmailForm, email=reminder.email)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.set_email(form.email.value)
+            return page.redirect("inbox", SET_EMAIL.done)
+    back = Back("inbox", _("Inbox"))
+    return await page.render_form(form, SET_EMAIL, back, "inbox/email.html", reminder=reminder)
+
+
+@router.api_route("/email/removal", methods=FORM)
+async def remove_email(page: CurrentPage) -> Response:
+    page.require(*STAFF)
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.remove_email()
+            return page.redirect("inbox", STOP_EMAIL.done)
+    return await page.render_form(form, STOP_EMAIL, Back("inbox", _("Inbox")))
+
+
+@router.get("/{id}")
+async def message_page(page: CurrentPage, id: str) -> Response:
+    message = await page.api.inbox.get(id)
+    about = path_of(message.link).partition("?")[0]
+    key = about.rpartition("/")[2]
+    if message.kind == RESULT_PUBLISHED:
+        try:
+            return await render_result(
+                page, key, notice_id=id, is_unread=message.status == "unread"
+            )
+        except Refused as refusal:  # the message is still readable if the result is not
+            page.optional.failed |= refusal.is_temporary
+    is_circular = message.kind == CIRCULAR_ISSUED
+    is_letter = is_circular or bool(message.number)
+    proof, issuer, documents = await asyncio.gather(
+        page.proof_link(f"notice/{id}"),
+        page.optional(page.api.public.association(message.issued_at)) if is_letter else _nothing(),
+        page.optional.items(page.api.circulars.documents(key)) if is_circular else _nothing(),
+    )
+    return await page.render(
+        "inbox/message.html",
+        message=message,
+        category=category_of(message),
+        about=about,
+        issuer=(issuer or page.association) if is_letter else None,
+        circular_id=key if is_circular else None,
+        documents=documents or [],
+        proof=proof,
+        form=await first_reply_form(page, message),
+    )
+
+
+async def first_reply_form(page: Page, message: Message | None) -> ReplyForm | None:
+    """Return the empty form, if the member still has to reply."""
+    if message and "reply" in message.allowed_actions and not message.reply:
+        return await _reply_form(page, message)
+    return None
+
+
+async def _reply_form(page: Page, message: Message) -> ReplyForm:
+    upload = partial(page.api.inbox.upload, message.id)
+    return await reply_form(page, message.questions, message.reply, upload)
+
+
+@router.api_route("/{id}/reply", methods=FORM)
+async def reply_to_circular(page: CurrentPage, id: str) -> Response:
+    message = await page.api.inbox.get(id)
+    if not message.questions or (page.formdata is None and "reply" not in message.allowed_actions):
+        raise ActionUnavailable(None)
+    form = await _reply_form(page, message)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.reply(id, form.answers())
+            return page.redirect(f"inbox/{id}", REPLY.done)
+    back = Back(f"inbox/{id}", message.title)
+    return await page.render_form(form, REPLY, back, "inbox/reply.html", message=message)
+
+
+@router.api_route("/{id}/{action}", methods=FORM)
+async def mark_message(
+    page: CurrentPage, id: str, action: Literal["read", "acknowledgement"]
+) -> Response:
+    message = await page.api.inbox.get(id)
+    form = await page.form(Form, message, action)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.inbox.mark(id, action)
+            return page.redirect("inbox" if action == "read" else f"inbox/{id}", MARKS[action].done)
+    return await page.render_form(form, MARKS[action], Back(f"inbox/{id}", message.title))

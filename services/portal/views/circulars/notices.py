@@ -1,0 +1,152 @@
+"""Delivery records, and the replies to a circular."""
+
+import asyncio
+from functools import partial
+from http import HTTPStatus
+
+import httpx
+from fastapi import APIRouter, Response
+from fastapi.responses import StreamingResponse
+from starlette.types import Receive, Scope, Send
+
+from services.portal.api import Refused
+from services.portal.client.base import all_pages
+from services.portal.client.notices import CIRCULAR_ISSUED, MemberReply, Replies
+from services.portal.views.circulars.follow_up import contacts_of, read_follow_up
+from services.portal.views.circulars.reply_form import reply_form
+from services.portal.views.circulars.reply_sheet import replies_workbook
+from services.portal.web.forms import FORM, Action
+from services.portal.web.i18n import _l, pgettext
+from services.portal.web.page import Back, CurrentPage, Page
+from shared.http.files import download_headers
+from shared.http.spreadsheet import XLSX
+
+router = APIRouter(prefix="/notices")
+
+ENTER_REPLY = Action(
+    _l("Enter a reply"),
+    _l(
+        "For a member that replied by phone or letter, also after the deadline. "
+        "It replaces any earlier reply, and the member can see it."
+    ),
+    _l("The reply has been saved."),
+    button=_l("Save the reply"),
+)
+
+
+class _PassedOn(StreamingResponse):
+    """Passes on a download of the API as it arrives. If that breaks, this connection is closed too."""
+
+    def __init__(self, source: httpx.Response) -> None:
+        headers = download_headers("replies.zip")
+        headers["Content-Disposition"] = source.headers["content-disposition"]
+        super().__init__(source.aiter_bytes(), headers=headers, media_type="application/zip")
+        self._source = source
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        try:
+            await super().__call__(scope, receive, send)
+        finally:
+            await self._source.aclose()
+
+
+@router.get("")
+async def notice_list(
+    page: CurrentPage, q: str = "", about_id: str = "", kind: str = "", cursor: str | None = None
+) -> Response:
+    notices, sectors = await asyncio.gather(
+        page.api.notices.listing(cursor, q=q, about_id=about_id, kind=kind),
+        page.site.texts.sectors(),
+    )
+    return await page.render("notices/list.html", notices=notices, sectors=sectors)
+
+
+@router.get("/{id}")
+async def delivery_record(
+    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+) -> Response:
+    record = await page.api.notices.record(id, cursor, status=status)
+    return await page.render(
+        "notices/record.html",
+        record=record,
+        is_circular=record.kind == CIRCULAR_ISSUED,
+        contacts=await contacts_of(page, record) if status == "outstanding" else None,
+        sectors=await page.site.texts.sectors(),
+    )
+
+
+@router.get("/{id}/letters")
+async def members_without_email(page: CurrentPage, id: str) -> Response:
+    api = page.api.notices
+    record = await api.record(id)
+    members = await all_pages(api.members_without_email)
+    addressed, part = {one.member_id for one in record.items}, record
+    while members and part.next_cursor:
+        part = await api.record(id, part.next_cursor)
+        addressed |= {one.member_id for one in part.items}
+    return await page.render(
+        "notices/letters.html",
+        record=record,
+        is_circular=record.kind == CIRCULAR_ISSUED,
+        members=[one for one in members if one.id in addressed],
+    )
+
+
+@router.get("/{id}/replies")
+async def reply_list(
+    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+) -> Response:
+    notice = await page.api.notices.replies(id, limit=1)
+    circular = await page.api.circulars.get(notice.about_id)
+    follow_up = await read_follow_up(
+        page, id, circular.reply_slip, cursor, outstanding=status == "outstanding"
+    )
+    return await page.render(
+        "notices/replies.html",
+        circular=circular,
+        notice_id=id,
+        deadline=notice.acknowledge_by,
+        follow_up=follow_up,
+    )
+
+
+@router.get("/{id}/replies.xlsx")
+async def download_replies(page: CurrentPage, id: str) -> Response:
+    notice = part = await page.api.notices.replies(id)
+    members = list(notice.items)
+    while part.next_cursor:
+        part = await page.api.notices.replies(id, part.next_cursor)
+        members += part.items
+    content = await asyncio.to_thread(replies_workbook, notice.questions, members, page.site.zone)
+    name = " ".join(filter(None, [pgettext("reply sheet", "Reply slip"), notice.number]))
+    return page.download(content, f"{name}.xlsx", XLSX)
+
+
+@router.get("/{id}/reply-files.zip")
+async def download_reply_files(page: CurrentPage, id: str) -> Response:
+    return _PassedOn(await page.api.notices.reply_files(id))
+
+
+@router.api_route("/{id}/replies/{member_id}", methods=FORM)
+async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
+    notice, member = await _find_reply(page, id, member_id)
+    upload = partial(page.api.notices.upload, id, member_id)
+    form = await reply_form(page, notice.questions, member.reply, upload)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.notices.enter_reply(id, member_id, form.answers())
+            query = "?status=outstanding" if member.is_outstanding else ""
+            return page.redirect(f"notices/{id}/replies{query}", ENTER_REPLY.done)
+    back = Back(f"notices/{id}/replies", notice.title)
+    return await page.render_form(form, ENTER_REPLY, back, "notices/reply.html", member=member)
+
+
+async def _find_reply(page: Page, id: str, member_id: str) -> tuple[Replies, MemberReply]:
+    cursor = None
+    while True:
+        replies = await page.api.notices.replies(id, cursor)
+        for member in replies.items:
+            if member.member_id == member_id and replies.questions:
+                return replies, member
+        if not (cursor := replies.next_cursor):
+            raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})

@@ -1,0 +1,70 @@
+"""The named recipients of a circular."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import partial
+from typing import Any, Literal
+
+from services.portal.client.base import all_pages
+from services.portal.client.common import MemberName
+from services.portal.client.root import Client
+from services.portal.views.circulars.pasted_names import names_in
+from services.portal.web.i18n import _
+from services.portal.web.member_field import MemberField
+from services.portal.web.page import MAX_MEMBER_IDS
+from shared.kernel.names import comparison_key
+
+MAX_SEARCHES = 20
+
+
+class RecipientsField(MemberField):
+    """A pasted list of members. Whole names are matched against the register; only the rest is searched for."""
+
+    def __init__(self, label: str, hint: str = "", **options: Any) -> None:
+        super().__init__(label, hint, multiple=True, rows=6, **options)
+        self._entries: list[str] = []
+
+    @property
+    def lines(self) -> list[str]:
+        return self._entries
+
+    async def prepare(self, api: Client) -> None:
+        ids: dict[str, set[str]] = defaultdict(set)
+        for member in await all_pages(api.public.members) if self.value else ():
+            for name in filter(None, (member.name.zh, member.name.en, member.identifier)):
+                ids[comparison_key(name)].add(member.id)
+        unclear = []
+        for name in names_in(self.value, lambda text: comparison_key(text) in ids):
+            found = ids.get(comparison_key(name), set())
+            if len(found) == 1 or name.startswith("mem_"):
+                self._entries += found or [name]
+            else:
+                unclear.append(name)
+        self._entries += unclear[:MAX_SEARCHES]
+        await super().prepare(api)
+        if rest := unclear[MAX_SEARCHES:]:
+            error = _("These names were not recognized either: %(names)s", names=_(", ").join(rest))
+            self.process_errors = [*self.process_errors, error]
+        elif self.value and not self._entries:
+            self.process_errors = [*self.process_errors, _("Enter the name of a member.")]
+
+
+async def members_with(api: Client, ids: Sequence[str]) -> dict[str, MemberName]:
+    """Look up present and former members, in the order of ``ids``. Unknown ids are left out."""
+    found: dict[str, MemberName] = {}
+    statuses: Sequence[Literal["member", "ceased"]] = ("member", "ceased")
+    for status in statuses:
+        if missing := [id for id in ids if id not in found]:
+            few = missing if len(missing) <= MAX_MEMBER_IDS else None
+            members = await all_pages(partial(api.public.members, ids=few, status=status))
+            found |= {member.id: member for member in members}
+    return {id: found[id] for id in ids if id in found}
+
+
+async def members_by_function(api: Client, functions: Sequence[str], sector: str) -> list[str]:
+    """Return the ids of the members that hold any of these positions, and are in ``sector`` if one is given."""
+    ids = []
+    for function in functions:
+        members = await all_pages(partial(api.circulars.members_with_function, function, sector))
+        ids += [member.id for member in members]
+    return list(dict.fromkeys(ids))

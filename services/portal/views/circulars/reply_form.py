@@ -1,0 +1,144 @@
+"""The form in which a member, or the office for it, answers the questions of a circular."""
+
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from typing import Any
+
+from starlette.datastructures import FormData
+
+from services.portal.api import Api
+from services.portal.client.circulars import Question
+from services.portal.client.common import Upload
+from services.portal.client.matters import Attachment
+from services.portal.client.notices import Answers, Reply
+from services.portal.web.fields import (
+    ChosenFile,
+    Field,
+    IntegerField,
+    RadioField,
+    SelectField,
+    TextAreaField,
+    UploadsField,
+)
+from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.i18n import _
+from services.portal.web.page import Page
+from shared.http.strict import LINE_LENGTH
+
+MAX_ROWS = 200
+"""The most that the API accepts."""
+
+Uploader = Callable[[str, bytes], Awaitable[Upload]]
+
+
+class ReplyForm(Form):
+    """The base class of a reply form. Question ``n`` is the field ``qn``, in the form itself or in each of ``rows``.
+
+    A button named ``add`` with a number as its value adds that many rows.
+    """
+
+    questions: Sequence[Question]
+    rows: RowsField[Row]
+
+    def __init__(
+        self, api: Api, formdata: FormData | None, etag: str, initial: Mapping[str, Any]
+    ) -> None:
+        super().__init__(api, formdata, etag, initial)
+        self.rows.is_omitted = not any(one.repeated for one in self.questions)
+        wanted = {"1": 1, "10": 10}.get(str(formdata.get("add")) if formdata else "", 0)
+        for _row in range(min(wanted, MAX_ROWS - len(self.rows.entries))):
+            self.rows.append_entry()
+
+    def answers(self) -> Answers:
+        first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
+        return [self._answers_in(self) | first, *others]
+
+    def _answers_in(self, row: Row) -> dict[str, str | int]:
+        return {
+            one.text: field.attachments[-1].id if isinstance(field, UploadsField) else field.data
+            for one, field in self._fields_in(row)
+            if not field.is_empty
+        }
+
+    def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
+        """Find the field for ``/answers/{row}/{question}``.
+
+        The API leaves out the question if a text is too long or has a forbidden character.
+        """
+        if len(pointer) < 2 or not pointer[1].isdecimal():
+            return None
+        index = int(pointer[1])
+        rows = (self.rows.rows or self.rows.all_rows)[index : index + 1]
+        fields = {
+            question.text: field
+            for row in ([self, *rows] if index == 0 else rows)
+            for question, field in self._fields_in(row)
+        }
+        if len(pointer) > 2:
+            return fields.get(pointer[2])
+        texts = (field for field in fields.values() if isinstance(field, TextAreaField))
+        return max(texts, key=_suspicion, default=None)
+
+    def _fields_in(self, row: Row) -> Iterator[tuple[Question, Field]]:
+        for number, question in enumerate(self.questions):
+            if f"q{number}" in row and isinstance(field := row[f"q{number}"], Field):
+                yield question, field
+
+
+def _suspicion(field: TextAreaField) -> tuple[bool, int]:
+    return not "".join(field.value.split()).isprintable(), len(field.value)
+
+
+async def reply_form(
+    page: Page, questions: Sequence[Question], reply: Reply | None, upload: Uploader
+) -> ReplyForm:
+    """Create the form for these questions, filled in with an earlier ``reply``."""
+    form = await page.form(_form_class(questions), **_initial_values(questions, reply))
+
+    async def store(file: ChosenFile) -> Upload:
+        return await upload(file.name[-LINE_LENGTH:], file.content)
+
+    for field in form.walk():
+        if isinstance(field, UploadsField):
+            field.upload = store
+    return form
+
+
+def _form_class(questions: Sequence[Question]) -> type[ReplyForm]:
+    once, repeated = (
+        {f"q{n}": _field(q, n == 0) for n, q in enumerate(questions) if q.repeated == is_repeated}
+        for is_repeated in (False, True)
+    )
+    row = type("AnswerRow", (Row,), repeated)
+    rows: RowsField[Row] = RowsField(row, "", required=False, min_entries=1, max_entries=MAX_ROWS)
+    return type("Reply", (ReplyForm,), {**once, "rows": rows, "questions": questions})
+
+
+def _field(question: Question, is_first: bool) -> Field:
+    """Only the first question is required. Optional choices are lists, because a radio button cannot be cleared."""
+    label, required = question.text, is_first and not question.repeated
+    match question.kind:
+        case "choice":
+            kind = RadioField if required else SelectField
+            return kind(label, required=required, choices={one: one for one in question.options})
+        case "number":
+            return IntegerField(label, required=required, render_kw={"min": 0})
+        case "file":
+            hint = _("A photo or scan is fine, up to 20 MB. A new file replaces the earlier one.")
+            return UploadsField(label, hint, required=required, multiple=False)
+    return TextAreaField(label, required=required, rows=1 if question.repeated else 2)
+
+
+def _initial_values(questions: Sequence[Question], reply: Reply | None) -> dict[str, Any]:
+    if not reply:
+        return {}
+    files: dict[object, Any] = {f.id: [Attachment(id=f.id, title=f.title)] for f in reply.files}
+
+    def values(row: Mapping[str, str | int], *, repeated: bool) -> dict[str, Any]:
+        return {
+            f"q{n}": files.get(row[one.text]) if one.kind == "file" else row[one.text]
+            for n, one in enumerate(questions)
+            if one.repeated == repeated and one.text in row
+        }
+
+    rows = (values(row, repeated=True) for row in reply.answers)
+    return {**values(reply.answers[0], repeated=False), "rows": [row for row in rows if row]}

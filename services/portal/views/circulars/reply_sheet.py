@@ -1,0 +1,52 @@
+"""The replies to a circular as an Excel workbook."""
+
+from collections.abc import Iterator, Sequence
+from zoneinfo import ZoneInfo
+
+from services.portal.client.circulars import Question
+from services.portal.client.notices import MemberReply
+from services.portal.web.i18n import pgettext
+from shared.http.spreadsheet import as_xlsx
+
+
+def replies_workbook(
+    questions: Sequence[Question], members: Sequence[MemberReply], zone: ZoneInfo
+) -> bytes:
+    """Write a row for each person or comment, and one for each member that has not replied."""
+    headings = [
+        pgettext("reply sheet", "Unit"),
+        *(question.text for question in questions),
+        pgettext("reply sheet", "Replied"),
+        pgettext("reply sheet", "Status"),
+    ]
+    rows = (row for member in members for row in _rows(questions, member, zone))
+    return as_xlsx(headings, rows, wide=1)
+
+
+def _rows(
+    questions: Sequence[Question], member: MemberReply, zone: ZoneInfo
+) -> Iterator[list[object]]:
+    reply, status = member.reply, _status(member)
+    if reply is None:
+        yield [member.legal_name_zh, *(None for _question in questions), None, status]
+        return
+    titles: dict[object, str] = {file.id: file.title for file in reply.files}
+    # A leading choice is repeated in each row, so that the people who attend can be filtered.
+    leading = [one.text for one in questions[:1] if one.options and not one.repeated]
+    answered_at = f"{reply.answered_at.astimezone(zone):%Y-%m-%d %H:%M}"
+    for row in reply.answers:
+        answers = {text: reply.answers[0].get(text) for text in leading} | row
+        cells = (titles.get(answers.get(one.text), answers.get(one.text)) for one in questions)
+        yield [member.legal_name_zh, *cells, answered_at, status]
+
+
+def _status(member: MemberReply) -> str:
+    reply = member.reply
+    states = {
+        pgettext("reply sheet", "no longer a member"): member.has_left,
+        pgettext("reply sheet", "no reply"): not reply,
+        pgettext("reply sheet", "not confirmed since the correction"): reply
+        and member.is_outstanding,
+        pgettext("reply sheet", "entered by the office"): reply and reply.by_office,
+    }
+    return " · ".join(text for text, applies in states.items() if applies)
