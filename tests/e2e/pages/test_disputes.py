@@ -8,7 +8,8 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from deploy.oversight import encrypt_answer
 from services.portal.views import disputes
 from shared.kernel.actor import Role
-from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.e2e.pages.coverage import CoveringVisitor, Snapshot, covering
+from tests.e2e.pages.visitor import MAIN_BUTTON
 from tests.support.oversight_requests import PATH
 from tests.support.portal_client import page_of
 from tests.support.scenario import Scenario
@@ -174,10 +175,14 @@ async def test_complaints_about_members_are_screened(browser, suite, office, scr
         await they.keep_snapshot("question")
         await they.do("Answer the question", {"text": "截图见附件。", "documents": "开通页面.pdf"})
         await switch(they, "case_officer", private)
-        opening = {"allegations-0-provision": "Article 8", "text": "经初步核实，予以立案。"}
-        await they.do("Open a case", opening)
+        allegation = {
+            "allegations-0-provision": "Article 8",
+            "allegations-0-to_on": await days_ahead(they, 0),
+        }
+        await they.do("Open a case", {"text": "经初步核实，予以立案。", **allegation})
         case = await office.officer().get(f"/v1{they.path}")
-        await complain_as_member(they, office)
+        for complainant in ("member-a", "authority"):
+            await complain_and_object(they, office, complainant)
         await record_a_letter(they, office)
 
         await office.decide(case, "circular")
@@ -191,22 +196,21 @@ async def test_complaints_about_members_are_screened(browser, suite, office, scr
         await they.sees("1 case")
 
 
-async def complain_as_member(they: CoveringVisitor, office: Scenario) -> None:
+async def complain_and_object(they: CoveringVisitor, office: Scenario, complainant: str) -> None:
     """The complaint is refused, then added to a case after an objection, and finally withdrawn."""
     complaint = {"respondent": await name_of(office, 4), "allegations-0-provision": "Article 8"}
-    await switch(they, "member-a", "/reports")
+    await switch(they, complainant, "/reports")
     await they.do("Complain about a member", complaint | COMPLAINT)
     path = they.path
     await they.do("Add to the complaint", {"text": "另有多名用户反映同一问题。"})
     await switch(they, "case_officer", path)
-    await they.keep_snapshot("screening")
     await they.do("Decline to investigate", {"text": "所附材料不足以说明问题。"})
-    await switch(they, "member-a", path)
+    await switch(they, complainant, path)
     await they.keep_snapshot("refused")
     await they.do("Object to the decision", {"text": "该单位已因同一问题被投诉。"})
     await switch(they, "case_officer-2", path)
     await they.do("Add to an existing case", {"text": "事实相同，并案办理。"})
-    await switch(they, "member-a", path)
+    await switch(they, complainant, path)
     await they.do("Withdraw the complaint", {"text": "对方已整改。"})
 
 
@@ -229,10 +233,9 @@ async def test_a_visitor_complains_to_the_authority(browser, suite, office, scre
         complaint = {"text": "办案人员收受被调查单位的礼品。", "attachments": "照片.pdf"}
         await they.do("Send to the authority", complaint)
         await they.sees("Your complaint has been sent")
-        await they.keep_snapshot("sent")
         code = await they.page.locator("main code").first.inner_text()
-
         (report,) = (await office.with_role(Role.AUTHORITY).get(PATH))["items"]
+
         await switch(they, "authority", "/oversight-reports")
         sealed = encrypt_answer("已受理。", report, X25519PrivateKey.generate())
         await they.do("Received around", {"sealed": sealed})
@@ -241,4 +244,14 @@ async def test_a_visitor_complains_to_the_authority(browser, suite, office, scre
         await switch(they, "public", "/oversight")
         await they.do("Read the authority’s reply", {"code": code})
         await they.sees("This reply cannot be opened here")  # it was encrypted with another key
-        await they.keep_snapshot("replies")
+        await keep_chinese_response(they, "/oversight/follow-up", "code", code)
+        await keep_chinese_response(they, "/oversight", "text", "另有一事反映。")
+
+
+async def keep_chinese_response(they: CoveringVisitor, path: str, field: str, value: str) -> None:
+    """Check a page that exists only as the response to a form."""
+    await they.page.goto(f"{they.url}/zh{path}")
+    await they.page.locator(f'main [name="{field}"]').fill(value)
+    await they.click(they.page.locator(MAIN_BUTTON))
+    source = await they.page.content()
+    they.snapshots.append(Snapshot("public", f"{path} sent", they.page.url, source))

@@ -84,7 +84,9 @@ class InspectionForm(Form):
         render_kw={"maxlength": 100},
     )
     text = TextAreaField(_l("What must members check and report?"))
-    provisions = CheckboxesField(_l("Provisions to check"))
+    provisions = CheckboxesField(
+        _l("Provisions to check"), _l("Tick one or more. Scroll down for the rest.")
+    )
     audience = RadioField(
         _l("Who must answer?"),
         choices={

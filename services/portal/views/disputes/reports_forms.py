@@ -76,7 +76,6 @@ STATEMENTS: Mapping[StatementAction, Step] = {
             _l("Object to the decision"),
             _l("Another case officer will look at your complaint again. You can object only once."),
             _l("Your objection has been sent. Another case officer will look at your complaint."),
-            button=_l("Send the objection"),
         ),
         _l("Why do you object?"),
     ),

@@ -135,6 +135,8 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
         assert "not cleared" in await PortalClient.of_unit(suite, scenario.units[0]).text(
             "/case-results"
         )
+        assert "Ended without a decision" in await screener.text("/statistics")
+        assert "Ended without a decision" not in await PortalClient(suite).text("/statistics")
         counts = (await officer.get("/v1/case-results/statistics"))["without_breach"]
         figures = (await scenario.with_role(Role.SECRETARY).get("/v1/cases-figures"))["figures"]
         (ended,) = (one["count"] for one in counts if one["verdict"] == "discontinued")
