@@ -102,7 +102,7 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
             ("Get a no-violation certificate", "no published result found a violation"),
         ):
             await they.open(unit)
-            await they.follow("Member record")
+            await they.follow("Membership record")
             await they.do(button)
             await field.fill(await code_on(they, postgres))
             await expect(found).to_contain_text(proved)

@@ -9,15 +9,16 @@ from services.portal.views.members.growth import MAX_LABELS, GrowthChart
 
 
 def chart_of(*points: tuple[int, int]) -> GrowthChart:
-    return GrowthChart([Point(on=date(year, 7, 1), members_count=count) for year, count in points])
+    counts = [Point(on=date(year, 7, 1), members_count=count) for year, count in points]
+    return GrowthChart(counts, until=date(points[-1][0], 12, 31))
 
 
-def test_the_line_steps_to_each_count() -> None:
-    assert chart_of((2020, 10), (2021, 5)).line == "M0 100H250.0V5.0H748.6V52.5"
+def test_the_line_steps_to_each_count_and_continues_to_today() -> None:
+    assert chart_of((2020, 10), (2021, 5)).line == "M0 100H250.0V5.0H748.6V52.5H998.6"
 
 
 def test_a_register_that_is_empty_again_has_a_flat_line() -> None:
-    assert chart_of((2020, 0)).line == "M0 100H500.0V100.0"
+    assert chart_of((2020, 0)).line == "M0 100H500.0V100.0H1000.0"
 
 
 @pytest.mark.parametrize("first_year", [2027, 2020, 2019, 2002, 1950])

@@ -63,6 +63,7 @@ ACTIONS = {
         _l("Cancel the written withdrawal"),
         _l("The membership continues, and the member is notified."),
         _l("The written withdrawal has been cancelled."),
+        button=_l("Keep the membership"),
     ),
     "merger": Action(
         _l("Record a merger"),
@@ -76,6 +77,7 @@ ACTIONS = {
         _l("Cancel the merger"),
         _l("The membership continues, and both members are notified."),
         _l("The merger has been cancelled."),
+        button=_l("Keep the membership"),
     ),
     "dissolution": Action(
         _l("Record a dissolution"),
@@ -89,6 +91,7 @@ ACTIONS = {
         _l("Cancel the dissolution"),
         _l("The membership continues, and the member is notified."),
         _l("The dissolution has been cancelled."),
+        button=_l("Keep the membership"),
     ),
     "withdrawal": Action(
         _l("Leave the convention"),
@@ -103,6 +106,7 @@ ACTIONS = {
         _l("Cancel the withdrawal"),
         _l("Your organization remains a member, without a break."),
         _l("The withdrawal has been cancelled. Your organization remains a member."),
+        button=_l("Remain a member"),
     ),
 }
 """By their names in ``allowed_actions``, in the order in which the member's page offers them."""

@@ -67,7 +67,7 @@ class DetailsForm(Form):
     group = TextField(_l("Corporate group"), _l("Shown in the public register."), required=False)
     name_confirmed = CheckboxField(_l("These are two different organizations with the same name"))
     valid_from = DateField(
-        _l("Effective date"),
+        _lp("register", "Effective date"),
         _l("Leave blank for today. The contact person and postal address always change at once."),
         required=False,
     )
@@ -184,7 +184,8 @@ async def edit_details(page: CurrentPage, id: str) -> Response:
     if member.legal_name_en == member.legal_name_zh:
         initial["legal_name_en"] = ""
     form = await page.form(DetailsForm, member, "change", **initial)
-    form.sectors.choices = {key: localized(name) for key, name in sectors.items()}
+    names = {key: localized(name) for key, name in sectors.items()}
+    form.sectors.choices = names | {key: key for key in member.sectors if key not in names}
     form.sectors.is_omitted = not sectors
     for field in (form.contact_email, form.legal_representative, form.sectors):
         field.required = bool(shown.get(field.short_name))

@@ -14,7 +14,7 @@ from services.portal.views.members.common import (
 )
 from services.portal.web.fields import TextAreaField, TextField
 from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _, _l, pgettext
+from services.portal.web.i18n import _, _l, _lp, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
 
@@ -30,13 +30,13 @@ ACTIONS = {
         _l("The termination has been approved."),
     ),
     "objection": Action(
-        _l("Object to the termination"),
+        _lp("button", "Object to the termination"),
         _l(
             "You can object once. The termination then takes effect only if a registrar approves it again and "
             "gives reasons."
         ),
         _l("Your objection has been sent. A registrar will decide again."),
-        button=_l("Send the objection"),
+        button=_lp("termination", "Send the objection"),
     ),
     "reversal": Action(
         _l("Restore the membership"),

@@ -9,13 +9,17 @@ MAX_LABELS = 8
 
 
 class GrowthChart:
-    """A stepped line in a picture that is 1000 wide and 100 high. Each year has the same width."""
+    """A stepped line in a picture that is 1000 wide and 100 high. Each year has the same width.
 
-    def __init__(self, points: Sequence[Point]) -> None:
-        self.years = range(points[0].on.year, points[-1].on.year + 1)
+    The line continues at least to the date ``until``.
+    """
+
+    def __init__(self, points: Sequence[Point], until: date) -> None:
+        end = max(until, points[-1].on)
+        self.years = range(points[0].on.year, end.year + 1)
         self.peak = max(1, *(point.members_count for point in points))
         steps = (f"H{self.x(p.on)}V{100 - 95 * p.members_count / self.peak:.1f}" for p in points)
-        self.line = "M0 100" + "".join(steps)
+        self.line = f"M0 100{''.join(steps)}H{self.x(end)}"
 
     def x(self, day: date) -> float:
         passed = day.year - self.years[0] + day.timetuple().tm_yday / 366

@@ -64,7 +64,7 @@ async def record_workbook(page: CurrentPage, id: str) -> Response:
     zone = page.site.zone
     tables = Tables(sources, date.isoformat, lambda at: f"{at.astimezone(zone):%Y-%m-%d %H:%M}")
     content = await asyncio.to_thread(as_workbook, _sheets(tables.parts()), wide=4, width=40)
-    title = _("Member record")
+    title = _("Membership record")
     name = f"{title} {localized(sources.member.name)} {today}.xlsx"
     return page.download(content, name, XLSX)
 

@@ -115,7 +115,7 @@ class Tables:
             _part("open", self._open(), open_lists),
             _part("periods", self._periods(), []),
             _part("names", self._names(), []),
-            _part("votes", self._votes(is_linked=s.is_own and not has_left), [s.votes], votes),
+            _part("votes", self._votes(), [s.votes], votes),
             _part("results", self._results(), [s.results]),
             _part("circulars", self._circulars(), [s.circulars], earlier_circulars * has_left),
             _part("certificates", self._certificates(), [s.certificates, s.clearances]),
@@ -182,12 +182,12 @@ class Tables:
                 yield Line((self.day(one.valid_from), one.name.zh or "", one.name.en or ""))
             before = one.name
 
-    def _votes(self, *, is_linked: bool) -> Iterator[Line]:
+    def _votes(self) -> Iterator[Line]:
         for one in self.sources.votes or ():
             title = localized(Text(zh=one.title_zh, en=one.title_en))
             choice = str(CHOICES.get(one.choice, one.choice))
             cells = title, self._time(one.acted_at), choice, self._person(one.subject)
-            yield Line(cells, path_of(one.url) if is_linked else "")
+            yield Line(cells, path_of(one.url) if self.sources.reads_proposals else "")
 
     def _results(self) -> Iterator[Line]:
         for one in self.sources.results or ():

@@ -45,6 +45,7 @@ class Sources:
     member: Member
     history: History
     is_own: bool
+    reads_proposals: bool
     representatives: list[Representative] | None
     votes: list[Vote] | None
     results: list[Result] | None
@@ -92,4 +93,5 @@ async def read_sources(page: Page, member: Member, history: History) -> Sources:
         asyncio.gather(*audit_logs),
     )
     by_kind = dict(zip(MATTER_READERS, found[1], strict=True))
-    return Sources(member, history, is_own, *found[0], by_kind, *found[2:])
+    reads_proposals = page.may("vote") or page.has_role("secretary", "ballot_officer", "authority")
+    return Sources(member, history, is_own, reads_proposals, *found[0], by_kind, *found[2:])

@@ -7,7 +7,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Response
 
 from services.portal.client.base import all_pages
-from services.portal.client.members import Filters, Members, Position
+from services.portal.client.members import Filters, Members, Point, Position
 from services.portal.views.members.growth import GrowthChart
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
@@ -45,12 +45,12 @@ async def _filters(
 async def member_list(
     page: PublicPage, filters: Annotated[Filters, Depends(_filters)], cursor: str | None = None
 ) -> Response:
-    summary, members, former, positions, chart, sectors = await asyncio.gather(
+    summary, members, former, positions, growth, sectors = await asyncio.gather(
         page.api.members.summary(filters.as_of),
         page.api.members.listing(filters, cursor),
         _former_matches(page, filters, cursor),
         _positions(page),
-        _chart(page, filters),
+        _growth(page, filters),
         page.site.texts.sectors(),
     )
     return await page.render(
@@ -59,7 +59,7 @@ async def member_list(
         members=members,
         former=former,
         positions=positions,
-        chart=chart,
+        chart=GrowthChart(growth, summary.as_of) if growth else None,
         sectors=sectors,
         chosen=filters,
     )
@@ -90,8 +90,8 @@ async def _positions(page: Page) -> list[Position]:
     return await page.optional.items(page.api.members.positions())
 
 
-async def _chart(page: Page, filters: Filters) -> GrowthChart | None:
+async def _growth(page: Page, filters: Filters) -> list[Point]:
     if page.visitor.roles or filters.q or filters.status == "ceased":
-        return None
+        return []
     growth = await page.optional(page.api.members.growth())
-    return GrowthChart(growth.points) if growth and growth.points else None
+    return growth.points if growth else []

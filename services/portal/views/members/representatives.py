@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from functools import partial
 from http import HTTPStatus
@@ -58,6 +59,7 @@ CANCEL_INVITATION = Action(
     _l("Cancel the invitation"),
     _l("The invitation code stops working at once."),
     _l("The invitation has been cancelled."),
+    button=_l("Invalidate the code"),
 )
 ACTIONS = {
     "reading": Action(
@@ -85,6 +87,7 @@ ACTIONS = {
         _l("The authorization has been revoked."),
     ),
 }
+APPROVE_REVOCATION = replace(ACTIONS["revocation"], label=_l("Approve the revocation"))
 KINDS = {
     "entrusted": Option(_l("Certain matters only")),
     "all": Option(
@@ -117,7 +120,9 @@ class InvitationForm(Form):
     kind = RadioField(_l("What can they do for your organization?"), default="entrusted")
     scopes = CheckboxesField(_l("Permissions"), choices=SCOPES, when=("kind", "entrusted"))
     valid_until = DateField(
-        _l("Last day of the authorization"), _l("Leave blank for no end date."), required=False
+        _lp("representative", "Last day of the authorization"),
+        _l("Leave blank for no end date."),
+        required=False,
     )
 
     def authorization(self, zone: ZoneInfo) -> Authorization:
@@ -356,7 +361,7 @@ async def _render_person_form(
     return await render_member_form(
         page,
         form,
-        ACTIONS[action],
+        APPROVE_REVOCATION if request else ACTIONS[action],
         member,
         "members/representative.html",
         person=person,

@@ -120,7 +120,9 @@ async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> Non
     assert made.headers["location"] in record
     assert MAY_BE_MORE not in record
     assert "/proposals/" not in record
-    assert "Your unit is no longer a member" in (await own.get_page("/case-results/999")).text
+    assert (
+        "Your organization is no longer a member" in (await own.get_page("/case-results/999")).text
+    )
 
 
 async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(

@@ -226,9 +226,9 @@ async def test_termination_submitted_and_undone_three_times_sends_one_email(
         await mail_suite.flush_deliveries()
         _, only = mail_suite.box.to(address)
         assert last in only["Subject"]
-        assert "Earlier notices about this (5)" in await own.text("/inbox")
+        assert "Earlier messages about this (5)" in await own.text("/inbox")
         folded = 5 if by is own else 2
-        assert f"同一事项此前的通知（{folded}条）" in await first_registrar.text("/inbox", "zh")
+        assert f"同一事项此前的消息（{folded}条）" in await first_registrar.text("/inbox", "zh")
 
 
 async def test_webhook_to_a_shared_url_identifies_the_member(mail_suite: MailSuite) -> None:

@@ -54,7 +54,7 @@ async def test_unit_reverses_its_withdrawal_on_the_same_day_and_can_vote(suite: 
         await eventually(cannot_vote)
         received = await wait_for_notice(scenario, "legal_representative_acted")
         assert "until the end of" in received["body"]["en"]
-        assert "You can take back the withdrawal until midnight" in await unit.text("/")
+        assert "You can cancel the withdrawal until midnight" in await unit.text("/")
         assert "Cancel the withdrawal" in await unit.text(page)
         assert "Cancel the withdrawal" not in await PortalClient.of_unit(
             suite, scenario.units[1]
