@@ -59,7 +59,8 @@ class Visitor:
     async def sign_in(self, hint: str) -> None:
         """Sign in in this window. It also finds new mandates."""
         await self.page.goto(f"{self.url}/sign-in?login_hint={hint}&to=/en/")
-        await expect(self.page.get_by_role("link", name="Sign out")).to_be_visible()
+        sign_out = self.page.get_by_role("link", name="Sign out", include_hidden=True)
+        await expect(sign_out.first).to_be_attached()  # a phone shows it only on the page "More"
 
     def _note(self, request: Request) -> None:
         if not request.url.startswith(self.url):
