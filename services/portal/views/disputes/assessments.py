@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.base import all_pages
 from services.portal.client.inspections import Assessment, AssessmentAction, InspectionEntry
-from services.portal.views.disputes.common import (
+from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
     Step,

@@ -22,7 +22,8 @@ from services.portal.client.models import Text
 from services.portal.client.violation_cases import CaseFilter
 from services.portal.views.disputes import dispute_forms as forms
 from services.portal.views.disputes import offers
-from services.portal.views.disputes.common import (
+from services.portal.views.disputes.dispute_forms import ACTIONS
+from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
     docket_proof,
@@ -30,7 +31,6 @@ from services.portal.views.disputes.common import (
     name_of_member,
     running_deadline,
 )
-from services.portal.views.disputes.dispute_forms import ACTIONS
 from services.portal.web.fields import DateField, Option
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, localized

@@ -9,7 +9,7 @@ from services.portal.client.base import all_pages
 from services.portal.client.inspections import Inspection, InspectionEntry
 from services.portal.client.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
-from services.portal.views.disputes.common import (
+from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
     Step,

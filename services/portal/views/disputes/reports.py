@@ -21,7 +21,7 @@ from services.portal.client.violation_cases import Case, CaseFilter
 from services.portal.views.cases import opening
 from services.portal.views.cases.labels import MEASURES, STATUSES
 from services.portal.views.disputes import reports_forms as forms
-from services.portal.views.disputes.common import (
+from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
     cite_all,
