@@ -85,7 +85,7 @@ class Office:
         An officer also sets up an authenticator app, or enters its next TOTP code.
         """
         url = self.embedded.url
-        asked = f"/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
+        asked = f"/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256&ui_locales=en"
         async with httpx.AsyncClient(base_url=url, transport=transport, trust_env=False) as http:
             await http.post(asked, data={"address": address})
             subjects = (str(one["Subject"]) for one in reversed(self.mails.to(address)))
@@ -203,7 +203,7 @@ async def change_email_address(office: Office) -> Caller:
     await office.as_(WANG, Role.REGISTRAR).approve(waiting.json())
     await office.wait_for_email(HE, HE_NEW)
     assert await office.renewed_roles(HE) is None
-    assert "You sign in with another address" in str(await office.sign_in(HE))
+    assert "Your account uses another e-mail address" in str(await office.sign_in(HE))
     office.apps[HE_NEW] = office.apps[HE]
     moved = await office.signed_in(HE_NEW)
     assert office.apps[HE_NEW] is office.apps[HE], "the new mailbox alone sets up no app"

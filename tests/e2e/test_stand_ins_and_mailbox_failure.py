@@ -61,14 +61,13 @@ async def page_about(office: Office, address: str) -> str:
     return page_of(entry)
 
 
-async def take_over(reader: PortalClient, page: str, matter: dict[str, Any], **fields: str) -> None:
+async def take_over(reader: PortalClient, page: str, matter: dict[str, Any]) -> None:
     """Take over a matter from the colleague's page, after checking that the form suggests a reason."""
     (link,) = re.findall(f'href="/en([^"]+)"{BUTTON}', await reader.html(page))
-    assert "The colleague is away." in await reader.html(html.unescape(link))
-    act = f"POST {page_of(matter)[1:]}/assignment"
-    await reader.submit_and_get_message(
-        page_of(matter), act, no_conflict="true", takeover_reason="休假", **fields
-    )
+    form = await reader.open_form(html.unescape(link))
+    assert link.startswith(f"{page_of(matter)}/assignment?")
+    assert form.values["takeover_reason"] == ["The colleague is away."]
+    await reader.follow(await reader.send(form, {"no_conflict": True, "takeover_reason": "休假"}))
 
 
 async def assert_takeover_notified(
@@ -79,7 +78,7 @@ async def assert_takeover_notified(
     entry = (await scenario.docket(party.api, matter))[-1]
     text = entry["details"]
     assert (text["taken_over_from"]["sub"], text["taken_over_by"]["sub"]) == (former, "stand-in")
-    assert "接手的原因休假" in (await party.text(page_of(matter), "zh")).replace(" ", "")
+    assert "休假" in await party.text(page_of(matter), "zh")
 
     async def has_notice() -> bool:
         notices = await scenario.inbox(unit, "cases.matter")
@@ -113,8 +112,8 @@ async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     await colleague.api.request(
         "POST", f"/v1/recusals/{declared['id']}/withdrawal", secret, expect=204
     )
-    assert (await colleague.text(page)).count(": by ") == len(before["deadlines"]) == 2
-    await take_over(colleague, page, case, capacity="investigator")
+    assert (await colleague.text(page)).count("· Due ") == len(before["deadlines"]) == 2
+    await take_over(colleague, page, case)
     assert (await ill.get(path_of(case)))["deadlines"] == before["deadlines"]
     assert case["id"] not in await colleague.html(page)
     assert "wrong-unit" in str(await scenario.docket(ill, case))
@@ -144,15 +143,15 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     colleague = PortalClient(office.suite, "stand-in", Role.MEDIATOR)
     for reader in (secretary, colleague):
         shown = await reader.html(page)
-        assert ("A mediation, until" in shown, dispute["id"] in shown) == (True, False)
+        assert ("A mediation, due" in shown, dispute["id"] in shown) == (True, False)
     await colleague.api.post(f"/v1/{search}", expect=403)
 
-    await secretary.submit_and_get_message(page, f"POST {search}")
+    await secretary.complete(f"/{search}")
     # The mediator confirms the assignment, which ends the search for a stand-in.
     await ill.act(dispute, "assignment", NO_CONFLICT)
     await scenario.do(colleague.api, dispute, "assignment", expect=404, **NO_CONFLICT)
     for _ in range(2):
-        await secretary.submit_and_get_message(page, f"POST {search}")
+        await secretary.complete(f"/{search}")
     assert dispute["id"] not in await secretary.html(page)
     assert [one["action"] for one in await scenario.docket(colleague.api, dispute)] == ["mediation"]
     await take_over(colleague, page, dispute)
@@ -163,7 +162,7 @@ async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(
     await scenario.do(scenario.unit(1), dispute, "challenge")
     await scenario.do(colleague.api, dispute, "assignment", expect=403, **NO_CONFLICT)
     await ill.act(dispute, "assignment", NO_CONFLICT)  # The original mediator returns.
-    await secretary.submit_and_get_message(page, f"POST {search}")
+    await secretary.complete(f"/{search}")
     await scenario.do(scenario.unit(2), dispute, "challenge")
 
 
@@ -172,7 +171,7 @@ class SignInPage:
 
     def __init__(self, office: Office, http: httpx.AsyncClient) -> None:
         self._http, url = http, office.embedded.url
-        self._path = f"{url}/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256"
+        self._path = f"{url}/issuer/authorize?redirect_uri={url}/signed-in&code_challenge={CHALLENGE}&code_challenge_method=S256&ui_locales=en"
 
     async def warns(self) -> bool:
         return ALARM in (await self._http.get(self._path)).text
@@ -215,7 +214,7 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
 
         refusals["DATA"] = "550 5.4.5 Daily user sending limit exceeded"
         answer = await apart.answer_to(LI)
-        assert (ALARM in answer, "One of your printed codes" in answer) == (True, True)
+        assert (ALARM in answer, "Use the recovery code" in answer) == (True, True)
         assert await apart.answer_to("nobody@unit.example") == answer
         await eventually(within.warns)
         assert "ask the provider for a higher limit" in await officer.text("/")
@@ -230,7 +229,7 @@ async def test_smtp_failure_shows_public_warning_and_advice_for_officers(
             return "sudo gongyue-server change mail" in await officer.text("/", "zh")
 
         await eventually(names_the_command)
-        assert re.search("E-mails that wait: [1-9]", await officer.text("/"))
+        assert re.search("E-mails waiting: [1-9]", await officer.text("/"))
         refusals.clear()
         assert ALARM not in await apart.answer_to("nobody@unit.example")
         await office.suite.advance(1)

@@ -106,6 +106,12 @@ def _value(change: Change, value: Text | str | None, formats: Formats) -> str:
     return str(GROUNDS.get(value, value)) if change.name == "ground" else value
 
 
+def changed_rules(approval: Approval) -> list[str]:
+    """Name the rules that the request changes. All such requests have the same title."""
+    keys = (one.name for one in approval.changes if isinstance(one.name, str))
+    return [rule_name(key) for key in keys if key in RULE_NAMES]
+
+
 def rule_name(key: str) -> str:
     zh, en = RULE_NAMES.get(key, (key, key))
     return localized(Text(zh=zh, en=en))

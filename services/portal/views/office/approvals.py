@@ -1,7 +1,7 @@
 """Requests that take effect only when a second staff member approves them."""
 
 import asyncio
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import get_args
 
 from fastapi import APIRouter, Response
@@ -24,7 +24,7 @@ router = APIRouter()
 ACTIONS = {
     "agreement": Action(
         _lp("approval", "Approve"),
-        _l("The request takes effect at once, as shown below. Its author is notified."),
+        _l("The request is carried out at once, as shown below. Its author is notified."),
         _l("Approved. The request has been carried out."),
     ),
     "declining": Action(
@@ -91,6 +91,7 @@ async def approval_list(page: CurrentPage) -> Response:
         waiting=[one for one in newest if one.status == "waiting"],
         decided=[one for one in newest if one.status != "waiting"],
         officers=await page.officer_names(one.entered_by.sub for one in newest),
+        changed_rules=changes.changed_rules,
     )
 
 
@@ -164,9 +165,12 @@ def stages_of(approval: Approval) -> list[Stage]:
 async def _render_form(
     page: Page, form: Form, action: str, service: Service, approval: Approval
 ) -> Response:
+    words = ACTIONS[action]
+    if action == "agreement":
+        words = replace(words, label=_("Confirm your approval"), button=words.label)
     return await page.render_form(
         form,
-        ACTIONS[action],
+        words,
         Back(f"{service}-pending-acts/{approval.id}", approval.title),
         "approvals/form.html",
         approval=approval,

@@ -27,7 +27,7 @@ UPLOAD = Action(
 )
 REMOVAL = Action(
     _l("Remove the logo"),
-    _l("Letters and certificates that have already been issued still show it."),
+    _l("Certificates that have already been issued still show it."),
     _l("The logo has been removed."),
 )
 

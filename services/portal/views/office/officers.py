@@ -218,7 +218,7 @@ def _adapt_to_sign_in(page: Page, form: OfficerForm) -> None:
     else:
         form.omit(form.roles)
         if page.site.people:
-            form.account.description = _("In this trial, for example dev:secretary.")
+            form.account.description = _("In a trial, accounts look like dev:secretary.")
 
 
 def _changes_in(form: OfficerForm, officer: Officer) -> OfficerChanges:

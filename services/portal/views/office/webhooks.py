@@ -85,7 +85,7 @@ REMOVAL = Action(
     _l("The address has been deleted."),
 )
 REDELIVERY = Action(
-    _l("Send again"),
+    _lp("delivery", "Send again"),
     _l("The message is sent again, with the same content and the same ID."),
     _l("The message is being sent again."),
 )

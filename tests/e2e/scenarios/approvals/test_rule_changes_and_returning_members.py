@@ -169,7 +169,7 @@ async def test_registrars_are_notified_of_requests_but_cannot_approve_for_own_un
             len(await wait_for_notices(second, "membership.entry.", 4, unit["legal_name_en"])) == 4
         )
         page = await PortalClient(suite, "second", Role.REGISTRAR).text("/agenda")
-        assert page.count(f"Two-person approval: {unit['legal_name_en']}") == 4
+        assert page.count(unit["legal_name_en"]) == page.count("Two-person approval") == 4
 
         for thing, action, body, concerned in waiting:
             seen = await concerned.get(path_of(thing))

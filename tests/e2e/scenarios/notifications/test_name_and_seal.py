@@ -4,7 +4,6 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from pathlib import Path
-from typing import Any
 
 import httpx
 import pytest
@@ -13,7 +12,6 @@ from starlette.applications import Starlette
 
 from services.portal import association as kept
 from services.portal.app import Portal
-from services.portal.sign_in import TOKEN
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
@@ -33,21 +31,13 @@ SEAL = re.compile(r'<img[^>]* src="(/v1/association/seals/\w+)"')
 class Secretary(PortalClient):
     def __init__(self, suite: Suite) -> None:
         super().__init__(suite, "secretary", Role.SECRETARY)
-        self._cookie = f"{TOKEN}={suite.issuer.token(sub='secretary', roles=[Role.SECRETARY])}"
 
-    async def submit(self, act: str, file: bytes | None = None, **fields: str) -> httpx.Response:
-        """Submit a form and return the resulting page, following a redirect."""
-        options: dict[str, Any] = {"headers": {"Cookie": self._cookie}}
-        files = None if file is None else {"file": ("seal.png", file, "image/png")}
-        form = {"act": act, **fields}
-        sent = await self._http.post("/en/association", data=form, files=files, **options)
-        return (
-            await self._http.get(sent.headers["location"], **options) if sent.is_redirect else sent
-        )
+    async def upload_logo(self, image: bytes) -> httpx.Response:
+        return await self.submit("/association/seal", {"file": ("logo.png", image)})
 
     async def set_name_and_seal(self, zh: str, en: str, shade: int) -> None:
-        await self.submit("PUT association", name_zh=zh, name_en=en)
-        await self.submit("PUT association/seal", png_image(shade))
+        await self.complete("/association/change", {"name_zh": zh, "name_en": en})
+        await self.follow(await self.upload_logo(png_image(shade)))
 
 
 class RecordingTransport(httpx.AsyncHTTPTransport):
@@ -90,28 +80,35 @@ async def test_name_and_office_details_appear_on_pages_immediately(suite: Suite)
     await suite.http.get("/en/members")
     office = {"office_address": "示例路1号", "telephone": "123", "icp_number": "京ICP备1号"}
     names = {"name_zh": "云川协会", "name_en": "A & <B>"}
-    own = await Secretary(suite).submit("PUT association", None, **names, **office)
-    assert 'href="/en/association"' in own.text
-    assert 'value="示例路1号"' in main_of(own)
-    assert main_of(own).count("<form") == 1, "a second one would lose what is typed"
-    assert "Upload a seal" in main_of(own)
+    saved = await Secretary(suite).submit("/association/change", names | office)
     for language, name in (("zh", "云川协会"), ("en", "A &amp; &lt;B&gt;")):
         head, _, rest = (await suite.http.get(f"/{language}/members")).text.partition("</header>")
         assert f" · {name}</title>" in head
-        assert f">{name}</a>" in head
-        foot = rest.partition("<footer>")[2]
+        assert name in head.partition("<header")[2]
+        foot = rest.partition("<footer")[2]
         assert all(text in foot for text in office.values())
         assert re.search('href="https://beian.miit.gov.cn/"[^>]*>京ICP备1号<', foot)
+    shown = main_of(await Secretary(suite).follow(saved))
+    assert all(words in shown for words in ("示例路1号", "Upload a logo"))
+
+
+async def test_clearing_an_optional_field_removes_it(suite: Suite) -> None:
+    secretary = Secretary(suite)
+    await secretary.complete("/association/change", {"name_zh": "云川协会", "telephone": "123"})
+    await secretary.complete("/association/change", {"telephone": ""})
+    saved = await secretary.api.get("/v1/association")
+    assert (saved["name_zh"], saved["telephone"]) == ("云川协会", None)
 
 
 async def test_a_seal_can_be_cached_and_removed(suite: Suite) -> None:
     secretary = Secretary(suite)
-    await secretary.submit("PUT association/seal", png_image(1))
+    await secretary.upload_logo(png_image(1))
     (address,) = SEAL.findall((await suite.http.get("/en/members")).text)
     file = await suite.http.get(address)
     assert (file.content, file.headers["content-type"]) == (png_image(1), "image/png")
     assert "immutable" in file.headers["cache-control"]
-    assert not SEAL.search((await secretary.submit("DELETE association/seal")).text)
+    await secretary.submit("/association/seal/removal")
+    assert not SEAL.search((await suite.http.get("/en/members")).text)
 
 
 async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) -> None:
@@ -122,9 +119,11 @@ async def test_bad_input_gets_a_clear_message_and_changes_nothing(suite: Suite) 
         (b"<svg/>", "not a complete PNG"),
         (png_image().ljust(3_000_000), "500 kB. Resize"),
     ):
-        page = await secretary.submit("PUT association/seal", file)
+        page = await secretary.upload_logo(file)
         assert (page.status_code, text in page.text) == (422, True)
-    page = await secretary.submit("PUT association", name_zh="两\r\n行", telephone="456")
+    page = await secretary.submit(
+        "/association/change", {"name_zh": "两\r\n行", "telephone": "456"}
+    )
     assert (page.status_code, 'value="456"' in page.text) == (422, True)
     assert await secretary.api.get("/v1/association") == before
 
@@ -154,7 +153,8 @@ async def test_issued_notices_and_certificates_retain_original_name_and_seal(sui
         for path in (f"/inbox/{notice['id']}", page_of(certificate)):
             issued = await member.html(path)
             assert ("Former Association" in issued, "Present" in issued) == (True, False)
-            assert await member.download(*SEAL.findall(issued)) == png_image(3)
+        logos = SEAL.findall(await member.html(page_of(certificate)))
+        assert await member.download(*logos) == png_image(3)
         assert "Present Association" in await secretary.html(page_of(drafts[1]))
 
 

@@ -34,6 +34,7 @@ from tests.support.certificates import Authority, authority
 from tests.support.connect_proxy import proxy
 from tests.support.event_pipeline import consume_events
 from tests.support.group_chats import TOKEN, GroupChat
+from tests.support.html_form import HtmlForm
 from tests.support.notice_events import example_event
 from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE
@@ -274,17 +275,20 @@ async def test_a_representative_can_add_a_bot_in_the_portal(
         posting(office, trusted_ca, group) as owners,
         httpx.AsyncClient(transport=transport, base_url="http://x", cookies=cookies) as person,
     ):
-        form = {"act": "POST webhook-endpoints", "target_url": group.url}
-        added = await person.post("/en/webhook-endpoints", data=form)
+        form = HtmlForm(await person.get("/en/webhook-endpoints/new?kind=robot"))
+        added = await person.post(**form.request({"target_url": group.url}))
         assert added.status_code == 303, added.text
         page = added.headers["location"]
         await owners.idle()
         shown = (await person.get(page)).text
         assert "Enter the code" in shown
         assert group.url not in shown
-        assert 'name="group_code"' in (await person.get(page, params={"do": "confirmation"})).text
-        act = f"POST {page.removeprefix('/en/')}/confirmation"
-        form = {"act": act, "group_code": code_in(group)}
-        confirmed = await person.post(page, data=form)
+        form = HtmlForm(await person.get(f"{page}/confirmation"))
+        wrong = await person.post(**form.request({"group_code": "1"}))
+        assert HtmlForm(wrong).invalid == {"group_code"}
+        confirmed = await person.post(**HtmlForm(wrong).request({"group_code": code_in(group)}))
         assert confirmed.status_code == 303, confirmed.text
-        assert "Send a test event" in (await person.get(page)).text
+        assert "Send a test message" in (await person.get(page)).text
+        form = HtmlForm(await person.get(f"{page}/change"))
+        assert "target_url" not in form.names
+        assert (await person.post(**form.request({"description": "法务群"}))).status_code == 303

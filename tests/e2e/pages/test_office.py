@@ -1,0 +1,261 @@
+"""Approvals, staff, webhooks, settings, statistics and system status, in a browser."""
+
+import csv
+import io
+from collections.abc import AsyncIterator
+
+import pytest
+import pytest_asyncio
+
+from deploy.demo.association import NO_CONFLICT
+from deploy.demo.published import convention_import_body
+from services.portal.views.office import (
+    approvals,
+    association,
+    figures,
+    officers,
+    operations,
+    public_log,
+    receivers,
+    webhooks,
+    wordings,
+)
+from shared.db.database import Database
+from shared.kernel.actor import Role
+from tests.e2e.pages.coverage import covering
+from tests.support.association_requests import png_image
+from tests.support.events import add_dead_event
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.postgres import ZONE
+from tests.support.webhook_receiver import Reply, echo_challenge, running_receiver
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SAME_VIEW = "one view serves all services; tests/e2e/scenarios/approvals covers them"
+OTHER_APPROVALS = {
+    f"/{service}-pending-acts/{{id}}{action}": SAME_VIEW
+    for service in ("membership", "amendments", "notifications", "cases")
+    for action in ("", "/agreement", "/declining", "/retraction")
+    if service != "amendments"
+}
+OTHER_EVENTS = {
+    f"/operations/{service}/incoming-events/{{id}}/{action}": "one view serves all services"
+    for service in ("membership", "amendments", "cases")
+    for action in ("retry", "discarding")
+}
+ROBOT = {
+    "/webhook-endpoints/{id}/confirmation": "needs a chat service, which test_group_robots.py simulates"
+}
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def notifications(suite, postgres) -> AsyncIterator[Database]:
+    database = Database(postgres.server.url("notifications", "notifications"), zone=ZONE)
+    yield database
+    await database.close()
+
+
+def rule_change(key, **value):
+    return {
+        "provision_id": "art_18",
+        "text": {"zh": "协会依照本条制定和调整工作规则。"},
+        "reasons": {"zh": "经理事会讨论，现行规则已不适应工作需要。"},
+        "rule_changes": [{"key": key, "value": value}],
+    }
+
+
+async def test_a_second_staff_member_decides(browser, suite, office, screenshots):
+    secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+    text = convention_import_body(await secretary.get("/v1/convention"))
+    text["text"] = text["text"].replace("用户", "消费者", 1)
+    circular = await secretary.post("/v1/circulars", a_circular(), 201)
+    await secretary.act(circular, "issue")
+    imported = await secretary.post("/v1/convention/imports", text, 409)
+    term, retention = [
+        await secretary.post("/v1/interpretations", body, 409)
+        for body in (
+            rule_change("inspection.answer_term", days=40),
+            rule_change("keeping.applications", months=24),
+        )
+    ]
+    async with covering(browser, suite, [approvals.router], screenshots, OTHER_APPROVALS) as they:
+        await they.become("secretary")
+        await they.open(page_of(imported))
+        await they.sees("Nothing has changed yet")
+        await they.keep_snapshot("import")
+        await they.do("Withdraw")
+        await they.sees("Your request has been withdrawn.")
+
+        await they.become("registrar")
+        await they.open(page_of(retention))
+        await they.sees("No stored data falls under this rule yet.")
+        await they.refused("Decline", {}, "Fill in")
+        await they.do("Decline", {"reasons": "保存期限应先报主管部门同意。"})
+        await they.keep_snapshot("declined")
+        blocking = await secretary.act(circular, "blocking", {"reasons": "正文误用了旧稿。"}, 202)
+        await they.open("/pending-acts")
+        await they.follow("Change the rules")
+        assert they.path == page_of(term)
+        await they.do("Approve")
+        await they.sees("The request has been carried out.")
+        await they.keep_snapshot("approved")
+        await they.open(page_of(blocking))
+        await they.sees("请各成员单位执行。")
+
+
+async def test_staff_are_named_and_stand_in_for_each_other(browser, suite, office, screenshots):
+    case, dispute = await office.case(0), await office.dispute(1, 2)
+    for party in (1, 2):
+        await office.unit(party).act(dispute, "mediation-consent")
+    await office.as_("dev:mediator", Role.MEDIATOR).act(dispute, "assignment", NO_CONFLICT)
+    investigator = {"capacity": "investigator", **NO_CONFLICT}
+    await office.as_("dev:case_officer", Role.CASE_OFFICER).act(case, "assignment", investigator)
+    async with covering(browser, suite, [officers.router], screenshots) as they:
+        await they.become("secretary")
+        pages = {}
+        for name, account in ("吴建华", "dev:case_officer"), ("马兰兰", "dev:mediator"):
+            await they.open("/officers")
+            await they.do("Add a staff member", {"name": name, "account": account})
+            pages[account] = they.path
+        await they.do("Edit details", {"name": "马兰"})
+        await they.sees("A mediation, due")
+        await they.keep_snapshot("mediator")
+        await they.do("Find a stand-in")
+        await they.sees("A stand-in is being sought")
+
+        await they.open(f"/officers?do=new&only_case={case['id']}")
+        await they.keep_snapshot("outsider")
+        await they.do("Submit for approval", {"name": "王律师", "account": "dev:counsel"})
+        await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
+        await they.open("/officers")
+        await they.keep_snapshot("filled")
+        await they.follow("王律师")
+        await they.do("Remove from staff")
+        await office.with_role(Role.REGISTRAR).post(f"/v1{they.path}/agreement")
+        await they.open("/officers")
+        await they.sees("Has left")
+
+        for colleague, account in (
+            ("case_officer-2", "dev:case_officer"),
+            ("mediator-2", "dev:mediator"),
+        ):
+            await they.become(colleague)
+            await they.open(pages[account])
+            await they.sees("Take over")
+
+
+async def test_a_member_connects_its_system(browser, suite, office, screenshots):
+    def behave(request):
+        return Reply(410) if request.path.endswith("old") else echo_challenge(request)
+
+    async with (
+        running_receiver(behave) as receiver,
+        covering(browser, suite, [webhooks.router], screenshots, ROBOT) as they,
+    ):
+        await they.become("member-c")
+        await they.open("/deliveries")
+        they.opened.add(("member", "/deliveries"))  # it redirects
+        await they.follow("Add a group chat")
+        await they.keep_snapshot("robot")
+        await they.open("/webhook-endpoints/new")
+        await they.sees("data.challenge")
+        await they.keep_snapshot("webhook")
+        await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
+        fields = {"target_url": receiver.url("oa"), "description": "办公系统"}
+        await they.do("Add and verify", fields)
+        assert "whsec_" in await they.page.inner_text("main")
+        await they.keep_snapshot("secret")
+        await they.follow("I have saved it")
+        endpoint = they.path
+        await they.sees("Send a test message")
+        await they.do("Edit the settings", {"event_types": "A circular was sent"})
+        await they.do("Send a test message")
+        await they.sees("Test")
+        await they.keep_snapshot("active")
+        await they.follow("A circular was sent")
+        await they.sees("Delivered")
+        await they.do("Send again")
+        await they.open(endpoint)
+        await they.do("Replace the secret")
+        await they.follow("I have saved it")
+        await they.do("Resend messages", {"since": "2026-01-01T09:00"})
+
+        await they.open("/webhook-endpoints")
+        await they.do("Add a webhook", {"target_url": receiver.url("old")})
+        await they.follow("I have saved it")
+        await they.sees("The address no longer exists")
+        await they.keep_snapshot("failed")
+        await they.open(f"{they.path}/enabling")
+        await they.do("Enable again")
+        await they.open("/webhook-endpoints")
+        await they.keep_snapshot("filled")
+        await they.open(endpoint)
+        await they.do("Delete this address")
+        await they.sees("The address has been deleted.")
+
+
+async def test_the_secretary_sets_the_name_and_reads_the_statistics(
+    browser, suite, office, screenshots
+):
+    routers = [association.router, figures.router, public_log.router]
+    async with covering(browser, suite, routers, screenshots) as they:
+        await they.become("secretary")
+        await they.open("/association")
+        await they.do("Edit the name", {"office_address": "云川市示例路1号"})
+        assert "云川市示例路1号" in await they.page.inner_text("footer")
+        await they.attach("Upload a logo", "logo.png", "image/png", png_image())
+        await they.keep_snapshot("logo")
+        await they.do("Remove the logo")
+        await they.sees("No logo has been uploaded.")
+
+        await they.open("/figures")
+        link = await they.page.get_by_role("link", name="Export as CSV").get_attribute("href")
+        file = await (await they.page.request.get(they.url + link)).body()
+        assert dict(csv.reader(io.StringIO(file.decode("utf-8-sig"))))["Members"] == "6"
+
+        await they.become("public")
+        for path, text in (
+            ("/association", "云川市示例路1号"),
+            ("/figures", "Ask the secretary"),
+            ("/log", "gongyue verify"),
+        ):
+            await they.open(path)
+            await they.sees(text)
+
+
+async def test_the_administrator_fixes_problems(browser, suite, office, notifications, screenshots):
+    async with notifications.begin() as tx:
+        await add_dead_event(tx)
+        await add_dead_event(tx)
+        await tx.run(
+            """
+            UPDATE webhook_endpoints SET status = 'disabled', disabled_reason = 'gone'
+            WHERE member_id = :id AND starts_with(url, 'mailto:')
+            """,
+            id=office.units[0],
+        )
+    routers = [operations.router, receivers.router, wordings.router]
+    async with covering(browser, suite, routers, screenshots, OTHER_EVENTS) as they:
+        await they.become("operator")
+        await they.open("/operator")
+        await they.sees("Events that failed repeatedly: 2")
+        await they.do("Skip")
+        await they.do("Retry")
+        await they.open("/receivers")
+        await they.follow_first('.row:has-text("Contact e-mail")')
+        await they.keep_snapshot("disabled")
+        await they.do("Enable again")
+
+        await they.open("/wordings")
+        await they.press("Search", {"q": "表决延期"})
+        await they.follow("A ballot has been extended")
+        await they.refused("Save", {"title_zh": "{{ nothing }}"}, "Chinese subject")
+        await they.press("Preview", {"title_zh": "请注意，表决已延期"})
+        assert "not saved yet" in await they.page.inner_text("main")
+        await they.keep_snapshot("preview")
+        await they.do("Save")
+        await they.sees("Customized")
+        await they.follow("A ballot has been extended")
+        await they.do("Restore the original")
+        assert "Customized" not in await they.page.inner_text("main")

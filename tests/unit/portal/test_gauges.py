@@ -1,0 +1,27 @@
+"""Which gauges the status page reports as problems."""
+
+from services.portal.views.office.gauges import DAY, problems_in
+
+
+def titles(**gauges):
+    return [(one.title, one.services) for one in problems_in(gauges)]
+
+
+def test_normal_values_are_no_problem():
+    assert (
+        titles(cases={"backup_age_seconds": DAY, "incoming_dead": 0, "incoming_waiting": 9}) == []
+    )
+
+
+def test_a_problem_of_several_services_is_listed_once():
+    late = {"backup_age_seconds": 3 * DAY + 5}
+    assert titles(a=late, b=late) == [("Time without a backup: 3 days", ["a", "b"])]
+
+
+def test_a_clock_that_is_behind_is_a_problem():
+    ((title, _services),) = titles(a={"clock_ahead_seconds": -7200})
+    assert title.endswith(": 2 hours")
+
+
+def test_a_service_that_does_not_answer_is_a_problem():
+    assert titles(a={}, b=None) == [("A service is not responding", ["b"])]
