@@ -10,6 +10,7 @@ _RENAMED = (
     (r"proposals/new", "proposal-drafts/new"),
     (r"oversight/new|oversight-reports/new", "oversight"),
     (r"oversight-reports/follow-up", "oversight/follow-up"),
+    (r"founding/signatures", "founding/signature"),
     (r"(circulars/[^/]+)/draft", r"\1/change"),
 )
 
