@@ -1,5 +1,136 @@
-from services.portal.client.base import Endpoints
+"""The text of the convention: its versions, its import and its translation."""
+
+from datetime import date
+from typing import Literal
+
+from services.portal.client.base import Endpoints, given
+from services.portal.client.common import Convention, Provision, Version
+from services.portal.client.models import Input, Listing, Model, Text
+from services.portal.client.proposal_drafts import RatioInput, TermInput, TextInput
+from services.portal.client.redlines import Redline
+from shared.http.paging import MAX_PAGE_SIZE
+
+FileType = Literal["text/markdown", "application/akn+xml", "text/plain"]
+
+
+class Note(Model):
+    """A current interpretation, as it is shown beside its provision."""
+
+    id: str
+    number: int
+    text: Text
+    effective_on: date
+    stale_since: int | None
+
+
+class AnnotatedProvision(Provision):
+    is_translation_older: bool
+    interpretations: list[Note]
+
+
+class DatedVersion(Version):
+    """``replaced_by`` is set if the version never takes effect."""
+
+    valid_on: date | None
+    rulebook_version: int
+    previous: int | None = None
+    replaced_by: int | None = None
+
+
+class FullText(Convention):
+    version: DatedVersion
+    provisions: list[AnnotatedProvision]  # type: ignore[assignment]
+    is_in_force: bool
+    digest: str
+    to_come: list[DatedVersion]
+
+    @property
+    def awaits_founding(self) -> bool:
+        """Whether the text has been imported, but its founding members have yet to sign or publish it."""
+        return not (self.is_summary or self.version.in_force_on)
+
+    @property
+    def can_be_interpreted(self) -> bool:
+        return self.is_in_force and not self.is_summary
+
+
+class Article(Model):
+    number: str
+    label: str
+    text: str
+
+
+class SkippedLines(Model):
+    first_line: int
+    last_line: int
+    text: str
+
+
+class CheckedText(Model):
+    """How a pasted text was read. ``marked`` is the text with a mark before each line."""
+
+    can_be_imported: bool
+    marked: str
+    chapters: int
+    articles: int
+    items: int
+    annexes: int
+    outline: list[Article]
+    left_out: list[SkippedLines]
+
+
+class RuleInput(Input):
+    """``article`` is the number of the article that states the rule."""
+
+    key: str
+    value: RatioInput | TermInput
+    article: str | None
+
+
+class SectorInput(Input):
+    key: str | None
+    name_zh: str
+    name_en: str
+
+
+class ImportInput(Input):
+    title: TextInput
+    text: str
+    rule_changes: list[RuleInput]
+    states_rules: bool
+    sectors: list[SectorInput]
+    awaits_founding: bool
+    valid_on: date | None
+    in_force_on: date | None
 
 
 class ConventionApi(Endpoints):
-    pass
+    async def text(self, version: int | None = None, on: date | None = None) -> FullText:
+        return await self._get(FullText, "convention", version=version, on=on)
+
+    async def file(self, media_type: FileType, version: int | None, language: str) -> bytes:
+        """Without a ``language``, the file has the binding text."""
+        query = given(version=version, lang=language)
+        found = await self._api.raw(
+            "GET", "convention", headers={"Accept": media_type}, params=query
+        )
+        return found.content
+
+    async def versions(self) -> Listing[DatedVersion]:
+        return await self._get(Listing[DatedVersion], "convention", "versions", limit=MAX_PAGE_SIZE)
+
+    async def redline(self, old: int, new: int) -> Redline:
+        return await self._get(Redline, "convention", "redline", **{"from": old, "to": new})
+
+    async def check(self, title: TextInput, text: str, awaits_founding: bool) -> CheckedText:
+        body = {"title": title, "text": text, "awaits_founding": awaits_founding}
+        return await self._send(
+            "POST", CheckedText, "convention", "imports", body=body, dry_run=True
+        )
+
+    async def import_text(self, body: ImportInput) -> None:
+        await self._request("POST", "convention", "imports", body=body)
+
+    async def translate(self, provision_id: str, text: str, reasons: str) -> None:
+        body = {"provision_id": provision_id, "text": text, "reasons": reasons}
+        await self._request("POST", "convention", "translations", body=body)

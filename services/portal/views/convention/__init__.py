@@ -2,4 +2,20 @@
 
 from fastapi import APIRouter
 
-ROUTERS: list[APIRouter] = []
+from services.portal.views.convention import (
+    days_off,
+    founding,
+    imports,
+    interpretations,
+    rulebook,
+    text,
+)
+
+ROUTERS: list[APIRouter] = [
+    text.router,
+    imports.router,
+    interpretations.router,
+    rulebook.router,
+    founding.router,
+    days_off.router,
+]

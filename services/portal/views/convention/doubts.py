@@ -1,0 +1,62 @@
+"""The lines of a pasted text that the secretary must decide or correct.
+
+The API puts a mark before each line: ``#`` starts a provision (``##`` one inside it), ``+`` continues it, and ``//``
+leaves the line out. ``?`` precedes a mark that is only a guess.
+"""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+_GUESS = re.compile(r"\?\s*(//|#+\+?|\+)\s*(.*)")
+_HEADING = re.compile(r"(?:\?\s*)?(#+)(?![#+])")
+
+
+@dataclass(frozen=True)
+class Doubt:
+    """``line`` is the line with its marks, and ``words`` the line without them.
+
+    ``marks`` are the marks to choose from, starting with the guess. Without any, the line itself must be corrected.
+    """
+
+    number: int | None
+    line: str
+    words: str
+    messages: list[str]
+    marks: list[str]
+
+
+def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
+    """Group the errors of ``published_text_unreadable`` by line."""
+    messages: dict[int | None, list[str]] = {}
+    for error in errors:
+        messages.setdefault(error.get("line"), []).append(error["message"])
+    lines, doubts = marked.split("\n"), []
+    for number, own in messages.items():
+        line = lines[number - 1].strip() if number and number <= len(lines) else ""
+        guess = _GUESS.fullmatch(line)
+        marks = _marks(guess[1], lines[: number - 1]) if guess and number else []
+        doubts.append(Doubt(number, line, guess[2] if guess else line, own, marks))
+    return doubts
+
+
+def _marks(guess: str, lines_above: Sequence[str]) -> list[str]:
+    """Offer a heading at the level of the guess, or else of the nearest heading above."""
+    found = (_HEADING.match(line) for line in (guess, *reversed(lines_above)))
+    heading = next((match[1] for match in found if match), "#")
+    return list(dict.fromkeys([guess, heading, "+", "//"]))
+
+
+def with_decisions(text: str, decisions: Iterable[tuple[str, str]]) -> str:
+    """Replace guesses with the chosen marks. Each decision is a line as it was shown, and its mark, if any.
+
+    Lines are found by their content, because the secretary may also have edited the text.
+    """
+    lines = text.split("\n")
+    unvisited = {index: line.strip() for index, line in enumerate(lines)}
+    for shown, mark in decisions:
+        index = next((index for index, line in unvisited.items() if line == shown), None)
+        if index is not None and (guess := _GUESS.fullmatch(unvisited.pop(index))) and mark:
+            lines[index] = f"{mark} {guess[2]}"
+    return "\n".join(lines)

@@ -1,0 +1,139 @@
+"""The two forms for the list of founding members: a pasted table, or one organization after another."""
+
+import csv
+import io
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from services.portal.client.founding import AccountInput, FounderDetails, FounderInput
+from services.portal.client.models import Text
+from services.portal.web.fields import CheckboxesField, HiddenField, TextAreaField, TextField
+from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.i18n import _, _l, localized
+from shared.kernel.addresses import is_mail_address
+
+COLUMNS = {
+    "legal_name_zh": Text(zh="单位名称", en="Name"),
+    "identifier": Text(zh="统一社会信用代码", en="Credit code"),
+    "sectors": Text(zh="所属行业", en="Sector"),
+    "legal_representative": Text(zh="法定代表人", en="Legal representative"),
+    "contact_email": Text(zh="联系邮箱", en="E-mail"),
+    "representative_email": Text(zh="法定代表人邮箱", en="E-mail of the legal representative"),
+    "legal_name_en": Text(zh="英文名称", en="English name"),
+}
+"""The headings of the table. The API must recognize them, so they are not in the translation catalogue."""
+
+
+class TableForm(Form):
+    table = TextAreaField(
+        _l("List of founding members"),
+        _l("Select the rows in a spreadsheet, including the header row, and paste them here."),
+        rows=10,
+        render_kw={"wrap": "off"},
+    )
+
+    def show_line_errors(self) -> None:
+        """Add the line and the column to each error in the list."""
+        if self.refusal and self.refusal.code == "list_not_acceptable":
+            self.form_errors = []
+            self.table.errors = [_line_error(one) for one in self.refusal.problem["errors"]]
+
+
+def _line_error(error: Mapping[str, Any]) -> str:
+    message, line = str(error["message"]), error.get("line")
+    column = localized(COLUMNS.get(error.get("column", ""), Text()))
+    if line and column:
+        return _(
+            "Line %(line)s, column “%(column)s”: %(error)s", line=line, column=column, error=message
+        )
+    place = _("Line %(line)s", line=line) if line else column
+    return _("%(field)s: %(error)s", field=place, error=message) if place else message
+
+
+class FounderRow(Row):
+    """The issuers of the accounts are kept, so that an organization that is not edited keeps its signature."""
+
+    pointers = {
+        "legal_representative_subject": "account",
+        "entrusted_subject": "entrusted_account",
+    }
+
+    legal_name_zh = TextField(_l("Chinese name"))
+    identifier = TextField(_l("Unified social credit code"))
+    sectors = CheckboxesField(_l("Sectors"))
+    legal_representative = TextField(_l("Legal representative"))
+    account = TextField(
+        _l("Legal representative’s account"),
+        _l("This person signs for the organization. With sign-in by e-mail, enter their address."),
+    )
+    contact_email = TextField(_l("Contact e-mail"), input_type="email")
+    legal_name_en = TextField(_l("English name"), required=False)
+    entrusted_account = TextField(
+        _l("Account of another person who may sign"),
+        _l("Only if the legal representative has authorized them."),
+        required=False,
+    )
+    issuer = HiddenField()
+    entrusted_issuer = HiddenField()
+
+    @property
+    def founder(self) -> FounderInput:
+        entrusted = AccountInput(
+            sub=self.entrusted_account.value, issuer=self.entrusted_issuer.value or None
+        )
+        return FounderInput(
+            legal_name_zh=self.legal_name_zh.value,
+            legal_name_en=self.legal_name_en.value or None,
+            identifier=self.identifier.value,
+            sectors=self.sectors.value,
+            legal_representative=self.legal_representative.value,
+            legal_representative_subject=AccountInput(
+                sub=self.account.value, issuer=self.issuer.value or None
+            ),
+            entrusted_subject=entrusted if entrusted.sub else None,
+            contact_email=self.contact_email.value,
+        )
+
+
+class FoundersForm(Form):
+    units = RowsField(FounderRow, _l("Founding member"), add_label=_l("Add an organization"))
+
+
+def row_of(founder: FounderDetails) -> dict[str, Any]:
+    """Return the data of a ``FounderRow``."""
+    legal, entrusted = founder.legal_representative_subject, founder.entrusted_subject
+    return founder.model_dump() | {
+        "legal_name_en": _english_name(founder),
+        "account": legal.sub,
+        "issuer": legal.issuer,
+        "entrusted_account": entrusted.sub if entrusted else "",
+        "entrusted_issuer": entrusted.issuer if entrusted else "",
+    }
+
+
+def fits_table(founders: Sequence[FounderDetails]) -> bool:
+    """Whether the table can hold everybody who may sign."""
+    return all(
+        is_mail_address(one.legal_representative_subject.sub) and not one.entrusted_subject
+        for one in founders
+    )
+
+
+def table_of(founders: Sequence[FounderDetails], sectors: Mapping[str, str]) -> str:
+    """Write the list as tab-separated text. A cell that would repeat another stays empty, so one edit is enough."""
+    text = io.StringIO()
+    rows = csv.writer(text, delimiter="\t", lineterminator="\n")
+    rows.writerow(map(localized, COLUMNS.values()))
+    for one in founders:
+        account = one.legal_representative_subject.sub
+        cells = one.model_dump() | {
+            "sectors": "; ".join(sectors.get(key, key) for key in one.sectors),
+            "representative_email": "" if account == one.contact_email else account,
+            "legal_name_en": _english_name(one),
+        }
+        rows.writerow(cells[name] for name in COLUMNS)
+    return text.getvalue() if founders else ""
+
+
+def _english_name(founder: FounderDetails) -> str:
+    return "" if founder.legal_name_en == founder.legal_name_zh else founder.legal_name_en

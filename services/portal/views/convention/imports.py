@@ -1,0 +1,87 @@
+"""Importing the text of the convention. Every submission checks the text first."""
+
+import asyncio
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from fastapi import APIRouter, Response
+from starlette.datastructures import FormData
+
+from services.portal.api import Refused
+from services.portal.client.convention import CheckedText
+from services.portal.views.convention.doubts import Doubt, doubts_in, with_decisions
+from services.portal.views.convention.import_form import ImportForm, initial_import
+from services.portal.web.forms import FORM, Action
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, Page, PublicPage
+from shared.kernel.rulebook import REFERENCE_RULEBOOK
+
+router = APIRouter(prefix="/convention")
+
+IMPORT = Action(
+    _l("Import the text"),
+    _l("Paste the text and check it. Then confirm its rules and sectors, and import it."),
+    _l("The text has been imported. Anybody can read it."),
+    button=_l("Import now"),
+)
+
+
+@dataclass(frozen=True)
+class Check:
+    """The result of checking a text. Both are empty if it has not been checked."""
+
+    text: CheckedText | None = None
+    doubts: list[Doubt] = field(default_factory=list)
+
+
+@router.api_route("/imports", methods=FORM)
+async def import_text(page: PublicPage) -> Response:
+    page.require("secretary")
+    present, rulebook, _pending = await asyncio.gather(
+        page.api.convention.text(),
+        page.api.common.rulebook(),
+        page.load_pending("amendments", "convention"),
+    )
+    form = await page.form(ImportForm, **initial_import(present, rulebook))
+    form.bind(rulebook)
+    check = await _check(page, form, present.awaits_founding)
+    if check.text and form.pressed == "import" and await form.is_valid():
+        with form.sending() as api:
+            body = form.body
+            await api.convention.import_text(body)
+            page.site.texts.forget()
+            return page.redirect("founding" if body.awaits_founding else "convention", IMPORT.done)
+    return await page.render_form(
+        form,
+        IMPORT,
+        Back("convention", _("Convention")),
+        "convention/import.html",
+        present=present,
+        checked=check.text,
+        doubts=check.doubts,
+        default_sectors=REFERENCE_RULEBOOK.sectors,
+    )
+
+
+async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:
+    """Check the submitted text, and replace it in the form with its marked version."""
+    if page.formdata is None or not form.validate_text_fields():
+        return Check()
+    form.text.data = with_decisions(form.text.value, _decisions(page.formdata))
+    try:
+        checked = await page.api.convention.check(form.titles, form.text.value, awaits_founding)
+    except Refused as refusal:
+        if "marked" not in refusal.problem:
+            form.show_refusal(refusal)
+            return Check()
+        form.text.data = refusal.problem["marked"]
+        return Check(doubts=doubts_in(refusal.problem["marked"], refusal.problem["errors"]))
+    form.text.data = checked.marked
+    form.offer(checked.outline)
+    return Check(checked)
+
+
+def _decisions(formdata: FormData) -> Iterator[tuple[str, str]]:
+    for name, line in formdata.multi_items():
+        if name.startswith("line-"):
+            yield str(line), str(formdata.get(name.replace("line-", "mark-"), ""))

@@ -1,0 +1,119 @@
+"""The topics of the rules of procedure, and the form fields for the value of a rule."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from services.portal.client.common import Ratio, Rule, Term
+from services.portal.client.proposal_drafts import RatioInput, TermInput
+from services.portal.web.fields import Field, IntegerField, RadioField
+from services.portal.web.forms import Row, RowsField
+from services.portal.web.i18n import _l, _lp
+from shared.kernel import ratio
+from shared.kernel.rulebook import HOLIDAYS_PREFIX
+
+TWO_PERSON_APPROVAL = "organ.four_eyes"
+
+TOPICS: Mapping[str, str] = {
+    "office": _lp("rules", "Office work"),
+    "membership": _lp("rules", "Joining and leaving"),
+    "retention": _lp("rules", "Retention of personal data"),
+    "disputes": _lp("rules", "Disputes"),
+    "cases": _lp("rules", "Cases and inspections"),
+    "ballots": _lp("rules", "Proposals and ballots"),
+}
+_PREFIXES = {
+    "membership": ("application", "withdrawal", "ending", "bulletin"),
+    "retention": ("keeping",),
+    "disputes": ("dispute",),
+    "cases": ("violation", "case", "inspection"),
+    "ballots": ("amendment", "annex", "proposal", "ballot", "promulgation", "founding"),
+}
+
+
+def topic_of(key: str) -> str:
+    prefix = key.partition(".")[0]
+    return next((topic for topic, own in _PREFIXES.items() if prefix in own), "office")
+
+
+def is_switch(key: str) -> bool:
+    """Whether the rule is on or off, although the API stores it as a number."""
+    return key == TWO_PERSON_APPROVAL or key.startswith(HOLIDAYS_PREFIX)
+
+
+def is_on(value: Ratio | Term) -> bool:
+    if isinstance(value, Term):
+        return bool(value.months or value.days)
+    return ratio.Ratio(value.numerator, value.denominator, value.inclusive).needed_of(2) == 2
+
+
+def initial_values(rule: Rule) -> dict[str, Any]:
+    """Return the present value of a rule as the data of ``RuleFields``."""
+    value = rule.value
+    if is_switch(rule.key):
+        return {"switch": "on" if is_on(value) else "off"}
+    if isinstance(value, Term):
+        return {"months": value.months, "days": value.days}
+    comparison = "at_least" if value.inclusive else "more_than"
+    return {
+        "comparison": comparison,
+        "numerator": value.numerator,
+        "denominator": value.denominator,
+    }
+
+
+class RuleFields(Row):
+    """The fields for every kind of rule. ``bind`` omits those that a rule does not need."""
+
+    switch = RadioField(
+        _l("New setting"), choices={"on": _lp("setting", "On"), "off": _lp("setting", "Off")}
+    )
+    comparison = RadioField(
+        _l("Threshold"),
+        choices={"at_least": _lp("share", "At least"), "more_than": _lp("share", "More than")},
+    )
+    numerator = IntegerField(_l("Numerator"), _l("The 2 in 2/3."))
+    denominator = IntegerField(_l("Denominator"), _l("The 3 in 2/3."))
+    months = IntegerField(_lp("period", "Months"))
+    days = IntegerField(_lp("period", "Days"))
+
+    rule: Rule
+
+    def bind(self, rule: Rule) -> None:
+        self.rule = rule
+        fractions = (self.comparison, self.numerator, self.denominator)
+        fields = (self.switch, *fractions, self.months, self.days)
+        self.omit(*(one for one in fields if one not in self.value_fields))
+
+    @property
+    def value_fields(self) -> list[Field]:
+        if is_switch(self.rule.key):
+            return [self.switch]
+        if isinstance(self.rule.value, Term):
+            return [self.months, self.days]
+        if self.rule.key.endswith("_share"):
+            return [self.numerator, self.denominator]
+        return [self.comparison, self.numerator, self.denominator]
+
+    @property
+    def rule_value(self) -> RatioInput | TermInput:
+        present, on = self.rule.value, self.switch.value == "on"
+        if isinstance(present, Term):
+            if self.switch.is_active:
+                return TermInput(months=0, days=int(on))
+            return TermInput(months=self.months.value, days=self.days.value)
+        if self.switch.is_active:
+            return RatioInput(
+                numerator=2 if on else 1, denominator=2, inclusive=True, of=present.of
+            )
+        chosen = self.comparison.value
+        return RatioInput(
+            numerator=self.numerator.value,
+            denominator=self.denominator.value,
+            inclusive=chosen == "at_least" if chosen else present.inclusive,
+            of=present.of,
+        )
+
+    def field_at(self, pointer: Sequence[str]) -> "Field | RowsField[Any] | None":
+        """An error about the value as a whole is shown at its last field."""
+        whole = self.value_fields[-1] if "value" in pointer else None
+        return super().field_at(pointer) or whole

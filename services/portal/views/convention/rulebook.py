@@ -1,0 +1,154 @@
+"""The rules of procedure in words, and the form with which a secretary changes a house rule."""
+
+import asyncio
+from http import HTTPStatus
+
+from fastapi import APIRouter, Response
+
+from services.portal.api import Refused
+from services.portal.client.approvals import Deletable
+from services.portal.client.common import Convention, Ratio, Rule, Rulebook, Term
+from services.portal.client.convention import FullText
+from services.portal.client.interpretations import InterpretationInput
+from services.portal.client.proposal_drafts import (
+    RatioInput,
+    RuleChangeInput,
+    TermInput,
+    TextInput,
+)
+from services.portal.views.convention.rule_fields import (
+    TOPICS,
+    TWO_PERSON_APPROVAL,
+    RuleFields,
+    initial_values,
+    is_on,
+    is_switch,
+    topic_of,
+)
+from services.portal.web.citations import full_labels
+from services.portal.web.fields import DateField, TextAreaField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, using_language
+from services.portal.web.page import Back, Page, PublicPage
+from services.portal.web.rules import describe_rule, rule_name
+from shared.kernel.rulebook import RETENTION_PREFIX
+
+router = APIRouter(prefix="/rulebook")
+
+CHANGED = _l("The change has been issued as this interpretation. All members have been notified.")
+
+
+class HouseRuleForm(RuleFields, Form):
+    pointers = {"reasons/zh": "reasons", "reasons/en": "reasons"}
+
+    effective_on = DateField(
+        _l("Effective date"), _l("Leave blank for the earliest possible date."), required=False
+    )
+    reasons = TextAreaField(_l("Reasons"), _l("Anybody can read them."), rows=3)
+
+
+@router.api_route("", methods=FORM)
+async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
+    """``rule`` selects the form for that house rule."""
+    rulebook, text, _pending = await asyncio.gather(
+        page.api.common.rulebook(),
+        page.api.convention.text()
+        if page.has_role("secretary")
+        else page.optional(page.site.texts.convention()),
+        page.load_pending("amendments", "interpretations"),
+    )
+    own_text = text if isinstance(text, FullText) else None
+    can_change = bool(own_text and own_text.can_be_interpreted)
+    house_rules = {one.key: one for one in rulebook.entries if one.given_by == "house"}
+    if own_text and can_change and rule in house_rules:
+        return await _change_rule(page, house_rules[rule], rulebook, own_text)
+    if page.formdata is not None:
+        page.require("secretary")
+        raise Refused(HTTPStatus.CONFLICT, {"code": "not_allowed_now"})
+    return await page.render(
+        "rulebook/rules.html",
+        topics={
+            str(title): [one for one in rulebook.entries if topic_of(one.key) == topic]
+            for topic, title in TOPICS.items()
+        },
+        sectors=rulebook.sectors,
+        labels=full_labels(text.provisions) if text else {},
+        can_change=can_change,
+        text_not_in_force=None if can_change else own_text,
+        rule_name=rule_name,
+        describe_rule=describe_rule,
+    )
+
+
+async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullText) -> Response:
+    """A switch starts without a selection, so that the secretary chooses deliberately."""
+    form = await page.form(HouseRuleForm, **({} if is_switch(rule.key) else initial_values(rule)))
+    form.bind(rule)
+    if await form.is_valid():
+        with form.sending() as api:
+            issued = await api.interpretations.issue(_interpretation(form, text))
+            page.site.texts.forget()
+            return page.redirect(f"interpretations/{issued.id}", CHANGED)
+    needs_approval = any(
+        one.key == TWO_PERSON_APPROVAL and is_on(one.value) for one in rulebook.entries
+    )
+    action = Action(
+        _("Change the rule “%(rule)s”", rule=rule_name(rule.key)),
+        _(
+            "A second secretary or a registrar must approve the change. It is then issued as an "
+            "interpretation, and all members are notified."
+        )
+        if needs_approval
+        else _("The change is issued as an interpretation, and all members are notified."),
+        CHANGED,
+        button=_("Submit for approval") if needs_approval else _("Change the rule"),
+    )
+    return await page.render_form(
+        form,
+        action,
+        Back("rulebook", _("Rules of procedure")),
+        "rulebook/change.html",
+        rule=rule,
+        present_value=describe_rule(rule.key, rule.value),
+        deletable=await _count_deletable(page, rule.key),
+    )
+
+
+def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
+    key, value = form.rule.key, form.rule_value
+    languages = ("zh", "en") if text.binding == "zh" else ("en",)
+    return InterpretationInput(
+        provision_id=provision_for(form.rule, text),
+        text=TextInput(**{one: describe_change(key, value, one) for one in languages}),
+        reasons=TextInput(**{text.binding: form.reasons.value}),
+        effective_on=form.effective_on.optional,
+        rule_changes=(RuleChangeInput(key=key, value=value),),
+    )
+
+
+def provision_for(rule: Rule, text: Convention) -> str:
+    """An interpretation needs a provision. If the text lacks the rule's article, its first article is used."""
+    articles = [one.id for one in text.provisions if one.kind == "article" and not one.is_repealed]
+    cited = f"art_{rule.article}"
+    return cited if cited in articles else next(iter(articles), cited)
+
+
+def describe_change(key: str, new: RatioInput | TermInput, language: str) -> str:
+    """Write the text of the interpretation that sets a house rule."""
+    value = Ratio(**new.model_dump()) if isinstance(new, RatioInput) else Term(**new.model_dump())
+    with using_language(language):
+        name = rule_name(key)
+        if not is_switch(key):
+            words = describe_rule(key, value)
+            return _("The rule “%(rule)s” is changed to: %(value)s.", rule=name, value=words)
+        if is_on(value):
+            return _("The rule “%(rule)s” is switched on.", rule=name)
+        return _("The rule “%(rule)s” is switched off.", rule=name)
+
+
+async def _count_deletable(page: Page, key: str) -> list[Deletable] | None:
+    """Count the stored records under a retention rule. Only case officers may know how many complaints there are."""
+    if not key.startswith(RETENTION_PREFIX) or key == "keeping.reporters":
+        return None
+    counts = await page.optional(page.api.approvals.deletable())
+    return [one for one in counts.items if one.rule == key] if counts else None
