@@ -32,7 +32,11 @@ class Movement(Named):
 
     @property
     def former_name(self) -> Text:
-        return Text(zh=self.former_name_zh, en=self.former_name_en)
+        """Only in the languages in which the name has changed."""
+        return Text(
+            zh=self.former_name_zh if self.former_name_zh != self.legal_name_zh else None,
+            en=self.former_name_en if self.former_name_en != self.legal_name_en else None,
+        )
 
 
 class Bulletin(BulletinSummary):

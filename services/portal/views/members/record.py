@@ -62,7 +62,12 @@ async def record_workbook(page: CurrentPage, id: str) -> Response:
     if page.optional.failed:  # the member keeps this file, so it must be complete
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
     zone = page.site.zone
-    tables = Tables(sources, date.isoformat, lambda at: f"{at.astimezone(zone):%Y-%m-%d %H:%M}")
+    tables = Tables(
+        sources,
+        date.isoformat,
+        lambda at: f"{at.astimezone(zone):%Y-%m-%d %H:%M}",
+        with_accounts=True,
+    )
     content = await asyncio.to_thread(as_workbook, _sheets(tables.parts()), wide=4, width=40)
     title = _("Membership record")
     name = f"{title} {localized(sources.member.name)} {today}.xlsx"

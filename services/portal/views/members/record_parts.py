@@ -90,11 +90,15 @@ class Part(NamedTuple):
 
 @dataclass(frozen=True)
 class Tables:
-    """Builds the tables from ``sources``. ``day`` and ``moment`` format dates and times."""
+    """Builds the tables from ``sources``. ``day`` and ``moment`` format dates and times.
+
+    ``with_accounts`` adds each person's account to their name.
+    """
 
     sources: Sources
     day: Callable[[date], str]
     moment: Callable[[datetime], str]
+    with_accounts: bool = False
 
     def parts(self) -> list[Part]:
         """Return all tables, starting with what is still open."""
@@ -232,7 +236,7 @@ class Tables:
             return ""
         people = reversed(self.sources.representatives or ())
         name = next((one.name for one in people if one.subject.sub == subject.sub), "")
-        return f"{name} ({subject.sub})" if name else subject.sub
+        return f"{name} ({subject.sub})" if name and self.with_accounts else name or subject.sub
 
     def _time(self, instant: datetime | None) -> str:
         return self.moment(instant) if instant else ""
