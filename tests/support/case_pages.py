@@ -39,12 +39,6 @@ class CasePages:
         """Return the HTML of the English portal page for the API path ``path``, asserting status 200."""
         return (await self._get(who, path)).text
 
-    async def open_after_submit(self, who: Who, path: str, sent: httpx.Response) -> str:
-        """Return the HTML of the portal page for ``path``, including the confirmation message for the submitted form
-        ``sent``.
-        """
-        return (await self.request(who, "GET", path, done=sent.cookies[DONE])).text
-
     async def text(self, who: Who, path: str) -> str:
         """Return the text of the page's ``<main>`` element, asserting status 200."""
         return text_of(await self._get(who, path))

@@ -173,8 +173,8 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
             return answer.is_success and answer.json()["items"]
 
         notice = (await eventually(notices))[-1]
-        assert "Response: " in await people["cases"].text("/")
-        assert "Response: " not in await people["circulars"].text("/")
+        assert "Respond to the allegations" in await people["cases"].text("/")
+        assert "Respond to the allegations" not in await people["circulars"].text("/")
         for page in ("/inbox", f"/inbox/{notice['id']}"):
             assert "to the allegations in case" in await people["cases"].text(page)
         assert "to the allegations in case" not in await people["circulars"].text("/inbox")

@@ -50,14 +50,14 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
         assert "By Art. 23." in await council.text(page)
         await council.api.act(case, "assignment", {"capacity": "reviewer", "no_conflict": True})
         await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
-        assert "The case for which you were named" in await council.text("/")
+        assert "The case for which you were appointed" in await council.text("/")
         await scenario.do(scenario.officer(1), case, "publication", text={"zh": "维持。"})
         assert (await council.api.request("GET", path_of(case))).status_code == 404
 
 
 async def test_calendar_without_deadlines_has_a_placeholder_event(suite: Suite) -> None:
     officer = PortalClient(suite, "idle", Role.BALLOT_OFFICER)
-    made = await officer.submit_form("/agenda", "", calendar="new")
+    made = await officer.submit("/agenda/calendar")
     address = made.text.partition("<code>")[2].partition("</code>")[0]
     (entry,) = Calendar.from_ical((await suite.http.get(address)).text).walk("VEVENT")
     assert entry["summary"] == "Nothing is due"

@@ -1,6 +1,5 @@
 """Cases whose respondent merges into another unit, and deferred or overlapping cancellations (Art. 22, 23, 28)."""
 
-import re
 from datetime import date, timedelta
 from typing import Any
 
@@ -143,11 +142,9 @@ async def test_default_effective_date_is_day_after_reconsideration_deadline(suit
         case = await scenario.case(A)
         await prepare_for_decision(scenario, case)
         decider = PortalClient(suite, f"officer-2-{scenario.units[A]}", Role.CASE_OFFICER)
-        page = await decider.html(f"{page_of(case)}?do=decision")
-        (day,) = re.findall(r'name="effective_on"[^>]*value="([\d-]+)"', page)
-        act = f"POST {path_of(case).removeprefix('/v1/')}/decision"
-        sent = {"measure": "circular", "effective_on": day, "etag": "*", **STATEMENT}
-        await decider.submit_and_get_message(page_of(case), act, **sent)
+        form = await decider.open_form(f"{page_of(case)}/decision")
+        (day,) = form.values["effective_on"]
+        await decider.follow(await decider.send(form, {"measure": "circular", **STATEMENT}))
         terms = (await scenario.unit(A).get(path_of(case)))["deadlines"]
         (last_day,) = (t["due_on"] for t in terms if "reconsideration" in t["rule"])
         assert date.fromisoformat(day) == date.fromisoformat(last_day) + timedelta(days=1)

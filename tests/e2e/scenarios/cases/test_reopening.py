@@ -94,7 +94,7 @@ async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
         counted = (await member.get("/v1/case-results/statistics"))["provisions"]
         assert "art_9" in [row["provision"] for row in counted]
         page = await PortalClient.of_unit(suite, scenario.units[C]).text(page_of(case))
-        assert "Reopen the case" in page
+        assert "Case reopened" in page
 
 
 async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite: Suite) -> None:
@@ -126,7 +126,7 @@ async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite
         page = await PortalClient.of_unit(suite, scenario.units[A]).text(
             f"/case-results/{result['number']}"
         )
-        assert "No breach was found." in page
+        assert "No breach of the convention was found." in page
 
 
 async def test_reopening_by_one_officer_does_not_delay_a_cancellation(suite: Suite) -> None:

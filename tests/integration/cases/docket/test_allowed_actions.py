@@ -1,8 +1,9 @@
 """A matter offers only the actions that currently apply, and its page shows the next action first."""
 
-import re
 from datetime import date, timedelta
 from typing import Any
+
+from lxml import html
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.caller import Caller
@@ -89,11 +90,10 @@ async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
     await office.unit(A).post(f"{path}/offer", {"text": "赔偿一万元"})
     assert await of_unit(A) == (None, set())
     assert await of_unit(B) == ("acceptance", {"acceptance", "offer-refusal"})
-    form = await pages.open(B, f"{path}?do=acceptance")
-    assert '<label for="offer2"><span class="text">赔偿一万元</span></label>' in form
+    assert "赔偿一万元" in await pages.text(B, f"{path}/acceptance")
     await office.unit(B).post(f"{path}/acceptance", {"offer": 2})
     assert await of_unit(B) == (None, {"offer-refusal"})
-    assert "<q>赔偿一万元</q>" in await pages.open(C, path)
+    assert "<blockquote>赔偿一万元</blockquote>" in await pages.open(C, path)
     await office.unit(C).post(f"{path}/offer-refusal", {"offer": 2})
     await office.unit(A).post(f"{path}/mediation-consent")
     assert await of_unit(B) == ("mediation-consent", {"mediation-refusal"})
@@ -110,8 +110,10 @@ async def test_dispute_offers_acceptance_and_refusal_only_for_open_proposals(
 
     page = await pages.open(B, path)
     assert "<h1>抓取数据</h1>" in page
-    assert f"<title>抓取数据 · {short_id(id)} · " in page
-    assert f">抓取数据 {short_id(id)}</a>" in await pages.open(B, "/v1/disputes")
+    assert "<title>抓取数据 · " in page
+    assert short_id(id) in page
+    listed = await pages.text(B, "/v1/disputes")
+    assert ("抓取数据" in listed, short_id(id) in listed) == (True, True)
 
 
 async def test_party_keeps_its_next_action_until_it_has_performed_it(
@@ -177,17 +179,19 @@ async def test_case_page_has_one_primary_button_and_collapses_rare_actions(
     await case.assign(1, "investigator")
 
     async def buttons(who: Any) -> tuple[list[str], ...]:
-        shown, _, folded = (await pages.open(who, case.path)).partition('<details class="more">')
-        places = ((" main", shown), ("", shown), ("", folded))
-        return tuple(re.findall(rf'"button{c}" href="\?do=([\w-]+)"', html) for c, html in places)
+        page = html.fromstring(await pages.open(who, case.path))
+        places = ("a[@class='btn primary']", "div[@class='links']/a", "details/a")
+        links = (page.xpath(f"//main//{place}/@href") for place in places)
+        return tuple([link.rpartition("/")[2] for link in found] for found in links)
 
     investigator = ("officer 1", Role.CASE_OFFICER)
-    rare = ["discontinuance", "extension"]
-    assert await buttons(investigator) == (["service"], ["session", "note"], rare)
+    usual = ["session", "note", "extension"]
+    assert await buttons(investigator) == (["service"], usual, ["discontinuance"])
     await Case.open(office)
     assert "joining" in (await buttons(investigator))[2]
     await case.as_officer(1, "service", {"text": "请说明数据来源。"})
-    assert await buttons(C) == (["response"], ["extension-request"], ["challenge"])
-    page, (last_day, _) = await pages.open(C, case.path), await case.deadline("response")
-    asked = ("请说明数据来源。", last_day, "button main", "Participants")
-    assert sorted(asked, key=page.index) == list(asked)
+    assert await buttons(C) == (["response"], ["extension-request", "challenge"], [])
+    page, last_day = await pages.text(C, case.path), (await case.deadline("response"))[0]
+    due = f"Due {date.fromisoformat(last_day):%-d %B %Y}"
+    order = ("Your turn", due, "Write your response", "请说明数据来源。", "Member and officers")
+    assert sorted(order, key=page.index) == list(order)

@@ -84,12 +84,14 @@ async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pa
     assert await tasks(office, 4) == []
     assert REASON["reason"] not in str(await case.unit.list_all(f"{case.path}/docket"))
 
-    colleague, act = ("officer 3", Role.CASE_OFFICER), f"POST {path.removeprefix('/v1/')}/erasure"
-    assert "Erase the document: 证据" in await pages.open(colleague, case.path)
-    assert "Erase the document" not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
-    assert f'value="{REASON["reason"]}"' in await pages.open(colleague, f"{case.path}?do={act}")
-    sent = await pages.request(colleague, "POST", case.path, data={"act": act, **REASON})
-    assert sent.status_code == 303
+    colleague, link = ("officer 3", Role.CASE_OFFICER), f"/en{path[3:]}/erasure?matter={case.id}"
+    page = await pages.open(colleague, case.path)
+    assert "has asked to erase “证据”" in page
+    assert link in page
+    assert link not in await pages.open(("officer 4", Role.CASE_OFFICER), case.path)
+    form = await pages.open_form(colleague, link)
+    assert form.values["reason"] == [REASON["reason"]]
+    assert "The file has been erased." in await pages.complete(colleague, link)
     await case.unit.get(path, expect=409)
     assert await tasks(office, 5) == []
 

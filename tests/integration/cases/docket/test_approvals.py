@@ -71,13 +71,13 @@ async def test_result_forms_are_prefilled_with_the_decision_or_pending_text(
     case, officer = await Case.open(office), ("officer 4", Role.CASE_OFFICER)
     await case.decide("circular")
     assert f">{STATEMENT['text']}</textarea>" in await pages.open(
-        officer, f"{case.path}?do=publication"
+        officer, f"{case.path}/publication"
     )
     await case.as_officer(1, "publication", {**MILD, "redactions": LEFT_OUT})
-    assert "wait for a second officer" in await pages.open(officer, case.path)
-    form = await pages.open(officer, f"{case.path}?do=addendum")
-    assert ">Mended.</textarea>" in form
-    assert LEFT_OUT[0]["what"] in form
+    assert "must approve the text" in await pages.open(officer, case.path)
+    approval = await pages.text(officer, f"{case.path}/addendum")
+    assert all(words in approval for words in (*MILD["text"].values(), LEFT_OUT[0]["what"]))
+    assert ">Mended.</textarea>" in await pages.open(officer, f"{case.path}/addendum?edit=1")
 
 
 async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
@@ -110,7 +110,7 @@ async def test_erasing_evidence_needs_two_officers_and_notifies_the_respondent(
     await case.unit.get(path, expect=409)
     (told,) = await office.published_events("cases.matter.exhibit_erased.v1")
     assert (told["matter_id"], told["recipients"]) == (case.id, [{"member_id": office.units[C]}])
-    assert ": 含第三人信息。)" in await pages.open(C, case.path)
+    assert "Reason: 含第三人信息。" in await pages.open(C, case.path)
 
 
 async def test_erasure_does_not_reveal_a_hidden_docket_entry(office: CaseOffice) -> None:

@@ -11,6 +11,7 @@ from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
+from tests.support.html_form import HtmlForm
 from tests.support.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
@@ -65,10 +66,10 @@ async def test_a_report_shows_the_cases_that_it_can_join(
         return [case.id in page for case in cases]
 
     assert await shown(OFFICER, path) == [True, True, False]
-    assert await shown(OFFICER, f"{path}?do=joining") == [True, False, False]
+    assert await shown(OFFICER, f"{path}/joining") == [True, False, False]
     assert await shown(A, path) == [False, False, False]
     second = await Case.open(office)
-    assert await shown(OFFICER, f"{second.path}?do=joining") == [True, False, False]
+    assert await shown(OFFICER, f"{second.path}/joining") == [True, False, False]
     dead_end = {**STATEMENT, "case_id": ended.id}
     await office.officer().post(f"{path}/joining", dead_end, expect=422, headers=ANY_VERSION)
 
@@ -78,17 +79,14 @@ async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
 ) -> None:
     case = await Case.open(office)
     await case.serve()
-    path = f"{case.path}?do=response"
-    assert f"At most {MAX_DOCUMENT_BYTES // 2**20} MB for each file" in await pages.open(C, path)
-    form = {"act": f"POST violation-cases/{case.id}/response", "text": "我方否认。"}
-    files = [
-        ("documents", ("scan.pdf", bytes(MAX_DOCUMENT_BYTES + 1))),
-        ("documents", ("log.txt", b"1")),
-    ]
-    page = (await pages.request(C, "POST", path, data=form, files=files)).text
-    assert "scan.pdf is too large" in page
-    assert "checked> log.txt" in page
-    assert ">我方否认。</textarea>" in page
+    path = f"{case.path}/response"
+    assert f"Up to {MAX_DOCUMENT_BYTES // 2**20} MB for each file" in await pages.open(C, path)
+    files = [("scan.pdf", bytes(MAX_DOCUMENT_BYTES + 1)), ("log.txt", b"1")]
+    page = await pages.submit(C, path, {"text": "我方否认。", "documents": files})
+    assert "scan.pdf is too large" in page.text
+    form = HtmlForm(page)
+    assert [one.partition(" ")[2] for one in form.values["documents"] if one] == ["log.txt"]
+    assert form.values["text"] == ["我方否认。"]
 
 
 async def test_extension_request_is_offered_once_per_deadline(
@@ -97,7 +95,7 @@ async def test_extension_request_is_offered_once_per_deadline(
     case = await Case.open(office)
 
     async def is_offered() -> bool:
-        return "do=extension-request" in await pages.open(C, case.path)
+        return "/extension-request" in await pages.open(C, case.path)
 
     await case.serve()
     assert await is_offered()
@@ -138,11 +136,10 @@ async def test_an_empty_form_marks_the_field_that_is_missing(
     case = await Case.open(office)
     await case.assign(1, "investigator")
     investigator = ("officer 1", Role.CASE_OFFICER)
-    form = {"act": f"POST violation-cases/{case.id}/service", "text": " "}
-    page = await pages.request(investigator, "POST", f"{case.path}?do=service", data=form)
+    page = await pages.submit(investigator, f"{case.path}/service", {"text": " "})
     assert page.status_code == 422
-    assert '<a href="#text">Text: This is required</a>' in page.text
-    assert page.text.count('class="mistake"') == 1
+    assert '<a href="#text">Message to the member: Fill in this field.</a>' in page.text
+    assert HtmlForm(page).invalid == {"text"}
 
 
 async def test_reconsideration_and_objection_are_offered_until_their_deadline(
@@ -164,9 +161,9 @@ async def test_reconsideration_and_objection_are_offered_until_their_deadline(
         async with office.database.begin() as tx:
             left = last - tx.today
         await office.execute(LATER % left.days)
-        assert f'"?do={action}"' in await pages.open(unit, path)
+        assert f'/{action}"' in await pages.open(unit, path)
         await office.execute(LATER % 1)
-        assert f'"?do={action}"' not in await pages.open(unit, path)
+        assert f'/{action}"' not in await pages.open(unit, path)
         late = await office.unit(unit).post(
             f"{path}/{action}", STATEMENT, expect=409, headers=ANY_VERSION
         )
@@ -179,4 +176,4 @@ async def test_reconsideration_is_not_offered_without_a_decision(
     case = await Case.open(office)
     await case.serve()
     await case.as_officer(2, "discontinuance")
-    assert "?do=reconsideration-request" not in await pages.open(C, case.path)
+    assert "/reconsideration-request" not in await pages.open(C, case.path)

@@ -3,7 +3,7 @@
 import pytest
 
 from shared.kernel.actor import Role
-from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, payload, settled
+from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, settled
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
 from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
@@ -23,20 +23,19 @@ async def test_acceptance_form_warns_about_dates_that_are_not_tracked(
     others = ["乙于2020年5月10日前已付款", "3月1日收到", "by market price", "2099-03-01 stops"]
     await office.unit(B).post(f"{path}/offer", {"text": "\n".join(promises + others)})
     assert (await office.unit(A).get(f"{path}/docket"))["items"][-1]["unwatched_lines"] == promises
-    form = (await pages.open(A, f"{path}?do=acceptance")).rpartition("</form>")[0]
-    assert form.count("must be made anew") == len(promises)
+    form = await pages.text(A, f"{path}/acceptance")
+    assert form.count("This takes a new offer") == len(promises)
 
 
 async def test_dispute_summary_shows_an_unfulfilled_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
     path = await settled(office)
-    assert "It is not done" in await pages.open(A, f"{path}?do=review")
-    form = {**payload("4.1"), "is_done": "false", "act": f"POST {path[4:]}/review"}
-    sent = await pages.request(A, "POST", path, data=form)
-    assert sent.status_code == 303
-    assert "Said to be not done" in (await pages.open(A, path)).partition("</dl>")[0]
-    assert "Entered: “Said to be not done”" in await pages.open_after_submit(A, path, sent)
+    fields = {**STATEMENT, "watched_day": "4.1", "state": "open"}
+    page = await pages.complete(A, f"{path}/review", fields)
+    summary, _, history = page.partition("History")
+    assert STATEMENT["text"] in summary
+    assert "Commitment reported as not fulfilled" in history
 
 
 async def test_case_page_shows_when_the_next_action_becomes_possible(
@@ -44,13 +43,13 @@ async def test_case_page_shows_when_the_next_action_becomes_possible(
 ) -> None:
     case = await Case.open(office)
     await case.serve()
-    assert "“Make the findings” is possible from" in await pages.open(officer(1), case.path)
+    assert "“Record the findings” becomes possible" in await pages.open(officer(1), case.path)
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
-    assert "is possible from" not in await pages.open(officer(1), case.path)
+    assert "becomes possible" not in await pages.open(officer(1), case.path)
     await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.assign(2, "decider")
-    assert "only after the end of" in await pages.open(officer(2), f"{case.path}?do=decision")
+    assert "Possible only after" in await pages.open(officer(2), f"{case.path}/decision")
     early = await case.as_officer(
         2, "decision", {**STATEMENT, "measure": "cancellation"}, expect=409
     )
@@ -60,38 +59,39 @@ async def test_case_page_shows_when_the_next_action_becomes_possible(
     await case.do(case.unit, "reconsideration-request")
     await case.assign(3, "reviewer")
     page = await pages.open(officer(3), case.path)
-    assert "“Decide the reconsideration” is possible from" in page
+    assert "“Decide the appeal” becomes possible" in page
     assert "Investigation" not in page
     await case.do(case.unit, "response", COMPLETE_RESPONSE)
     await case.as_officer(3, "reconsideration", {"text": "维持。", "outcome": "confirmed"})
-    form = await pages.open(officer(3), f"{case.path}?do=publication")
-    assert ">决定。\n\n复议决定：维持。</textarea>" in form
+    form = await pages.open(officer(3), f"{case.path}/publication")
+    assert ">决定。\n\n复核决定：维持。</textarea>" in form
 
 
 async def test_only_a_second_officer_sees_the_approval_button(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    case, button = await Case.open(office), "Agree to the words of the result"
+    case, button = await Case.open(office), "Approve the text of the result"
     await case.decide("circular")
     await case.publish(by=1)
     assert button not in await pages.open(officer(1), case.path)
     assert f"{button}</a>" in await pages.open(officer(4), case.path)
-    assert f"{button}</button>" in await pages.open(officer(4), f"{case.path}?do=addendum")
-    await case.as_officer(4, "addendum", {"text": {"zh": "结果。"}})
-    assert f"<b>{button}</b>" in await pages.open(officer(4), case.path)
+    page = await pages.complete(officer(4), f"{case.path}/addendum")
+    assert "The text has been approved and published." in page
+    assert "Text of the result approved" in page
+    assert (await office.officer(1).get("/v1/case-results/1"))["text_zh"] == "结果。"
 
 
 async def test_suspension_and_resumption_have_their_own_confirmation_messages(
     office: CaseOffice, pages: CasePages
 ) -> None:
     case = await Case.open(office)
-    form = await pages.open(officer(1), f"{case.path}?do=extension")
+    form = await pages.open(officer(1), f"{case.path}/extension")
     assert "violation.investigation_term" in form
     assert "dispute.mediation_term" not in form
-    for days, name in ((30, "The case waits"), (0, "The case goes on")):
-        wait = {**STATEMENT, "deadline": "violation.waiting", "until": await day_in(office, days)}
-        sent = await pages.request(
-            officer(1), "POST", case.path, data={**wait, "act": f"POST {case.path[4:]}/extension"}
-        )
-        assert f"Entered: “{name}”" in await pages.open_after_submit(officer(1), case.path, sent)
+    for days, word in ((30, "suspended"), (0, "resumed")):
+        until = str(await day_in(office, days))
+        fields = {**STATEMENT, "deadline": "violation.waiting", "until": until}
+        page = await pages.complete(officer(1), f"{case.path}/extension", fields)
+        assert page.startswith(f"The case has been {word}")
+        assert f"Case {word}" in page
     assert (await office.app.as_("authority", Role.AUTHORITY).get(case.path))["title"] is None

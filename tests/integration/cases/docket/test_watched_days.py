@@ -11,7 +11,6 @@ from services.cases.docket.domain.watched_days import Line
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.watched_days import move_days
 from services.cases.overview.usecases import replace_by_successor
-from services.portal.duties import in_order, of_unit
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import Term
@@ -101,11 +100,11 @@ async def test_pages_and_calendar_show_each_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
     path = await settled(office)
-    for page in (path, f"{path}?do=review"):
-        shown = await pages.open(B, page)
-        assert (" pays</" in shown, " stops</" in shown) == (True, True), page
-    agenda = await office.unit(B).get("/v1/cases-agenda")
-    assert len(in_order(of_unit([agenda], None))) == 2  # As on the home page.
+    for page in (path, f"{path}/review"):
+        shown = await pages.text(B, page)
+        assert (" pays " in shown, " stops " in shown) == (True, True), page
+    home = await pages.text(B, "/en/")
+    assert (" pays" in home, " stops" in home) == (True, True)
     items = (await office.public.get(await calendar_of(office.unit(B))))["items"]
     assert [(due["title_zh"], due["article"], len(due["reminders"])) for due in items] == [
         (None, "21", 3)
@@ -225,11 +224,13 @@ async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_disput
 
 
 async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages: CasePages) -> None:
-    path, warning = await dispute(office, B, text="2099-02-30 is a claim"), "goes into no agenda"
+    path, warning = (
+        await dispute(office, B, text="2099-02-30 is a claim"),
+        "No reminder will be sent",
+    )
     assert warning not in await pages.open(B, path)
     await office.unit(B).post(f"{path}/offer", {"text": "2099-02-30 pays\n2099-03-01 stops"})
-    # Once at the top of the page and once in the docket.
-    assert (await pages.open(B, path)).count(warning) == 2
+    assert (await pages.open(B, path)).count(warning) == 1
 
 
 async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:

@@ -77,7 +77,7 @@ async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
     assert [await can_read(lawyer, path) for path in (case.path, files[0])] == [False, False]
     page = await pages.open(("officer 1", Role.CASE_OFFICER), case.path)
-    assert "needs somebody in the capacity “Reviewer”" in page
+    assert "No officer is eligible for this role: Appeal officer." in page
     assert f"only_case={case.id}" in page
 
 

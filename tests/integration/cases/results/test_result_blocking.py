@@ -72,9 +72,8 @@ async def test_block_can_be_requested_and_decided_on_the_pages(
     first, second = (("officer 1", Role.CASE_OFFICER), ("officer 3", Role.CASE_OFFICER))
 
     async def send(who: Any, at: str, action: str, **fields: str) -> str:
-        act = f"POST {at.removeprefix('/v1/')}/{action}"
-        assert f"{action}" in await pages.open(who, at)
-        sent = await pages.request(who, "POST", at, data={"act": act, **fields})
+        assert f'{at.removeprefix("/v1")}/{action}"' in await pages.open(who, at)
+        sent = await pages.submit(who, f"{at}/{action}", fields)
         assert sent.status_code == 303, sent.text
         return sent.headers["location"].replace("/en/", "/v1/")
 

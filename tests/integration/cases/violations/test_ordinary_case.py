@@ -3,17 +3,15 @@
 ``ordinary_case.txt`` lists all buttons and fields. Anything added there appears in every case of every association.
 """
 
-import re
 from collections import defaultdict
-from html import unescape
 from pathlib import Path
-from urllib.parse import unquote_plus
+
+from lxml import html
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages
-from tests.support.portal_client import main_of
 from tests.support.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
@@ -33,9 +31,7 @@ PEOPLE: dict[str, tuple[str, Role] | int] = {
     "decider": ("officer 2", Role.CASE_OFFICER),
     "colleague": ("officer 3", Role.CASE_OFFICER),
 }
-ACT = re.compile(r'href="\?do=([^"&]+)')
-OTHER_BUTTON = re.compile(r'<(?:a class="button(?![^>]*\?do=)|button(?! hidden))[^>]*>([^<]*)')
-FIELD = re.compile(r'<(?:input(?! type="hidden")|select|textarea|button)[^>]* name="([^"]+)"')
+FIELDS = "//main//form//*[@name][not(@type='hidden')][not(@name='press')]/@name"
 
 
 class ControlRecorder:
@@ -53,21 +49,24 @@ class ControlRecorder:
             answer = await self._pages.request(PEOPLE[name], "GET", path)
             if answer.status_code == 404:
                 continue
-            page = main_of(answer.raise_for_status())
-            acts = sorted(set(ACT.findall(page)))
-            others = [f'"{unescape(label).strip()}"' for label in OTHER_BUTTON.findall(page)]
-            shown = [*map(unquote_plus, acts), *others, *FIELD.findall(page)]
-            alike[" ".join(shown) or "-"].append(name)
+            page = html.fromstring(answer.raise_for_status().text)
+            below = f"/en{path.removeprefix('/v1')}/"
+            links = (link for link in page.xpath("//main//a/@href") if link.startswith(below))
+            acts = sorted(
+                {link.removeprefix(below) for link in links if "_" not in link[len(below) :]}
+            )
+            posted = page.xpath("//main//form[@method='post']//button[not(@hidden)]/text()")
+            alike[" ".join([*acts, *(f'"{label}"' for label in posted)]) or "-"].append(name)
             for act in (act for act in acts if (act, type(PEOPLE[name])) not in opened):
                 opened.add((act, type(PEOPLE[name])))
                 await self._form(name, path, act)
         self._buttons += [f"{step}, {' '.join(who)}: {shown}" for shown, who in alike.items()]
 
     async def _form(self, name: str, path: str, act: str) -> None:
-        form = main_of(await self._pages.request(PEOPLE[name], "GET", f"{path}?do={act}"))
+        form = html.fromstring(await self._pages.open(PEOPLE[name], f"{path}/{act}"))
         side = "unit" if isinstance(PEOPLE[name], int) else "officer"
-        known = self._fields[f"{path.split('/')[2]}, {unquote_plus(act)}, {side}"]
-        known += [field for field in dict.fromkeys(FIELD.findall(form)) if field not in known]
+        known = self._fields[f"{path.split('/')[2]}, {act}, {side}"]
+        known += [field for field in dict.fromkeys(form.xpath(FIELDS)) if field not in known]
 
     def lines(self) -> list[str]:
         """Return the collected buttons and fields in the format of ``ordinary_case.txt``."""

@@ -66,7 +66,7 @@ async def test_suspension_pauses_deadlines_and_shows_its_reason_to_the_authority
     for who in (AUTHORITY, C):
         page = await pages.open(who, case.path)
         assert WHY in page
-        assert "This case waits until" in page
+        assert "This case is suspended until" in page
     assert (await office.published_events("cases.matter.updated.v1"))[-1]["due_on"] > day
 
     await advance_days(office, 200)
@@ -195,11 +195,11 @@ async def test_members_and_the_authority_can_read_case_handling_and_statistics(
     await case.publish()
     office.units.append(await office.add_member(scope=Scope.ALL))
     for who in (AUTHORITY, len(office.units) - 1):
-        handled = (await pages.open(who, "/v1/case-results/1")).partition("was handled")[2]
-        assert handled.count("<li><p>") == (await case.unit.get(case.path))["version"]
+        handled = await pages.open(who, "/v1/case-results/1?view=handling")
+        assert handled.count("<p><b>") == (await case.unit.get(case.path))["version"]
         assert "Investigation" in handled
         assert "officer 1" not in handled
         assert "Outcomes" in await pages.open(who, "/v1/statistics")
     public = await pages.open(("secretary", Role.SECRETARY), "/v1/statistics")
     assert "Outcomes" not in public
-    assert "This year and numbers below five are left out" in public
+    assert "any below five are left out" in public
