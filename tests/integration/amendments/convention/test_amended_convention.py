@@ -38,7 +38,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 Json = dict[str, Any]
 Read = Callable[..., Awaitable[str]]
 DAY = timedelta(days=1)
-OLDER = "This English text is older than the Chinese one"
+OLDER = "This translation is older than the Chinese text"
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -122,9 +122,9 @@ async def test_chinese_only_amendment_marks_english_text_as_outdated(
     ballot = await ballots.submitted_proposal(
         world, changes=[change("replace", "art_8", zh="其一。")]
     )
-    for path in (path_of(ballot), f"{path_of(ballot)}?do=vote"):
-        shown = await read_page(path)
-        assert f"{english} (This English text does not show the change that is proposed" in shown
+    for path in (path_of(ballot), f"{path_of(ballot)}/withdrawal"):
+        shown = await read_page(path, Who.SECRETARY)
+        assert f"{english} The English translation does not include the proposed change" in shown
         assert "deleted" not in shown
         assert OLDER not in shown
     for wording in ("其二。", "其三。"):
@@ -135,7 +135,7 @@ async def test_chinese_only_amendment_marks_english_text_as_outdated(
         return found["texts"]["en"], found["is_translation_older"]
 
     assert await article() == (english, True)
-    assert f"{english} ({OLDER}" in await read_page(f"/convention?version={version}")
+    assert f"{english} {OLDER}" in await read_page(f"/convention?version={version}")
     for kind in ("text/markdown", "application/akn+xml"):
         file = await secretary.request("GET", "/v1/convention?lang=en", headers={"Accept": kind})
         assert f"(translation of an earlier wording) {english}" in file.text
@@ -216,14 +216,14 @@ async def test_ballot_page_and_notice_explain_the_effect_of_a_vote(
     await world.advance_clock(timedelta(seconds=1))
     notice, *_ = await notices(world, "proposal.opened")
     page = await read_page(path_of(ballot))
-    assert "bstaining or not voting has the effect of a “no”" in page
-    assert "After the close, everybody can see how" in page
+    assert "not voting has the same effect as voting against" in page
+    assert "After that, each member’s vote is public" in page
     assert "not voting has the same effect as voting against" in notice["body"]["en"]
     assert "will be made public when the ballot closes" in notice["body"]["en"]
 
 
 async def test_a_unit_sees_its_vote_after_the_close(world: World, read_page: Read) -> None:
-    assert "Your unit voted “For”." in await read_page(
+    assert "Your organization voted “For”" in await read_page(
         path_of(await ballots.adopted_proposal(world))
     )
 
@@ -252,7 +252,7 @@ async def test_unit_that_joins_before_a_version_takes_effect_is_notified(
     world: World, read_page: Read
 ) -> None:
     version, _ = await amend(world, change("replace", "art_7", zh="以后的条文。"), days=3)
-    assert f"Version {version} is published, and binds all members" in await read_page(
+    assert f"Version {version} has been published, and binds all members" in await read_page(
         "/convention"
     )
     unit = await world.create_member("newcomer")
@@ -323,8 +323,8 @@ async def test_proposal_form_is_prefilled_from_the_latest_version(
 ) -> None:
     """The API accepts only the latest version as the base, even before it is in force."""
     version, _ = await amend(world, change("replace", "art_15", zh="以后施行。"))
-    form = await read_page("/proposals?do=new&provision=art_15", Who.SECRETARY, as_html=True)
+    form = await read_page("/proposal-drafts/new?provision=art_15", Who.SECRETARY, as_html=True)
     await world.advance_clock(DAY)
     assert f'name="base_version" value="{version}"' in form
-    assert f"Version {version} is published" in form
+    assert f"Version {version} has been published" in form
     assert ">以后施行。</textarea>" in form
