@@ -57,14 +57,14 @@ class DeletionOffice:
         sent = await self.first.submit(f"{page}/deletion")
         approval_page = sent.headers["location"].removeprefix("/en")
         question = await self.second.text(approval_page)
-        assert "deleted for good" in question
-        assert "of the person who asks" in question
+        assert "deleted permanently" in question
+        assert "Requester’s" in question
         shown = await self.first.html(page)
         assert approval_page in shown
         assert "Delete and answer" not in shown
         assert (await self.first.api.get(f"/v1{page}"))["status"] == "submitted"
         await self.second.api.approve(await self.second.api.get(f"/v1{approval_page}"))
-        assert "Unit concerned" in await self.second.text(approval_page)
+        assert "Organization concerned" in await self.second.text(approval_page)
         await self.suite.advance(3)
         answer = await self.first.api.get(f"/v1{page}")
         return {(one["place"], one["kept_because"]) for one in answer["places"]}

@@ -110,6 +110,7 @@ async def import_members(they: CoveringVisitor) -> str:
     letters = await they.download("Issue access codes", {"earlier_codes": "Replace"})
     await they.become("registrar-2")
     await they.open("/claim-codes")
+    await they.keep_snapshot("filled")
     await they.follow_first(".row")
     await they.keep_snapshot("waiting")
     await they.do("Approve the access codes")

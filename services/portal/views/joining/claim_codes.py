@@ -12,7 +12,7 @@ from services.portal.client.claim_codes import Batch
 from services.portal.views.joining.files import letters
 from services.portal.web.fields import Option, RadioField
 from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _, _l
+from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page, PublicPage
 from shared.http.spreadsheet import CSV
 
@@ -41,6 +41,7 @@ RELEASE = Action(
         "The holders of the codes, and anybody listed below, can then act for these members. This cannot be undone."
     ),
     _l("Approved. The codes can now be used."),
+    button=_lp("approval", "Approve"),
 )
 
 

@@ -3,6 +3,7 @@
 import io
 import itertools
 import random
+import re
 from collections.abc import Sequence
 from datetime import date
 from typing import Any
@@ -135,7 +136,7 @@ async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
     row, path = await import_member(suite, 备注="拖欠会费")
     secretary, public = PortalClient(suite, "secretary", Role.SECRETARY), PortalClient(suite)
     page = await secretary.text(path, "zh")
-    assert all(text in page for text in ("拖欠会费", "会员证号 No.open", row["联系人"]))
+    assert all(text in page for text in ("拖欠会费", "会员证号 No. open", row["联系人"]))
     assert path in await secretary.html("/members?q=拖欠")
     own = await PortalClient.of_unit(suite, path.rpartition("/")[2]).text(path)
     assert [text in own for text in (row["联系人"], "副会长", "拖欠", "主任")] == [1, 1, 0, 0]
@@ -271,7 +272,10 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
         "",
     )
     assert "members?lacks=anything" in await registrar.html("/")
-    assert "联系邮箱、分支行业、法定代表人" in await registrar.text("/members?lacks=anything", "zh")
+    assert re.search(
+        "联系邮箱、[^、]*行业[^、]*、法定代表人",
+        await registrar.text("/members?lacks=anything", "zh"),
+    )
     async with association(suite, 1) as scenario:
         audience = {"kind": "members", "members": [member["id"], *scenario.units]}
     texts = {"title": {"zh": "年会"}, "body": {"zh": "请出席。"}, "category": "self_discipline"}

@@ -116,7 +116,7 @@ async def test_refused_applicant_can_export_and_delete_personal_data(
     await office.wait_for_email(own, "已有答复")
     assert "已删除" in await person.text(page, "zh")
     assert "已删除" in await cells(person, f"/zh{page}/data.xlsx")
-    assert "Your request for deletion was answered" in await person.text("/")
+    assert "Your deletion request was answered" in await person.text("/")
     assert await find_traces(office.urls, own) <= ACCOUNT_COLUMNS
     assert (await registrar.get(path_of(application)))["allowed_actions"] == []
     assert application["identifier"] in await office.first.text(page_of(application))

@@ -8,6 +8,7 @@ import pytest
 from deploy.demo.caller import path_of
 from services.portal.sign_in import MEMBER
 from tests.integration.membership.office import DAY, Office, Unit
+from tests.support.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
 
@@ -31,9 +32,9 @@ async def test_a_withdrawal_from_the_convention_is_not_called_retracted(office: 
     async with office.portal_client(unit.chair) as chair:
         page = (await chair.get(f"/zh/members/{unit.member_id}")).text
         endings = (await chair.get("/zh/endings")).text
-    assert "<dt>种类</dt><dd>退出公约</dd>" in page
+    assert re.search("退出[^<]*：成员资格", page)
     assert "已撤回" not in page
-    assert "单位自行声明的退出，见该单位的页面" in endings
+    assert "查看贵单位自行声明的退出" in endings
 
 
 async def test_representative_of_two_units_is_asked_to_select_one(office: Office) -> None:
@@ -47,6 +48,8 @@ async def test_representative_of_two_units_is_asked_to_select_one(office: Office
         assert (back.status_code, back.url.raw_path) == (200, b"/zh/endings?limit=5")
         away = await browser.post("/zh/mandates?to=//other.example", data=choice(first))
         assert away.headers["location"] == "/"
+        await browser.post("/zh/mandates", data=choice(await office.member()))
+        assert browser.cookies[MEMBER] == first.member_id, "only an own member can be chosen"
 
 
 async def test_representative_removed_from_one_unit_can_switch_to_the_other(office: Office) -> None:
@@ -84,7 +87,7 @@ async def test_page_shows_mandate_expiry_and_duplicate_error_explains_renewal(
     path = f"members/{unit.member_id}"
     async with office.portal_client(unit.chair) as chair:
         await chair.post("/zh/mandates", data=choice(unit))
-        assert re.search(f'"{day}">[^<]*</time> 09:00', (await chair.get(f"/zh/{path}")).text)
-        form = {"act": f"POST {path}/representatives", "key": "k" * 20, "kind": "entrusted"}
-        form |= {"name": "李敏", "subject.sub": "li", "scopes": "all", "valid_from": f"{day}T09:00"}
-        assert (await chair.post(f"/zh/{path}", data=form)).status_code == 303
+        assert f"{day.month}月{day.day}日 09:00" in (await chair.get(f"/zh/{path}")).text
+        form = HtmlForm(await chair.get(f"/zh/{path}/representatives"))
+        fields = {"kind": "all", "name": "李敏", "account": "li", "valid_from": f"{day}T09:00"}
+        assert (await chair.post(**form.request(fields))).status_code == 303
