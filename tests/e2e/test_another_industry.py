@@ -9,11 +9,13 @@ from datetime import datetime
 from zoneinfo import ZoneInfo
 
 import pytest
+from babel.messages.pofile import read_po
 from playwright.async_api import Browser, Page
 
 from deploy.demo.caller import Caller
 from deploy.trial.suite import SERVICES, EmbeddedSuite, prepare, serving
 from services.portal.sign_in import TOKEN
+from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT
 from tests.support.browser import chromium
@@ -70,9 +72,9 @@ class Industry:
         return await tab.inner_text("main")
 
     async def paste(self, tab: Page, table: str) -> str:
-        await tab.goto("/en/founding?do=new")
+        await tab.goto("/en/founding/new")
         await tab.fill("[name=table]", table)
-        return await self.click(tab, await tab.locator("main button.main").inner_text())
+        return await self.click(tab, "Save the list")
 
     async def wait_for_email(self, address: str, subject: str, count: int = 1) -> str:
         """Wait for the ``count``-th e-mail to ``address`` with this subject and return its text."""
@@ -108,21 +110,17 @@ async def industry(
         yield Industry(suite, browser, mails, operator, set())
 
 
-async def enter_text(industry: Industry, lin: Page, text: str) -> None:
-    await industry.click(lin, "Convention", "Import the published text")
-    await lin.fill("[name='title.zh']", "茶业自律公约")
+async def enter_text(industry: Industry, lin: Page, text: str, link: str) -> str:
+    await industry.click(lin, "Convention", link)
+    await lin.fill("[name=title_zh]", "茶业自律公约")
     await lin.fill("[name=text]", text)
     await industry.click(lin, "Check the text")
-    for number, sector in enumerate(SECTORS):
-        if not await lin.locator(f"[name='sectors.{number}.key']").count():
-            async with lin.expect_navigation():
-                await lin.click("[name=more][value=sectors]")
-        await lin.locator("details#sectors").evaluate("details => details.open = true")
-        for name, value in zip(("key", "name_zh", "name_en"), sector, strict=True):
-            await lin.fill(f"[name='sectors.{number}.{name}']", value)
-    await lin.get_by_label(tick := "The founding units still have to sign").check()
-    industry.clicked.add(tick)
-    await industry.click(lin, "Import now")
+    for number, (_key, zh, en) in enumerate(SECTORS):
+        await lin.fill(f"[name=sectors-{number}-name_zh]", zh)
+        await lin.fill(f"[name=sectors-{number}-name_en]", en)
+    await lin.get_by_label(option := "The founding members still have to sign").check()
+    industry.clicked.add(option)
+    return await industry.click(lin, "Import now")
 
 
 async def follow_email_link(industry: Industry, address: str) -> Page:
@@ -147,41 +145,45 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     industry: Industry,
 ) -> None:
     lin, sign = await industry.tab(SECRETARY, Role.SECRETARY), "Sign the convention"
-    await enter_text(industry, lin, TEXT)
-    await lin.goto("/en/")
-    assert "have not been named" in await industry.click(lin, "Name the initiating units")
+    assert "have not been named" in await enter_text(industry, lin, TEXT, "Import the text")
+    await industry.click(lin, "Name the founding members")
     wrong = list_in(ENGLISH).replace("li@", "li at ")
-    assert "Line 3, Contact e-mail: This value is not valid" in await industry.paste(lin, wrong)
+    assert "Line 3, column “E-mail”: This value is not valid" in await industry.paste(lin, wrong)
     assert await lin.input_value("[name=table]") == wrong
-    assert "0 of 3 units" in await industry.paste(lin, list_in(ENGLISH))
+    assert "0 of 3 founding members" in await industry.paste(lin, list_in(ENGLISH))
 
     wang, li = await follow_email_link(industry, WANG), await industry.tab(LI)
     await industry.click(wang, sign, sign)
-    assert "1 of 3 units" in await industry.paste(lin, list_in(CHINESE)), "it is the same list"
+    assert "1 of 3 founding members" in await industry.paste(lin, list_in(CHINESE)), (
+        "it is the same list"
+    )
     await industry.wait_for_email(ZHAO, "请签署公约", count=2)
 
     assert "产第" in await industry.click(li, sign, sign)
-    await enter_text(industry, lin, TEXT.replace("产第", "产地"))
+    await enter_text(industry, lin, TEXT.replace("产第", "产地"), "Import the text again")
     stale = await industry.click(li, sign)
     assert "have changed since you read them" in stale
     assert "产地" in stale
-    assert "1 of 3 units" in await industry.click(li, sign)
+    assert "1 of 3 founding members" in await industry.click(li, sign)
     assert "earlier signatures are no longer valid" in await industry.wait_for_email(
         WANG, "请重新阅读"
     )
 
-    assert "1 of 2 units" in await industry.paste(lin, list_in(ENGLISH).rpartition("\n")[0])
+    assert "1 of 2 founding members" in await industry.paste(
+        lin, list_in(ENGLISH).rpartition("\n")[0]
+    )
     assert "has removed your organization" in await industry.wait_for_email(
         ZHAO, "不在发起单位名单上"
     )
     assert "Removed: 白云茶庄有限公司" in await industry.wait_for_email(LI, "名单有变动")
     await wang.reload()
-    assert "All units have signed" in await industry.click(wang, sign, sign)
+    assert "All signatures are in" in await industry.click(wang, sign, sign)
 
     await lin.goto("/en/")
-    assert (await lin.inner_text("main")).count("then it is published by itself") == 1
-    assert "then it is published by itself" in await industry.click(lin, "Agenda")
-    await industry.click(lin, "Publication of the convention", "Publish the convention")
+    assert (await lin.inner_text("main")).count("Publish the convention") == 1
+    assert "published automatically" in await industry.click(lin, "Deadlines")
+    await lin.goto("/en/founding")
+    await industry.click(lin, "Publish the convention")
     # The secretary never confirms the publication.
     await industry.operator.post("/v1/test-clock", {"days": 31})
     assert (await industry.operator.get("/v1/convention"))["is_in_force"]
@@ -190,8 +192,6 @@ async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
 
 
 def test_the_chinese_manual_quotes_the_same_buttons() -> None:
-    portal = ROOT / "services" / "portal"
-    files = (*portal.glob("*.txt"), *portal.glob("pages/**/*.html"))
-    words = "".join(file.read_text(encoding="utf-8") for file in files)
-    for zh, en in zip(quoted_in(CHINESE), quoted_in(ENGLISH), strict=True):
-        assert f"{zh} | {en}" in words or f"'{zh}', '{en}'" in words
+    with CATALOGUE.open("rb") as po:
+        translations = {(one.id, one.string) for one in read_po(po)}
+    assert set(zip(quoted_in(ENGLISH), quoted_in(CHINESE), strict=True)) <= translations

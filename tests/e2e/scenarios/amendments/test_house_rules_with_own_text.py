@@ -4,6 +4,7 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
+from tests.support.html_form import HtmlForm
 from tests.support.portal_client import PortalClient, main_of
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import embedded
@@ -17,10 +18,12 @@ async def test_changing_a_house_rule_requires_a_convention_but_not_the_cited_art
     async with embedded(postgres) as suite:
         secretary = PortalClient(suite, "s", Role.SECRETARY)
         page = await secretary.html("/rulebook?rule=holidays.CN")
-        assert 'href="/en/convention?do=imports"' in page
+        assert 'href="/en/convention/imports"' in page
         assert "<form" not in page
-        text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title.zh": "公约"}
-        await secretary.submit_form("/convention?do=imports", "POST convention/imports", **text)
-        assert "Import the text first" not in await secretary.text("/rulebook")
-        sent = await change_rule(secretary, "holidays.CN", days=1)
+        assert "once the convention is in force" in await secretary.text("/interpretations/new")
+        text = {"text": "第一章 总则\n第一条 甲。\n第二条 乙。", "title_zh": "公约"}
+        checked = HtmlForm(await secretary.submit("/convention/imports", text))
+        await secretary.follow(await secretary.send(checked, {"press": "import"}))
+        assert "once the convention is in force" not in await secretary.text("/rulebook")
+        sent = await change_rule(secretary, "holidays.CN", switch="on")
         assert sent.status_code == 303, main_of(sent)

@@ -5,23 +5,23 @@ Afterwards, no page cites an article of the reference convention.
 
 import re
 from collections.abc import AsyncIterator
-from html import unescape
 
+import httpx
 import pytest
 import pytest_asyncio
-from markupsafe import Markup
 
-from services.portal.pages import ALL_PAGES
-from services.portal.words import acts, names
+from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.html_form import Fields, HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.portal_routes import all_addresses
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-PAGE, IMPORT = "/convention?do=imports", "POST convention/imports"
+PAGE, IMPORT = "/convention/imports", {"press": "import"}
 TEXT = """Rule 1 Members shall:
 (a) weigh all loads:
 (i) before the trip;
@@ -32,25 +32,12 @@ Rule 3 Three quarters of the members amend this code."""
 CITED = re.compile(r"(?:Art\.|Article) ?\d+|第[一二三四五六七八九十\d]+条")
 
 
-def fields_in(html: str) -> dict[str, str]:
-    """Return the form fields that a browser would submit, except the buttons."""
-    found = dict(re.findall(r'<input(?![^>]*checkbox)[^>]*name="(.*?)"[^>]*value="(.*?)"', html))
-    found |= dict(re.findall(r'<textarea[^>]*name="(.*?)".*?>(.*?)</textarea>', html, re.S))
-    for name, options in re.findall(r'<select[^>]*name="(.*?)"(.*?)</select>', html, re.S):
-        chosen = re.findall(r'value="([^"]*)" selected', options)
-        found[name] = (chosen or re.findall(r'value="([^"]*)"', options))[0]
-    return {name: unescape(value) for name, value in found.items()}
+def row_of(form: HtmlForm, key: str) -> str:
+    return next(name for name, value in form.values.items() if value == [key]).removesuffix("key")
 
 
-def row_of(form: dict[str, str], key: str) -> str:
-    return next(name for name, value in form.items() if value == key).removesuffix("key")
-
-
-async def check_import(
-    secretary: PortalClient, text: str, form: dict[str, str] | None = None
-) -> str:
-    sent = {"act": IMPORT, "title.en": "Hauliers' Code", **(form or {}), "text": text}
-    return main_of(await secretary.submit_form(PAGE, more="check", **sent))
+async def check_import(secretary: PortalClient, text: str) -> httpx.Response:
+    return await secretary.submit(PAGE, {"title_en": "Hauliers' Code", "text": text})
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -58,11 +45,12 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """A suite with an imported convention whose text states two rules."""
     async with embedded(postgres) as suite:
         secretary = PortalClient(suite, "s", Role.SECRETARY)
-        form = fields_in(await check_import(secretary, TEXT))
+        form = HtmlForm(await check_import(secretary, TEXT))
         term, majority = row_of(form, "dispute.answer_term"), row_of(form, "amendment.adoption")
-        form |= {f"{term}value.days": "20", f"{term}article": "2", f"{majority}article": "3"}
-        form |= {f"{majority}value.numerator": "3", f"{majority}value.denominator": "4"}
-        assert "Done: Import" in await secretary.submit_and_get_message(PAGE, **form)
+        rules = {f"{term}days": "20", f"{term}article": "2", f"{majority}article": "3"}
+        rules |= {f"{majority}numerator": "3", f"{majority}denominator": "4"}
+        done = await secretary.follow(await secretary.send(form, rules | IMPORT))
+        assert "The text has been imported" in text_of(done)
         yield suite
 
 
@@ -81,43 +69,64 @@ async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
     secretary: PortalClient,
 ) -> None:
     rules = await secretary.text("/rulebook")
-    assert "Response to a dispute: 20 days Rule 2 · stated in the convention" in rules
-    assert "at least 3/4 of the members Rule 3 · stated in the convention" in rules
-    assert "at least 1/10 of the members changed by a ballot" in rules
+    assert "dispute 20 days Minimum: 7 days Stated in the convention · Rule 2" in rules
+    assert "at least 3/4 of all members Stated in the convention · Rule 3" in rules
+    assert "at least 1/10 of all members Changed by a ballot" in rules
     again = await check_import(secretary, TEXT)
-    assert "dispute.answer_term" not in Markup(again).striptags()
-    form = fields_in(again)
-    assert form[f"{row_of(form, 'dispute.answer_term')}article"] == "2"
+    assert "dispute.answer_term" not in text_of(again)
+    form = HtmlForm(again)
+    assert form.values[f"{row_of(form, 'dispute.answer_term')}article"] == ["2"]
+
+
+async def test_switches_are_on_or_off_in_the_import_form(secretary: PortalClient) -> None:
+    form = HtmlForm(await check_import(secretary, TEXT))
+    for key, state in (("organ.four_eyes", "on"), ("holidays.CN", "off")):
+        row = row_of(form, key)
+        assert form.values[f"{row}switch"] == [state]
+        assert not {f"{row}numerator", f"{row}days"} & form.names
 
 
 async def test_form_input_is_preserved_after_a_warning_or_a_validation_error(
     secretary: PortalClient,
 ) -> None:
-    form = fields_in(await check_import(secretary, TEXT))
-    days = f"{row_of(form, 'ballot.voting_term')}value.days"
-    doubted = await check_import(secretary, f"{form['text']}\n? + Who knows.", form | {days: "0"})
-    assert "Who knows.</q>" in doubted
-    assert "remove the question mark" in doubted
-    assert "Import now" not in doubted
-    form = fields_in(doubted)
-    form = fields_in(await check_import(secretary, form["text"].replace("? ", ""), form))
-    refused = await secretary.submit_form(PAGE, **form)
+    form = HtmlForm(await check_import(secretary, TEXT))
+    days = f"{row_of(form, 'ballot.voting_term')}days"
+    edits: Fields = {"text": f"{form.values['text'][0]}\n? + Who knows.", days: "0", **IMPORT}
+    doubted = await secretary.send(form, edits)
+    assert "Who knows.</q>" in doubted.text
+    assert "Import now" not in doubted.text
+    form = HtmlForm(doubted)
+    (decision,) = (name for name in form.names if name.startswith("mark-"))
+    form = HtmlForm(await secretary.send(form, {decision: "+"}))
+    refused = await secretary.send(form, IMPORT)
     assert refused.status_code == 422
     assert "The rule cannot have this value</strong>" in refused.text
-    assert {**fields_in(main_of(refused)), "key": ""} == {**form, "key": ""}
-    assert (form[days], form["text"][-10:]) == ("0", "Who knows.")
+    assert days in HtmlForm(refused).invalid
+    assert HtmlForm(refused).values | {"key": []} == form.values | {"key": []}
+    assert form.values[days] == ["0"]
+    assert form.values["text"][0].endswith("+ Who knows.")
+
+
+async def test_a_text_needs_a_title(secretary: PortalClient) -> None:
+    refused = await secretary.submit(PAGE, {"title_en": "", "text": TEXT})
+    assert (refused.status_code, HtmlForm(refused).invalid) == (422, {"title_zh"})
 
 
 async def test_a_nested_item_is_numbered_and_can_be_amended(secretary: PortalClient) -> None:
     assert "(ii) after the trip; Propose a change (b) rest." in await secretary.text("/convention")
-    link = "/proposals?do=new&provision=art_1_1_2"
-    assert link in unescape(await secretary.html("/convention", "zh"))
-    page = await secretary.html(link)
-    assert "Change Rule 1 (a) (ii)</legend>" in page
-    words = {"changes.0.texts.en": "at the depot;", "title.en": "Depot", "reasons.en": "Scales."}
-    sent = await secretary.submit_form("/proposals?do=new", **fields_in(page) | words)
-    assert sent.status_code == 303, main_of(sent)
-    assert "depot" in await secretary.text(sent.headers["location"].removeprefix("/en"))
+    link = "/proposal-drafts/new?provision=art_1_1_2"
+    assert link in await secretary.html("/convention", "zh")
+    assert "Rule 1 (a) (ii)" in await secretary.text(link)
+    form = await secretary.open_form(link)
+    (wording,) = (name for name, value in form.values.items() if value == ["after the trip;"])
+    words = {wording: "at the depot;", "title": "Depot", "reasons": "Scales."}
+    assert "depot" in text_of(await secretary.follow(await secretary.send(form, words)))
+
+
+async def test_an_english_convention_is_interpreted_in_english(secretary: PortalClient) -> None:
+    form = await secretary.open_form("/interpretations/new")
+    assert {"text_en", "text_zh"} & form.names == {"text_en"}
+    assert "Change the English translation" not in await secretary.text("/convention")
 
 
 @pytest.mark.usefixtures("scenario")
@@ -125,12 +134,13 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
     suite: Suite, secretary: PortalClient
 ) -> None:
     second = PortalClient(suite, "r", Role.REGISTRAR)
-    form = fields_in(await check_import(secretary, TEXT.replace("rest.", "sleep.")))
-    waiting = (await secretary.submit_form(PAGE, **form)).headers["location"].removeprefix("/en")
+    form = HtmlForm(await check_import(secretary, TEXT.replace("rest.", "sleep.")))
+    waiting = (await secretary.send(form, IMPORT)).headers["location"].removeprefix("/en")
     page = await second.text(waiting)
-    assert "Rule 1 (b) rest. sleep." in page
+    assert re.search(r"Rule 1 \(b\) .{0,20}rest\. .{0,20}sleep\.", page)
     assert "(i) before the trip;" in page
-    assert "Response to a dispute: 20 days" in page
+    assert "Response to a dispute 20 days" in page
+    assert waiting in await secretary.html("/convention")
     await secretary.api.post(f"/v1{waiting}/retraction", expect=200)
 
 
@@ -142,11 +152,12 @@ async def test_no_page_cites_an_article_of_the_reference_convention(
     officer = PortalClient(suite, "o", Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER)
     body = {"parties": [other], "text": "The load was too heavy."}
     dispute = await scenario.unit(0).post("/v1/disputes", body, expect=201)
-    paths = [page.path for page in ALL_PAGES if "{" not in page.path] + [page_of(dispute)]
+    paths = [one.path for one in all_addresses() if "{" not in one.path and "GET" in one.methods]
+    paths.append(page_of(dispute))
     for reader, language in ((officer, "zh"), (unit, "en")):
         for path in paths:
             page = await reader.get_page(path, language)
             assert page.status_code < 500, path
-            assert CITED.findall(Markup(main_of(page)).striptags()) == [], path
-    assert "· Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
-    assert CITED.findall(str([acts(), names()])) == []
+            assert CITED.findall(text_of(page)) == [], path
+    assert "Rule 2" in await PortalClient.of_unit(suite, other).text("/agenda")
+    assert CITED.findall(CATALOGUE.read_text(encoding="utf-8")) == []

@@ -96,7 +96,7 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
     async with association(suite, 1) as scenario:
         office = PortalClient(suite, "secretary", Role.SECRETARY)
         await set_rule(scenario, "holidays.CN", 0)
-        assert "does not observe days off" in await office.text("/days-off")
+        assert "Postponement is off" in await office.text("/days-off")
         today = date.fromisoformat((await office.api.get("/v1/days-off"))["today"])
         year = today.year + 1
         while (await office.api.get(f"/v1/days-off?year={year}"))["is_known"]:
@@ -108,19 +108,19 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
             len(await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year)))
             == 1
         )
-        assert "Enter the days off" in await office.text("/")
-        assert f"notice for {year} is not known" in await office.text("/days-off")
+        assert "Enter the public holidays" in await office.text("/")
+        assert f"schedule for {year} has not been recorded" in await office.text("/days-off")
 
-        slip = await office.submit_form(
-            "/days-off", "POST days-off", year=year, days_off="1月1日\n2月30日"
-        )
+        assert "Postponement is on" in await office.text("/days-off")
+        assert "Enter at least one date" in (await office.submit("/days-off/new")).text
+        slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
         assert "Line 2 contains no date" in slip.text
         assert "2月30日" in slip.text
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
         )
-        assert "Enter the days off" not in await office.text("/")
-        assert "is not known" not in await office.text("/days-off")
+        assert "Enter the public holidays" not in await office.text("/")
+        assert "has not been recorded" not in await office.text("/days-off")
 
 
 async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(

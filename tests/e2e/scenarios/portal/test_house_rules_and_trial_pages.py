@@ -20,17 +20,11 @@ from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-VALUE = "rule_changes.0.value."
-
 
 async def change_rule(by: PortalClient, key: str, **value: Any) -> httpx.Response:
-    """Send the short form as a browser does: with what it holds, and the new value."""
-    page = f"/rulebook?rule={key}"
-    held = dict(re.findall(r'name="([^"]+)"[^>]*?\svalue="([^"]*)"', await by.html(page)))
-    typed = {f"{VALUE}{name}": one for name, one in value.items()}
-    return await by.submit_form(
-        page, held.pop("act"), **{**held, **typed, "reasons.zh": "工作需要。"}
-    )
+    """Submit the form that changes the house rule ``key``, with these fields of its value."""
+    fields = {name: str(one) for name, one in value.items()}
+    return await by.submit(f"/rulebook?rule={key}", fields | {"reasons": "工作需要。"})
 
 
 async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite: Suite) -> None:
@@ -39,29 +33,31 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
         PortalClient(suite, "r", Role.REGISTRAR),
     )
     text = await PortalClient(suite).text("/rulebook")
-    assert text.count("Art. ") == len(REFERENCE_RULEBOOK.entries)
-    assert "Two-person approval: yes" in text
-    assert "Majority needed for an amendment: at least 2/3 of the members" in text
+    assert text.count("· Article ") == len(REFERENCE_RULEBOOK.entries)
+    assert "Two-person approval on " in text
+    assert "public holidays (China) off " in text
+    assert "双人审批 已开启" in await PortalClient(suite).text("/rulebook", "zh")
+    assert "Majority needed for an amendment at least 2/3 of all members" in text
     house = {e.key for e in REFERENCE_RULEBOOK.entries.values() if e.given_by == "house"}
     assert set(re.findall(r'\?rule=([^"]+)', await secretary.html("/rulebook"))) == house
     assert "?rule=" not in await registrar.html("/rulebook")
     assert "<form" not in await secretary.html("/rulebook?rule=amendment.adoption")
     assert 'href="/en/rulebook"' in await registrar.html("/pending-acts")
-    assert 'href="/en/rulebook"' in (await registrar.get("/en/agenda")).text
+    assert 'href="/en/rulebook"' in await registrar.html("/convention")
 
 
 @pytest.mark.parametrize(
     ("key", "value", "text"),
     [
-        ("dispute.answer_term", {"days": 20}, "Response to a dispute” becomes: 20 days"),
-        ("holidays.CN", {"days": 1}, "(China)” becomes: yes"),
-        ("keeping.contacts", {"months": 36}, "out of use” becomes: 36 months"),
-        ("organ.four_eyes", {"numerator": 1}, "must agree” becomes: no"),
-        ("case.reminder_share", {"denominator": 3}, "becomes: after 1/3 of the term"),
+        ("dispute.answer_term", {"days": 20}, "Response to a dispute” is changed to: 20 days"),
+        ("holidays.CN", {"switch": "on"}, "(China)” is switched on"),
+        ("keeping.contacts", {"months": 36}, "contact details” is changed to: 36 months"),
+        ("organ.four_eyes", {"switch": "off"}, "approval” is switched off"),
+        ("case.reminder_share", {"denominator": 3}, "is changed to: after 1/3 of the period"),
     ],
 )
 async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
-    suite: Suite, key: str, value: dict[str, int], text: str
+    suite: Suite, key: str, value: dict[str, Any], text: str
 ) -> None:
     author, second = (
         PortalClient(suite, "s", Role.SECRETARY),
@@ -70,21 +66,22 @@ async def test_the_short_form_ends_on_an_act_that_waits_for_another_officer(
     sent = await change_rule(author, key, **value)
     assert sent.status_code == 303, main_of(sent)
     act = sent.headers["location"].removeprefix("/en")
-    assert "You entered this" in await author.text(act)
+    assert f"{act}/agreement" not in await author.html(act)
     assert act not in await author.html("/agenda?mine=true")
-    assert "You submitted this request" in await author.text("/agenda")
+    assert "must be done by another staff member" in await author.text("/agenda")
     assert act in await second.html("/agenda?mine=true")
     assert act in await second.html("/rulebook")
     page = await second.html(act)
     assert text in Markup(page).striptags()
     assert "工作需要。" in page.partition("<details")[0]
-    assert "becomes" not in await second.text(act, "zh")
+    if "switch" in value:
+        assert not re.search(r"\b([12]/2|[01] days?)\b", Markup(page).striptags())
 
     async def is_told() -> bool:
-        return "两人决定的事项 ·" in await second.text("/inbox", "zh")
+        return "修改工作规则" in await second.text("/inbox", "zh")
 
     await eventually(is_told)
-    await author.submit_and_get_message(act, f"POST {act[1:]}/retraction")
+    await author.complete(f"{act}/retraction")
 
 
 async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:

@@ -1,0 +1,154 @@
+"""The convention from its import to its first amendment, with its rules and public holidays, in a browser."""
+
+from random import Random
+
+import pytest
+from httpx import Response
+
+from deploy.demo.member_list import invented_identifier
+from services.portal.views.convention import ROUTERS
+from shared.kernel.actor import Role
+from tests.e2e.pages.coverage import Snapshot, covering
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient
+from tests.support.scenario import association
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+TEXT = """第一章 总则
+第一条 为规范从业者行为，促进互联网行业健康发展，制定本公约。
+第二条 本公约适用于在云川市从事互联网业务的单位。
+第二章 自律条款
+第三条 成员单位应当履行下列义务：
+（一）保护用户个人信息；
+（二）不利用技术优势侵害消费者的合法权益。
+违反前款规定的，由协会予以通报。
+第四条 修改本公约，须经四分之三以上成员单位同意。
+云川市互联网行业协会"""
+SIGNATORY = "wang@qingshan.example"
+
+
+async def approve(they):
+    """Approve the request whose page is open."""
+    await PortalClient(they.suite, "r", Role.REGISTRAR).complete(f"{they.path}/agreement")
+
+
+async def keep_posted(they, name):
+    """Keep a step of the import form, which cannot be opened by its address, in both languages."""
+    fields = HtmlForm(Response(200, text=await they.page.content())).request({})
+    url = they.page.url.partition("#")[0]
+    for address in (url, url.replace("/en/", "/zh/")):
+        form = {name: values[0] for name, values in fields["data"].items()}
+        page = await they.page.request.post(address, form=form)
+        snapshot = Snapshot("secretary", f"/convention/imports {name}", address, await page.text())
+        they.snapshots.append(snapshot)
+
+
+async def import_text(they):
+    await they.become("secretary")
+    await they.open("/convention")
+    await they.press("Import the text", {"title_zh": "云川市互联网行业自律公约", "text": TEXT})
+    await keep_posted(they, "doubts")
+    await they.press("Check again", {"mark-10": "Leave it out"})
+    await they.press("Add a sector", {"sectors-0-name_zh": "网络平台"})
+    await keep_posted(they, "checked")
+    majority = they.page.get_by_label("Majority needed for an amendment · ")
+    await majority.nth(1).fill("3")
+    await majority.nth(2).fill("4")
+    await majority.nth(3).select_option("4")
+    await they.do("Import now", {"signing": "The founding members still have to sign"})
+
+
+async def found(they):
+    table = "单位名称,统一社会信用代码,所属行业,法定代表人,联系邮箱\n" + "\n".join(
+        f"{name},{invented_identifier(Random(name))},网络平台,王芳,{address}"
+        for name, address in (
+            ("青山网络科技有限公司", SIGNATORY),
+            ("白云数据服务有限公司", "zhao@baiyun.example"),
+        )
+    )
+    await they.do("Name the founding members", {"table": table})
+    await they.keep_snapshot("named")
+    await they.become(SIGNATORY)
+    await they.open("/founding")
+    await they.do("Sign the convention")
+    await they.become("public")
+    await they.open("/founding")
+    await they.sees("1 of 2 founding members have signed")
+    await they.become("secretary")
+    await they.open("/founding/new?each=1")
+    await they.keep_snapshot("each")
+    await they.click(they.page.get_by_role("button", name="Remove").last)
+    await they.do("Save the list")
+    # Half of the list has changed, so the earlier signature has lapsed.
+    await they.become(SIGNATORY)
+    await they.open("/founding")
+    await they.do("Sign the convention")
+    await they.become("secretary")
+    await they.open("/founding")
+    await they.keep_snapshot("valid")
+    await they.do("Publish the convention")
+    await they.keep_snapshot("published")
+
+
+async def interpret_and_translate(they):
+    await they.open("/interpretations")
+    words = {"text_zh": "“个人信息”包括设备标识。", "reasons_zh": "多家成员单位询问。"}
+    await they.do("Issue an interpretation", {"provision_id": "Article 3", **words})
+    first = they.path
+    words["text_zh"] = "“个人信息”包括设备标识和位置信息。"
+    await they.do("Replace this interpretation", {**words, "in_own_case": True})
+    await they.open(first)
+    await they.sees("A later interpretation replaces this one.")
+    await they.keep_snapshot("replaced")
+    await they.open("/convention")
+    await they.follow("Change the English translation")
+    await they.press("Continue", {"provision_id": "Article 2"})
+    await they.keep_snapshot("form")
+    english = "This convention applies to Internet businesses in Yunchuan."
+    await they.do("Save the translation", {"text": english, "reasons": "供外资成员参考。"})
+    await they.sees(english)
+    await they.keep_snapshot("bilingual")
+
+
+async def change_rules_and_holidays(they):
+    await they.open("/rulebook?rule=keeping.contacts")
+    await they.keep_snapshot("retention")
+    year = (await they.today()).year + 1
+    await they.open(f"/days-off?year={year}")
+    await they.follow("Change this setting")
+    await they.keep_snapshot("switch")
+    await they.do("Submit for approval", {"switch": "On", "reasons": "与国家安排一致。"})
+    await approve(they)
+    await they.open(f"/days-off?year={year}")
+    await they.sees("Postponement is on")
+    await they.do("Record holidays", {"days_off": "8月16日至17日放假。8月21日上班。"})
+    await approve(they)
+    await they.open(f"/days-off?year={year}")
+    await they.keep_snapshot("recorded")
+    await they.do("Remove")
+    await approve(they)
+    await they.open(f"/days-off?year={year}")
+    assert await they.page.get_by_role("link", name="Remove").count() <= 1
+
+
+@pytest.mark.timeout(900)
+async def test_a_convention_is_founded_interpreted_and_amended(browser, suite, screenshots):
+    async with covering(browser, suite, ROUTERS, screenshots) as they:
+        await import_text(they)
+        await found(they)
+        await interpret_and_translate(they)
+        await change_rules_and_holidays(they)
+        async with association(suite, 6) as office:
+            await office.amend("art_3")
+        await they.become("public")
+        await they.open("/convention")
+        await they.follow("Show changes")
+        await they.sees("Changes since version 1: Article 3")
+        await they.sees("Provision amended since")
+        await they.keep_snapshot("changes")
+        early = await PortalClient(suite).get_page("/convention?on=2001-01-01")
+        assert "was not in force on 1 January 2001" in early.text
+        for extension in ("txt", "md", "xml"):
+            file = await they.page.request.get(f"{they.url}/en/convention/text.{extension}")
+            assert "制定本公约" in await file.text()

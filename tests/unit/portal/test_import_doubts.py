@@ -1,0 +1,22 @@
+"""The lines of a pasted convention that the secretary must decide."""
+
+from services.portal.views.convention.doubts import doubts_in, with_decisions
+
+MARKED = "# 第一章 总则\n## 第一条 甲。\n? + 附则\n? // 附则\n? + 附则"
+
+
+def test_a_guess_comes_first_and_a_heading_has_the_level_of_the_one_above() -> None:
+    errors = [{"line": 3, "message": "a"}, {"line": 3, "message": "b"}]
+    (doubt,) = doubts_in(MARKED, errors)
+    assert (doubt.words, doubt.messages, doubt.marks) == ("附则", ["a", "b"], ["+", "##", "//"])
+
+
+def test_an_error_without_a_guess_offers_no_marks() -> None:
+    doubts = doubts_in(MARKED, [{"line": 2, "message": "a"}, {"message": "b"}])
+    assert [(one.number, one.marks) for one in doubts] == [(2, []), (None, [])]
+
+
+def test_decisions_find_their_lines_in_an_edited_text() -> None:
+    decisions = [("? + 附则", ""), ("? // 已删除", "+"), ("? + 附则", "#")]
+    decided = with_decisions(f"// 新的一行\n{MARKED}", decisions)
+    assert decided.split("\n")[3:] == ["? + 附则", "? // 附则", "# 附则"]
