@@ -1,0 +1,185 @@
+"""Circulars, their replies and the inbox, in a browser."""
+
+from datetime import timedelta
+
+import pytest
+from playwright.async_api import FilePayload, expect
+
+from services.portal.views.circulars import circulars, drafting, inbox, notices
+from shared.kernel.actor import Role
+from tests.e2e.pages.coverage import covering
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+ROUTERS = [drafting.router, circulars.router, notices.router, inbox.router]
+MEETING = {
+    "title_zh": "关于召开会员大会的通知",
+    "body_zh": (
+        "各成员单位：\n经理事会研究，定于5月20日召开会员大会。现将有关事项通知如下：\n一、时间和地点\n"
+        "5月20日9:00—12:00，云川会议中心三楼。\n二、有关要求\n请按时反馈参会回执。联系人：林晓。"
+    ),
+    "category": "Meeting",
+}
+SELF_CHECK = {
+    "title_zh": "关于开展用户信息保护自查的通知",
+    "body_zh": "各理事单位：\n请于月底前对照公约开展自查。",
+    "category": "Policy",
+}
+
+
+async def test_circulars_from_the_draft_to_the_replies(browser, suite, office, screenshots):
+    await enter_contacts(office)
+    async with covering(browser, suite, ROUTERS, screenshots) as they:
+        meeting = await write_an_invitation(they)
+        await reply(they, meeting)
+        await follow_up(they, meeting)
+        check = await ask_the_council_to_confirm(they)
+        await correct_and_withdraw(they, office, meeting, check)
+        await use_the_inbox(they)
+
+
+async def enter_contacts(office):
+    registrar, any_version = office.with_role(Role.REGISTRAR), {"If-Match": "*"}
+    for place, (unit, person) in enumerate(zip(office.units, "王李张刘陈杨", strict=True)):
+        path = f"/v1/members/{unit}"
+        extras = {"contact_person": f"{person}经理", "function": "理事", "others": []}
+        extras |= {"postal_address": f"云川市示例路{place + 1}号", "remark": None}
+        await registrar.request("PUT", f"{path}/extras", extras, headers=any_version, expect=200)
+        phone = {"contact_phone": f"1380000000{place}"}
+        await registrar.request("PATCH", path, phone, headers=any_version, expect=200)
+
+
+async def write_an_invitation(they):
+    await they.become("secretary")
+    await they.open("/circulars")
+    await they.follow("New circular")
+    await they.press("Save and preview", {**MEETING, "response": "Answer my own"})
+    first = {"questions-0-text": "是否参加", "questions-0-answer": "Choose one"}
+    await they.press("Add a question", {**first, "questions-0-choices": "参加\n不参加"})
+    await they.press("Add a column", {"questions-1-text": "盖章件", "questions-1-answer": "File"})
+    await they.press("Add a column", {"repeated-0-text": "姓名"})
+    await they.do("Save and preview", {"repeated-1-text": "职务", "files": "会议议程.pdf"})
+    await they.do("Attach files", {"files": "旧议程.pdf"})
+    await they.click(they.page.get_by_role("link", name="Remove").last)
+    await they.do("Remove the attachment")
+    await they.follow("Edit the draft")
+    await they.keep_snapshot("builder")
+    await they.do("Save and preview", {"acknowledge_by": str(await they.today() + timedelta(14))})
+    await they.keep_snapshot("draft")
+    await they.do("Schedule", {"issue_at": f"{await they.today() + timedelta(2)}T09:00"})
+    await they.keep_snapshot("scheduled")
+    await they.do("Cancel the schedule")
+    await they.do("Send now")
+    await they.sees("0 of 6 replied")
+    return they.path
+
+
+async def reply(they, meeting):
+    await they.become("member-a")
+    await they.open("/inbox?unacknowledged=true")
+    await they.follow(MEETING["title_zh"])
+    await they.keep_snapshot("to reply")
+    await they.press("Add a row", {"q0": "参加", "q1": "回执.pdf", "rows-0-q2": "王敏"})
+    people = {"rows-0-q3": "总经理", "rows-1-q2": "胡斌", "rows-1-q3": "法务总监"}
+    await they.do("Send the reply", people)
+    await they.sees("胡斌 · 法务总监")
+    await they.keep_snapshot("replied")
+    await they.become("member-b")
+    await they.open("/circulars")
+    await they.open(meeting)
+    await they.keep_snapshot("to reply")
+    await they.do("Send the reply", {"q0": "参加", "rows-0-q2": "李强", "rows-0-q3": "副总经理"})
+
+
+async def follow_up(they, meeting):
+    await they.become("secretary")
+    await they.open(meeting)
+    await they.do("Remind 4 members")
+    await they.follow("Not replied")
+    await they.sees("经理")
+    await they.keep_snapshot("not replied")
+    await they.do("Enter a reply", {"q0": "不参加"})
+    await they.follow("Replied")
+    await they.keep_snapshot("filled")
+    await they.open(meeting)
+    await they.sees("3 of 6 replied")
+    await they.keep_snapshot("sent")
+    await they.follow("See the delivery record")
+    await they.keep_snapshot("filled")
+
+
+async def ask_the_council_to_confirm(they):
+    await they.open("/circulars/new")
+    council = {"audience": "Members with a position", "functions": "理事"}
+    await they.do("Save and preview", {**SELF_CHECK, **council, "response": "Confirm receipt"})
+    await they.keep_snapshot("to named members")
+    await they.do("Send now")
+    check = they.path
+    await they.do("Write to the same members", {**SELF_CHECK, "title_zh": "理事会会议纪要"})
+    await they.do("Discard")
+    await they.keep_snapshot("discarded")
+    await they.become("member-a")
+    await they.open(check)
+    await they.keep_snapshot("to confirm")
+    await they.do("Confirm receipt")
+    await they.sees("Receipt confirmed on")
+    await they.become("secretary")
+    await they.open(check)
+    await they.sees("1 of 6 confirmed receipt")
+    await they.keep_snapshot("confirmations")
+    return check
+
+
+async def correct_and_withdraw(they, office, meeting, check):
+    await they.open(check)
+    await they.do("Send a correction", {"mistake": "自查期限有误。"})
+    await they.do("Edit the draft", {"body_zh": "各理事单位：\n请于下月底前对照公约开展自查。"})
+    await they.do("Send now")
+    for path, action in (meeting, "Withdraw “会议议程.pdf”"), (check, "Withdraw the text"):
+        await they.become("secretary")
+        await they.open(path)
+        await they.do(action, {"reasons": "误发了内部讨论稿。"})
+        request = they.path
+        await they.become("registrar")
+        await they.open(path)
+        await they.sees("Awaiting approval")
+        registrar = office.with_role(Role.REGISTRAR)
+        await registrar.approve(await registrar.get(f"/v1{request}"))
+    await they.become("secretary")
+    await they.open(check)
+    await they.sees("cannot be recalled")
+    await they.keep_snapshot("withdrawn")
+    await they.open("/circulars")
+    await they.keep_snapshot("filled")
+
+
+async def use_the_inbox(they):
+    for person in ("member-c", "secretary"):
+        await they.become(person)
+        await they.open("/inbox?unread=true")
+        await they.sees("Mark all as read")
+        await they.keep_snapshot("filled")
+        await they.follow_first(".unread")
+        await they.keep_snapshot("message")
+        await they.do("Mark as read")
+        await they.do("Mark all as read")
+    await they.do("E-mail reminder", {"email": "secretary@association.example"})
+    await they.follow("E-mail reminder")
+    await they.do("Turn off the reminder")
+    await they.become("member-c")
+    await they.do("Message settings", {"email": "Proposals"})
+    await they.follow("Message settings")
+    await expect(they.page.locator('[name="email"][value="proposal"]')).to_be_checked()
+
+
+async def test_a_file_that_the_server_would_refuse_is_taken_out_at_once(browser, suite):
+    async with await browser.new_context() as context:
+        page = await context.new_page()
+        await page.goto(
+            f"{suite.http.base_url.join('/sign-in')}?login_hint=secretary&to=/en/circulars/new"
+        )
+        field = page.get_by_label("Attachments")
+        await field.evaluate("input => input.dataset.maxBytes = 3")
+        await field.set_input_files(FilePayload(name="a.mp4", mimeType="video/mp4", buffer=b"1234"))
+        await expect(page.get_by_role("alert")).to_contain_text("larger than 20 MB")
+        assert await field.input_value() == ""
