@@ -44,6 +44,7 @@ ACTIONS = {
         _l("Cancel the schedule"),
         _l("The circular becomes a draft again, which you can edit."),
         _l("The schedule has been cancelled. The circular is a draft again."),
+        button=_l("Make it a draft again"),
     ),
     "discarding": Action(
         _l("Discard this draft"),

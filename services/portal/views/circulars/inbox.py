@@ -16,7 +16,7 @@ from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_
 from services.portal.views.circulars.reply_form import ReplyForm, reply_form
 from services.portal.web.fields import CheckboxesField, TextField
 from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _, _l
+from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalBool
@@ -71,7 +71,7 @@ MARKS = {
         _l("Marked as read."),
     ),
     "acknowledgement": Action(
-        _l("Confirm receipt"),
+        _lp("response", "Confirm receipt"),
         _l("You confirm for your whole organization. The secretariat can see it."),
         _l("You have confirmed receipt."),
     ),

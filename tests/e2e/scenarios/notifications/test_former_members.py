@@ -120,8 +120,10 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
         )
 
         pages = PortalClient.of_unit(suite, scenario.units[A])
+        (announced,) = await scenario.inbox(A, "cases.matter.result_published")
         for language in ("zh", "en"):
             assert "甲违反" in await pages.text(page_of(result), language)
+            assert "甲违反" in await pages.text(page_of(announced), language)
             assert "乙违反" not in await pages.text("/case-results", language)
             assert "退出前的通函" in await pages.text("/circulars", language)
             assert "请各成员单位执行" in await pages.text(page_of(got), language)
