@@ -50,7 +50,7 @@ async def import_text(they):
     await they.press("Import the text", {"title_zh": "云川市互联网行业自律公约", "text": TEXT})
     await keep_posted(they, "doubts")
     await they.press("Check again", {"mark-10": "Leave it out"})
-    await they.press("Add a sector", {"sectors-0-name_zh": "网络平台"})
+    await they.press("Add a sector")
     await keep_posted(they, "checked")
     majority = they.page.get_by_label("Majority needed for an amendment · ")
     await majority.nth(1).fill("3")
@@ -61,7 +61,7 @@ async def import_text(they):
 
 async def found(they):
     table = "单位名称,统一社会信用代码,所属行业,法定代表人,联系邮箱\n" + "\n".join(
-        f"{name},{invented_identifier(Random(name))},网络平台,王芳,{address}"
+        f"{name},{invented_identifier(Random(name))},应用服务,王芳,{address}"
         for name, address in (
             ("青山网络科技有限公司", SIGNATORY),
             ("白云数据服务有限公司", "zhao@baiyun.example"),
@@ -132,6 +132,20 @@ async def change_rules_and_holidays(they):
     assert await they.page.get_by_role("link", name="Remove").count() <= 1
 
 
+async def amend(office):
+    """Amend Article 3 through the API. Only the imported members vote."""
+    secretary = office.with_role(Role.SECRETARY)
+    change = {"kind": "replace", "id": "art_3", "texts": {"zh": "成员单位应当切实履行下列义务："}}
+    words = {"title": {"zh": "修改第三条"}, "reasons": {"zh": "明确义务。"}}
+    body = {"base_version": 1, "changes": [change], **words}
+    path = f"/v1/proposals/{(await secretary.post('/v1/proposals', body, expect=201))['id']}"
+    await office.advance_days(26)
+    for place in range(len(office.units)):
+        await office.unit(place).request("PUT", f"{path}/vote", {"choice": "for"}, expect=200)
+    await office.advance_days(35)
+    await office.as_("another secretary", Role.SECRETARY).post(f"{path}/promulgation", {})
+
+
 @pytest.mark.timeout(900)
 async def test_a_convention_is_founded_interpreted_and_amended(browser, suite, screenshots):
     async with covering(browser, suite, ROUTERS, screenshots) as they:
@@ -140,7 +154,7 @@ async def test_a_convention_is_founded_interpreted_and_amended(browser, suite, s
         await interpret_and_translate(they)
         await change_rules_and_holidays(they)
         async with association(suite, 6) as office:
-            await office.amend("art_3")
+            await amend(office)
         await they.become("public")
         await they.open("/convention")
         await they.follow("Show changes")
