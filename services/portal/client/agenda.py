@@ -1,5 +1,64 @@
+"""The deadlines in each service, and their calendar feeds."""
+
+from datetime import date, datetime
+
 from services.portal.client.base import Endpoints
+from services.portal.client.models import Items, Model, Service, Text, Withheld
+
+
+class Due(Model):
+    """A deadline. ``binds`` says who must act, and ``then`` what happens if nobody does."""
+
+    rule: str
+    article: str
+    url: str
+    title_zh: str | None
+    title_en: str | None
+    due_on: date
+    ends_at: datetime
+    binds: list[str]
+    is_mine: bool
+    then: str | None
+    waits_for: str | None = None
+    withheld_actions: list[Withheld] = []
+
+    @property
+    def title(self) -> Text:
+        return Text(zh=self.title_zh, en=self.title_en)
+
+
+class Agenda(Items[Due]):
+    """Deadlines up to ``until``, earliest first."""
+
+    until: datetime
+    has_more: bool
 
 
 class AgendaApi(Endpoints):
-    pass
+    async def listing(
+        self,
+        service: Service,
+        *,
+        mine: bool | None = None,
+        overdue: bool = True,
+        days: int | None = None,
+        limit: int | None = None,
+        after: datetime | None = None,
+        about: str = "",
+    ) -> Agenda:
+        return await self._get(
+            Agenda,
+            f"{service}-agenda",
+            mine=mine,
+            overdue=overdue,
+            days=days,
+            limit=limit,
+            after=after,
+            about=about,
+        )
+
+    async def open_calendar(self, service: Service, secret: str) -> None:
+        await self._request("PUT", f"{service}-agenda", "calendar", body={"secret": secret})
+
+    async def calendar(self, service: Service, secret: str, after: datetime | None) -> Agenda:
+        return await self._get(Agenda, f"{service}-agenda", "calendar", secret, after=after)

@@ -83,6 +83,7 @@ class Provision(Model):
 
 class Version(Model):
     version: int
+    previous: int | None = None
     in_force_on: date | None
 
 

@@ -1,5 +1,188 @@
+"""The short lists on the home page and in search results."""
+
+from datetime import date, datetime
+from typing import Literal
+
 from services.portal.client.base import Endpoints
+from services.portal.client.circulars import ListedCircular
+from services.portal.client.common import MemberName
+from services.portal.client.matters import Matter
+from services.portal.client.members import Member
+from services.portal.client.models import Listing, Model, Named, Record
+from services.portal.client.proposals import Proposal
+from services.portal.client.redlines import Redline
+
+Matters = Literal["reports", "violation-cases", "disputes", "inspections", "assessments"]
+
+
+class ListedMatter(Matter):
+    url: str
+    title: str | None
+
+
+class Application(Model):
+    id: str
+    status: str
+    particulars: Named
+    created_at: datetime
+
+
+class OwnMember(Member):
+    created_at: datetime
+
+
+class Members(Listing[MemberName]):
+    total: int
+
+
+class Movement(Named):
+    kind: str
+    member_id: str
+    effective_on: date
+
+
+class FoundingMember(Model):
+    has_lost_sector: bool
+
+
+class Founding(Record):
+    status: str
+    units: list[FoundingMember]
+
+
+class Holidays(Model):
+    """``missing_year`` is a year whose public holidays have not been entered."""
+
+    missing_year: int | None
+
+
+class DeletionRequest(Model):
+    id: str
+    status: str
+    due_on: date
+    ended_at: datetime | None
+
+
+class AccessCodes(Record):
+    id: str
+    addresses: int
+    issued_at: datetime
+
+
+class Termination(Named, Record):
+    id: str
+    created_at: datetime
+
+
+class Mailbox(Model):
+    """``fault`` is set while the association cannot send e-mail."""
+
+    fault: str | None = None
+    since: datetime | None = None
+    emails_waiting: int | None = None
+    refuses_content: bool | None = None
+
+
+class Identified(Model):
+    """An item of a list that is only counted."""
+
+    id: str
+
+
+class Webhook(Model):
+    target_url: str
 
 
 class DashboardApi(Endpoints):
-    pass
+    async def matters(
+        self,
+        kind: Matters,
+        limit: int,
+        *,
+        status: str = "",
+        mine: bool | None = None,
+        overdue: bool | None = None,
+    ) -> Listing[ListedMatter]:
+        model = Listing[ListedMatter]
+        return await self._get(model, kind, status=status, mine=mine, overdue=overdue, limit=limit)
+
+    async def unposted_letters(self, limit: int) -> Listing[ListedMatter]:
+        return await self._get(Listing[ListedMatter], "reports", "unposted", limit=limit)
+
+    async def circulars(
+        self, limit: int, *, status: str = "", q: str = ""
+    ) -> Listing[ListedCircular]:
+        return await self._get(
+            Listing[ListedCircular], "circulars", status=status, q=q, limit=limit
+        )
+
+    async def proposals(self, limit: int) -> Listing[Proposal]:
+        return await self._get(Listing[Proposal], "proposals", limit=limit)
+
+    async def applications(self, limit: int, *, q: str = "") -> Listing[Application]:
+        return await self._get(Listing[Application], "applications", q=q, limit=limit)
+
+    async def own_member(self, id: str) -> OwnMember:
+        return await self._get(OwnMember, "members", id)
+
+    async def members(
+        self,
+        limit: int,
+        *,
+        q: str = "",
+        status: str = "",
+        lacks: str = "",
+        represented: bool | None = None,
+        awaits_registrar: bool | None = None,
+    ) -> Members:
+        return await self._get(
+            Members,
+            "members",
+            q=q,
+            status=status,
+            lacks=lacks,
+            represented=represented,
+            awaits_registrar=awaits_registrar,
+            limit=limit,
+        )
+
+    async def movements(self, limit: int) -> Listing[Movement]:
+        model = Listing[Movement]
+        return await self._get(
+            model, "register", "movements", latest_first=True, by_day=True, limit=limit
+        )
+
+    async def redline(self, old: int, new: int) -> Redline:
+        return await self._get(Redline, "convention", "redline", **{"from": old, "to": new})
+
+    async def founding(self) -> Founding:
+        return await self._get(Founding, "founding")
+
+    async def holidays(self) -> Holidays:
+        return await self._get(Holidays, "days-off")
+
+    async def latest_deletion_request(self) -> Listing[DeletionRequest]:
+        return await self._get(Listing[DeletionRequest], "deletion-requests", limit=1)
+
+    async def access_codes(self) -> Listing[AccessCodes]:
+        return await self._get(Listing[AccessCodes], "claim-codes", limit=100)
+
+    async def terminations(self, cursor: str | None) -> Listing[Termination]:
+        return await self._get(Listing[Termination], "endings", limit=200, cursor=cursor)
+
+    async def failing_receivers(self) -> Listing[Identified]:
+        return await self._get(Listing[Identified], "receivers", failing=True, limit=1)
+
+    async def unanswered_sealed_complaints(self) -> Listing[Identified]:
+        return await self._get(Listing[Identified], "oversight-reports", answered=False)
+
+    async def mailbox(self) -> Mailbox:
+        return await self._get(Mailbox, "mailbox")
+
+    async def people(
+        self, member_id: str, kind: Literal["representatives", "invitations"]
+    ) -> Listing[Identified]:
+        return await self._get(Listing[Identified], "members", member_id, kind, limit=2)
+
+    async def webhooks(self) -> Listing[Webhook]:
+        return await self._get(Listing[Webhook], "webhook-endpoints", limit=5)

@@ -37,7 +37,6 @@ from services.portal.client.recusals import RecusalsApi
 from services.portal.client.reports import ReportsApi
 from services.portal.client.representatives import RepresentativesApi
 from services.portal.client.results import ResultsApi
-from services.portal.client.search import SearchApi
 from services.portal.client.violation_cases import ViolationCasesApi
 from services.portal.client.webhooks import WebhooksApi
 
@@ -82,7 +81,6 @@ class Client:
         self.reports = ReportsApi(api)
         self.representatives = RepresentativesApi(api)
         self.results = ResultsApi(api)
-        self.search = SearchApi(api)
         self.violation_cases = ViolationCasesApi(api)
         self.webhooks = WebhooksApi(api)
         # Public data is read without the token, so that it does not count against the visitor's rate limit.

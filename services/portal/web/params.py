@@ -1,6 +1,6 @@
 """Types for query parameters. A filter form sends its empty fields too, and these count as absent."""
 
-from datetime import date
+from datetime import date, datetime
 from typing import Annotated
 
 from pydantic import BeforeValidator
@@ -8,5 +8,6 @@ from pydantic import BeforeValidator
 _BLANK_IS_NONE = BeforeValidator(lambda value: value or None)
 
 OptionalDate = Annotated[date | None, _BLANK_IS_NONE]
+OptionalDateTime = Annotated[datetime | None, _BLANK_IS_NONE]
 OptionalInt = Annotated[int | None, _BLANK_IS_NONE]
 OptionalBool = Annotated[bool | None, _BLANK_IS_NONE]

@@ -2,6 +2,6 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.home import menu
+from services.portal.views.home import agenda, home, search
 
-ROUTERS: list[APIRouter] = [menu.router]
+ROUTERS: list[APIRouter] = [home.router, agenda.router, search.router]

@@ -30,10 +30,10 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
 
         page = await suite.http.get("/en/agenda", headers=cookies)
         assert "Response to a dispute" in page.text
-        assert "then the ballot opens" in page.text
+        assert "Voting then opens" in page.text
         home = await suite.http.get("/en/", headers=cookies)
-        assert "Response to a dispute" in home.text
-        made = await suite.http.post("/en/agenda", data={"calendar": "new"}, headers=cookies)
+        assert "Respond to a dispute" in home.text
+        made = await suite.http.post("/en/agenda/calendar", headers=cookies)
         address = made.text.partition("<code>")[2].partition("</code>")[0]
 
         answer = await suite.http.get(address)
@@ -51,6 +51,6 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
         today = date.fromisoformat((await scenario.unit(A).get("/v1/test-clock"))["now"][:10])
         assert events[0].decoded("dtstart") - today in (timedelta(30), timedelta(31))
         assert str(events[0]["url"]) == dispute["url"].replace("/v1/", "/en/")
-        assert str(events[0]["description"]).startswith("Art. 21: ")
+        assert str(events[0]["description"]).startswith("Article 21: ")
         assert "修改" not in answer.text
         assert (await suite.http.get(address.replace("calendar/", "calendar/x"))).status_code == 422

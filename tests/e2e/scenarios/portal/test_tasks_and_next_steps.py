@@ -1,4 +1,4 @@
-"""The home page says what waits, and the page after an act says what comes next."""
+"""The tasks and checklists on the home page."""
 
 import re
 from collections.abc import AsyncIterator
@@ -8,19 +8,18 @@ from typing import Any
 import httpx
 import pytest
 import pytest_asyncio
-from markupsafe import Markup
+from lxml import html
 from starlette.applications import Starlette
 
 from deploy.demo.association import NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import path_of
 from services.portal.app import Portal
-from services.portal.home import MOST_DUTIES, MOST_UNITS
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
 from tests.support.topologies import Suite, embedded
@@ -37,14 +36,16 @@ async def suite(postgres: TestPostgres) -> AsyncIterator[Suite]:
         yield suite
 
 
-async def lines(reader: PortalClient, heading: str = "Waiting for you") -> list[str]:
-    """The lines under a heading of the home page."""
-    section = (await reader.html("/")).partition(f">{heading}</h")[2].partition("</section>")[0]
-    return [Markup(line).striptags() for line in re.findall(r"<li.*?</li>", section, re.S)]
+async def lines(reader: PortalClient, heading: str = "To do") -> list[str]:
+    """The rows of a card on the home page."""
+    rows = html.fromstring(await reader.html("/")).xpath(
+        "//section[header/h2=$heading]/div[contains(@class, 'row')]", heading=heading
+    )
+    return [" ".join(row.text_content().split()) for row in rows]
 
 
-async def about(reader: PortalClient, matter: dict[str, Any]) -> list[str]:
-    return [line for line in await lines(reader) if short_id(matter["id"]) in line]
+async def about(reader: PortalClient, matter: dict[str, Any], card: str = "To do") -> list[str]:
+    return [line for line in await lines(reader, card) if short_id(matter["id"]) in line]
 
 
 async def issue_circular(scenario: Scenario, **audience: Any) -> None:
@@ -56,43 +57,26 @@ async def issue_circular(scenario: Scenario, **audience: Any) -> None:
     await secretary.act(made, "issue")
 
 
-async def check_a_text(secretary: PortalClient) -> None:
-    """The check brings the filled form back, which imports."""
-    text = '第一章 总则\n第一条 "甲" & <乙>。\n又一款。\n第二条 丙。'
-    page, fields = "/convention?do=imports", {"text": text, "title.zh": "公约"}
-    form = main_of(
-        await secretary.submit_form(page, "POST convention/imports", more="check", **fields)
-    )
-    assert '第一条 "甲" & <乙>。' in unescape(form.partition("<textarea")[2])
-    assert "Done: Import" in await secretary.submit_and_get_message(
-        page, "POST convention/imports", **fields
-    )
-    await secretary.api.post(
-        "/v1/convention/imports", convention_import_body(), expect=201
-    )  # for other tests
-
-
 async def test_an_association_and_its_members_are_led_through_their_first_steps(
     suite: Suite,
 ) -> None:
     async def done(reader: PortalClient) -> list[bool]:
-        return ["✓" in line for line in await lines(reader, "First steps")]
+        return [line.endswith("Done") for line in await lines(reader, "First steps")]
 
     async def follow_links(reader: PortalClient) -> None:
         steps = (await reader.html("/")).partition("First steps")[2].partition("</section>")[0]
         for link in re.findall('href="/en([^"]+)"', steps):
-            assert "<form" in await reader.html(unescape(link)) or "?" not in link
+            assert "<form" in await reader.html(unescape(link)) or link.count("/") == 1
 
     officer = PortalClient(suite, "founder", Role.SECRETARY, Role.REGISTRAR)
     assert await done(officer) == [False] * 6
-    assert "Nothing waits" not in await officer.text("/")
+    assert "nothing to do" not in await officer.text("/")
     await follow_links(officer)
-    await check_a_text(officer)
     await ensure_convention(suite)
     async with association(suite, 1) as scenario:
-        assert await done(officer) == [False, False, True, True, True, False]
+        assert await done(officer) == [False, True, False, True, True, False]
         steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
-        assert ["seen only by" in step for step in steps] == [n == 3 for n in range(6)]
+        assert ["For a registrar" in step for step in steps] == [n == 4 for n in range(6)]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
         await issue_circular(scenario, kind="all")
@@ -101,12 +85,9 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
         member = PortalClient.of_unit(suite, scenario.units[A])
         assert await done(member) == [False] * 3
         await follow_links(member)
-        assert "<details><summary>Get only some" in await member.html("/webhook-endpoints?do=new")
         invited = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
         await member.api.post(f"/v1/members/{scenario.units[A]}/invitations", invited, expect=201)
         assert await done(member) == [True, False, False]
-        assert "<svg" in await PortalClient(suite).html("/")
-        assert "<svg" not in await member.html("/")
 
 
 async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
@@ -144,17 +125,15 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await scenario.dispute(A, B)
 
         *late, running = await lines(unit)
-        assert sorted(line.partition(":")[0] for line in late) == [
-            "Confirmation of receipt",
-            "Response",
-        ]
-        assert all("Overdue · was due on" in line for line in late)
-        assert running.startswith("Response to a dispute")
+        assert sorted(line.split()[0] for line in late) == ["Confirm", "Respond"]
+        assert all("Overdue since" in line for line in late)
+        assert running.startswith("Respond to a dispute")
         assert "Overdue" not in running
-        assert "Read me" not in " ".join(await lines(unit, "Unread news"))
-        for reader in (officer, authority):
-            (line,) = await about(reader, decided)
-            assert re.match("Publication: .* Overdue · was due on", line)
+        assert "Read me" not in " ".join(await lines(unit, "Unread messages"))
+        (line,) = await about(officer, decided)
+        assert re.match("Publish the result .* Overdue since", line)
+        (line,) = await about(authority, decided, "In progress")
+        assert re.match("Publication of the result .* Overdue since", line)
         assert (await secretary.api.get(path_of(proposal)))["status"] == "promulgated"
         # A program that does not ask for them finds the running terms on its first page.
         (first,) = (await unit.api.get("/v1/cases-agenda?mine=true&limit=1"))["items"]
@@ -167,20 +146,20 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         await unit.api.post(f"{path_of(notice)}/acknowledgement")
         await scenario.do(scenario.officer(2), decided, "publication", text={"zh": TEXT})
         assert await lines(unit) == [running]
-        assert await about(officer, decided) == await about(authority, decided) == []
+        assert await about(officer, decided) == await about(authority, decided, "In progress") == []
         assert await lines(secretary) == []
 
 
 async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 1) as scenario:
-        for _ in range(MOST_DUTIES):
+        for _ in range(MAX_TASKS):
             await issue_circular(scenario, kind="members", members=[scenario.units[A]])
         await scenario.advance_days(16)
         await issue_circular(scenario, kind="members", members=[scenario.units[A]])
         found = await lines(PortalClient.of_unit(suite, scenario.units[A]))
-        late = ["Overdue" in line for line in found if line.startswith("Confirmation of receipt")]
-        assert late == [True] * MOST_DUTIES + [False]
+        late = ["Overdue" in line for line in found if line.startswith("Confirm receipt")]
+        assert late == [True] * MAX_TASKS + [False]
 
 
 async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(suite: Suite) -> None:
@@ -188,41 +167,32 @@ async def test_a_party_reads_whose_turn_it_is_and_has_a_duty_only_in_its_own(sui
     async with association(suite, 3) as scenario:
         first, second = (PortalClient.of_unit(suite, scenario.units[place]) for place in (A, B))
         dispute, _ = await scenario.dispute(A, B), await scenario.dispute(C, B)
-        page = page_of(dispute)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
 
-        text = await second.submit_and_get_message(page, f"POST {page[1:]}/response", text=TEXT)
-        assert text.count("Response to a dispute") == 1  # and not that of the other dispute
-        assert re.search(r"Who: the other side · by \d+ \w+ \d+ · then the dispute ends", text)
-        assert "You can do so several times" not in text
+        await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 0]
+        assert "Waiting for the other party" in " ".join(await lines(second, "In progress"))
 
-        await scenario.do(scenario.unit(A), dispute, "mediation-consent")
-        text = await second.submit_and_get_message(page, f"POST {page[1:]}/mediation-consent")
-        assert "Next: Mediation · Who: a mediator (nobody has it yet) · by " in text
+        for place in (A, B):
+            await scenario.do(scenario.unit(place), dispute, "mediation-consent")
         assert await about(first, dispute) == await about(second, dispute) == []
+        assert "Waiting for a mediator" in " ".join(await lines(first, "In progress"))
         await scenario.do(scenario.mediator(), dispute, "assignment", **NO_CONFLICT)
         assert [len(await about(party, dispute)) for party in (first, second)] == [1, 1]
 
         await scenario.do(scenario.mediator(), dispute, "offer", text=TEXT)
         offer = (await first.api.list_all(f"{path_of(dispute)}/docket"))[-1]["number"]
-        text = await first.submit_and_get_message(page, f"POST {page[1:]}/acceptance", offer=offer)
-        assert "Next: Mediation · Who: the other side" in text
+        await scenario.do(scenario.unit(A), dispute, "acceptance", offer=offer)
         assert [len(await about(party, dispute)) for party in (first, second)] == [0, 1]
         await scenario.do(scenario.unit(B), dispute, "response", text=TEXT)
         assert await about(first, dispute) == []
-
-        text = await first.submit_and_get_message(
-            "/petitions", "POST petitions", title="建议", text=TEXT
-        )
-        assert "Status now: submitted. Next: Answer a member · Who: a secretary" in text
 
 
 async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
     suite: Suite,
 ) -> None:
     await ensure_convention(suite)
-    async with association(suite, MOST_UNITS + 1) as scenario:
+    async with association(suite, MAX_MEMBERS + 1) as scenario:
         counsel = PortalClient(suite, "counsel", member=scenario.units[A])
 
         async def entrust(place: int) -> None:
@@ -235,31 +205,25 @@ async def test_a_person_sees_the_duties_of_all_units_and_acts_for_the_right_one(
         dispute = await scenario.dispute(C, B)
         (line,) = await eventually(lambda: about(counsel, dispute))
         unit = await scenario.public().get(f"/v1/members/{scenario.units[B]}")
-        assert line.endswith(f"for {unit['legal_name_en']}")
-        button = r'<form method="post" action="([^"]+)"><button name="act_for" value="(\w+)"'
-        ((action, member),) = re.findall(button, await counsel.html("/"))
-        switched = await counsel.submit_form(f"/{action}", "", act_for=member)
+        assert f"(for {unit['legal_name_en']})" in line
+        switched = await counsel.submit("/", {"act_for": scenario.units[B]})
         assert switched.headers["location"] == f"/en{page_of(dispute)}"
         assert switched.cookies[MEMBER] == scenario.units[B]
 
         assert unit["legal_name_en"] not in (await counsel.get("/en/log")).text
-        assert f'name="acting_for" value="{scenario.units[A]}"' in await counsel.html(
-            "/petitions?do=new"
-        )
+        form = await counsel.open_form("/petitions/new")
         as_other = PortalClient(suite, "counsel", member=scenario.units[B])
-        assert f"For <b>{unit['legal_name_en']}</b>" in (await as_other.get("/en/log")).text
-        petition = {"acting_for": scenario.units[A], "title": "建议", "text": TEXT}
-        kept = await as_other.submit_form("/petitions", "POST petitions", **petition)
+        assert unit["legal_name_en"] in (await as_other.get("/en/log")).text
+        petition = {"title": "建议", "text": TEXT}
+        kept = await as_other.send(form, petition)
         assert (kept.status_code, await as_other.api.list_all("/v1/petitions")) == (409, [])
-        assert all(text in kept.text for text in (*petition.values(), "changed for whom you act"))
-        assert (
-            await counsel.submit_form("/petitions", "POST petitions", **petition)
-        ).status_code == 303
+        assert all(text in kept.text for text in (*petition.values(), "You switched organization"))
+        assert (await counsel.send(form, petition)).status_code == 303
 
-        assert "leaves out" not in await counsel.text("/")
-        for place in range(C, MOST_UNITS + 1):
+        assert "not included here" not in await counsel.text("/")
+        for place in range(C, MAX_MEMBERS + 1):
             await entrust(place)
-        assert "This list leaves out 1 of the units" in await counsel.text("/")
+        assert "Organizations not included here: 1." in await counsel.text("/")
 
 
 async def home_without(suite: Suite, unit: str, paths: str) -> str:
@@ -282,12 +246,12 @@ async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) ->
     await ensure_convention(suite)
     async with association(suite, 2) as scenario:
         dispute, unit = await scenario.dispute(A, B), scenario.units[B]
-        for paths in ("convention|rulebook|amendments", "register|member|mandates|applications"):
+        for paths in ("convention|rulebook|amendments", "register|me|mandates|applications"):
             page = await home_without(suite, unit, paths)
             assert short_id(dispute["id"]) in page
-            assert "may be incomplete" in page
-        assert "Nothing waits" not in await home_without(suite, unit, ".")
-        assert "may be incomplete" not in await PortalClient.of_unit(suite, unit).text("/")
+            assert "could not be loaded" in page
+        assert "nothing to do" not in await home_without(suite, unit, ".")
+        assert "could not be loaded" not in await PortalClient.of_unit(suite, unit).text("/")
 
 
 async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadline(
@@ -306,7 +270,4 @@ async def test_the_page_after_sending_a_circular_or_a_reminder_names_the_deadlin
         }
         circular = page_of(await secretary.api.post("/v1/circulars", draft, expect=201))
         for action in ("issue", "reminder"):
-            text = await secretary.submit_and_get_message(
-                circular, f"POST {circular[1:]}/{action}", etag="*"
-            )
-            assert f"1 January {year + 1}" in text
+            assert f"1 January {year + 1}" in await secretary.complete(f"{circular}/{action}")

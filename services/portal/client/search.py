@@ -1,5 +1,0 @@
-from services.portal.client.base import Endpoints
-
-
-class SearchApi(Endpoints):
-    pass

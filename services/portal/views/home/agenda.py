@@ -1,0 +1,178 @@
+"""The deadlines of all services on one page, and as a calendar that Outlook and others subscribe to."""
+
+import asyncio
+import secrets
+from collections.abc import Awaitable
+from datetime import date, datetime, timedelta
+from http import HTTPStatus
+from typing import TypeVar
+
+from fastapi import APIRouter, Response
+from fastapi.responses import RedirectResponse
+from icalendar import Calendar, Event
+
+from services.portal.api import Refused
+from services.portal.client.agenda import Agenda, Due
+from services.portal.client.models import Service
+from services.portal.client.root import Client
+from services.portal.views.home.labels import consequence_of, deadline_name
+from services.portal.views.home.tasks import reference_of, task_of
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l, localized
+from services.portal.web.menu import APPROVERS
+from services.portal.web.page import Back, CurrentPage, OfflinePage, Page, PublicPage
+from services.portal.web.params import OptionalBool, OptionalDateTime
+
+T = TypeVar("T")
+
+router = APIRouter()
+
+SERVICES: tuple[Service, ...] = ("cases", "amendments", "membership", "notifications")
+READERS: dict[Service, set[str]] = {
+    "cases": {"signed-in"},
+    "amendments": {"member", "ballot_officer", *APPROVERS},
+    "membership": {"signed-in"},
+    "notifications": {"member", *APPROVERS},
+}
+FEED_DAYS = timedelta(days=91)
+SUBSCRIBE = Action(
+    _l("Show deadlines in your calendar"),
+    _l(
+        "You get a secret address that Outlook and other calendar apps can subscribe to. "
+        "If you already have one, it stops working."
+    ),
+    "",
+    button=_l("Create the address"),
+)
+
+
+@router.get("/agenda")
+async def agenda(
+    page: CurrentPage, mine: OptionalBool = None, after: OptionalDateTime = None
+) -> Response:
+    page.require("signed-in")
+    services = (service for service, roles in READERS.items() if page.has_role(*roles))
+    calls = (page.api.agenda.listing(service, mine=mine, after=after) for service in services)
+    agendas = [one for one in await asyncio.gather(*map(page.optional, calls)) if one]
+    # What one service has on its next page can come before what another has on this page.
+    until = min((one.until for one in agendas if one.has_more), default=None)
+    deadlines = sorted((due for one in agendas for due in one.items), key=lambda due: due.ends_at)
+    rows = [
+        (task_of(due), deadline_name(due.rule), consequence_of(due), await _article_of(page, due))
+        for due in deadlines
+        if not until or due.ends_at <= until
+    ]
+    return await page.render("home/agenda.html", rows=rows, until=until, subscribe=SUBSCRIBE)
+
+
+@router.get("/cases-agenda")
+@router.get("/notifications-agenda")
+async def agenda_of_a_service(page: PublicPage) -> Response:
+    """Messages link to these addresses."""
+    return RedirectResponse(page.formats.url("agenda"))
+
+
+@router.api_route("/agenda/calendar", methods=FORM)
+async def subscribe(page: CurrentPage) -> Response:
+    page.require("signed-in")
+    form = await page.form(Form)
+    if await form.is_valid():
+        with form.sending():
+            secret = await _new_calendar(page.api)
+            address = page.site.url + page.formats.url("calendar", f"{secret}.ics")
+            return await page.render("home/calendar_address.html", address=address)
+    return await page.render_form(
+        form, SUBSCRIBE, Back("agenda", _("Deadlines")), "home/calendar.html"
+    )
+
+
+@router.get("/calendar/{secret}.ics")
+async def calendar_feed(page: OfflinePage, secret: str) -> Response:
+    """Serve the calendar (RFC 5545). If a service is unavailable there is none, because apps delete missing entries."""
+    api = Client(page.connection.as_public())
+    parts = await asyncio.gather(*(_if_allowed(_whole_calendar(api, s, secret)) for s in SERVICES))
+    agendas = [part for part in parts if part]
+    if not agendas:
+        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    calendar = Calendar()
+    calendar.add("prodid", "-//Gongyue//Agenda//ZH")
+    calendar.add("version", "2.0")
+    calendar.add("x-wr-calname", _("Gongyue agenda"))
+    calendar.add("refresh-interval", timedelta(hours=1), parameters={"VALUE": "DURATION"})
+    calendar.add("x-published-ttl", "PT1H")
+    today = agendas[0].until.astimezone(page.site.zone) - FEED_DAYS
+    events = [await _event(page, due, today) for one in agendas for due in one.items]
+    for event in {str(one["uid"]): one for one in events or [_placeholder(today)]}.values():
+        calendar.add_component(event)
+    return Response(bytes(calendar.to_ical()), media_type="text/calendar")
+
+
+async def _new_calendar(api: Client) -> str:
+    """Give the visitor a calendar in each service that has deadlines for them, and return its secret."""
+    secret = secrets.token_urlsafe(32)
+
+    async def open_in(service: Service) -> bool:
+        await api.agenda.open_calendar(service, secret)
+        return True
+
+    if not any([await _if_allowed(open_in(service)) for service in SERVICES]):
+        raise Refused(HTTPStatus.NOT_FOUND, {"title": _("You have no deadlines to subscribe to.")})
+    return secret
+
+
+async def _if_allowed(call: Awaitable[T]) -> T | None:
+    try:
+        return await call
+    except Refused as refusal:
+        if refusal.status in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND):
+            return None
+        raise
+
+
+async def _whole_calendar(api: Client, service: Service, secret: str) -> Agenda:
+    part = await api.agenda.calendar(service, secret, None)
+    items = list(part.items)
+    while part.has_more:
+        part = await api.agenda.calendar(service, secret, part.until)
+        items += part.items
+    return part.model_copy(update={"items": items})
+
+
+async def _article_of(page: Page, due: Due) -> str:
+    """The label of the article behind a deadline, if the text has that article."""
+    citation = await page.site.texts.cite(f"art_{due.article}")
+    return localized(citation.label) if citation.text.zh or citation.text.en else ""
+
+
+async def _event(page: Page, due: Due, today: datetime) -> Event:
+    """An all-day event on the last day. It keeps its ``uid`` if the day moves."""
+    about = due.url.rpartition("/")[2]
+    which = (
+        f".{due.due_on}" if due.rule in ("watched_day", "erasure") else ""
+    )  # a matter can have several
+    event = _all_day_event(f"{about}.{due.rule}{which}", due.due_on, today)
+    event.add("dtend", due.due_on + timedelta(days=1))
+    summary = _("Last day: %(deadline)s", deadline=deadline_name(due.rule))
+    event.add("summary", f"{summary} {reference_of(about)}".strip())
+    text = consequence_of(due)
+    if article := await _article_of(page, due):
+        text = _("%(article)s: %(text)s", article=article, text=text)
+    event.add("description", text)
+    event.add("url", due.url.replace("/v1/", f"/{page.language}/"))
+    return event
+
+
+def _placeholder(today: datetime) -> Event:
+    """A calendar must have an entry (RFC 5545, 3.6). This one is far in the past."""
+    event = _all_day_event("nothing", date(2020, 1, 1), today)
+    event.add("summary", _("Nothing is due"))
+    return event
+
+
+def _all_day_event(uid: str, day: date, today: datetime) -> Event:
+    event = Event()
+    event.add("uid", f"{uid}@gongyue")
+    event.add("dtstamp", today)
+    event.add("dtstart", day)
+    event.add("transp", "TRANSPARENT")
+    return event

@@ -1,0 +1,111 @@
+"""The checklists of a new association and of a new member. The home page shows them until they are done."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+
+from services.portal.client.circulars import ListedCircular
+from services.portal.client.common import Convention, Register
+from services.portal.client.dashboard import OwnMember
+from services.portal.web.i18n import _
+from services.portal.web.page import Page
+
+NEW_FOR = timedelta(days=30)
+
+
+@dataclass(frozen=True)
+class Step:
+    """``role`` takes the step on the page at ``path``. ``is_done`` is None if the visitor cannot know."""
+
+    label: str
+    path: str
+    role: str
+    is_done: bool | None
+
+
+async def association_steps(
+    page: Page, register: Register, text: Convention, circulars: Sequence[ListedCircular]
+) -> list[Step]:
+    has_members = register.members_count > 0
+    has_name, has_staff, has_people, has_circular = await asyncio.gather(
+        _has_name(page),
+        _has_staff(page),
+        _has_representatives(page),
+        _has_sent_a_circular(page, circulars),
+    )
+    steps = [
+        Step(_("Enter the association’s name and logo"), "association", "secretary", has_name),
+        Step(
+            _("Import the text of the convention"),
+            "convention/imports",
+            "secretary",
+            not text.is_summary,
+        ),
+        Step(_("Enter your staff"), "officers", "secretary", has_staff),
+        Step(_("Import the list of members"), "imports", "registrar", has_members),
+        Step(_("Let members sign in"), "claim-codes", "registrar", has_members and has_people),
+        Step(_("Send the first circular"), "circulars/new", "secretary", has_circular),
+    ]
+    return _unless_done(page, steps)
+
+
+async def member_steps(page: Page, register: Register, member: OwnMember) -> list[Step]:
+    """An imported member counts as new from the day of the import."""
+    since = max(page.formats.local_date(member.created_at), member.member_since)
+    if member.status != "member" or register.as_of - since > NEW_FOR or not page.may("all"):
+        return []
+    api, path = page.api.dashboard, f"members/{member.id}"
+    people, invitations, webhooks = await asyncio.gather(
+        page.optional.items(api.people(member.id, "representatives")),
+        page.optional.items(api.people(member.id, "invitations")),
+        page.optional.items(api.webhooks()),
+    )
+    has_colleague = len(people) > 1 or bool(invitations)
+    has_webhook = any(not one.target_url.startswith("mailto:") for one in webhooks)
+    steps = [
+        Step(
+            _("Invite a colleague, so that no deadline is missed"),
+            f"{path}/invitations",
+            "member",
+            has_colleague,
+        ),
+        Step(
+            _("Get messages in your group chat or your own system"),
+            "webhook-endpoints",
+            "member",
+            has_webhook,
+        ),
+        Step(_("Print your membership certificate"), f"{path}/certificates", "member", None),
+    ]
+    return _unless_done(page, steps)
+
+
+def _unless_done(page: Page, steps: list[Step]) -> list[Step]:
+    """While a service is unavailable, a step that is done would look open."""
+    return steps if not page.optional.failed and any(s.is_done is False for s in steps) else []
+
+
+async def _has_name(page: Page) -> bool:
+    association = page.association if page.association.name_zh else None
+    association = association or await page.optional(page.api.common.association())
+    return bool(association and association.name_zh)
+
+
+async def _has_staff(page: Page) -> bool:
+    known = page.site.officers.names or (page.me and page.me.name)
+    return bool(known or await page.optional.items(page.api.common.officer_names()))
+
+
+async def _has_representatives(page: Page) -> bool | None:
+    if not page.has_role("registrar"):
+        return None
+    return bool(await page.optional.items(page.api.dashboard.members(1, represented=True)))
+
+
+async def _has_sent_a_circular(page: Page, latest: Sequence[ListedCircular]) -> bool | None:
+    if not page.has_role("secretary"):
+        return None
+    if not latest or any(circular.issued_at for circular in latest):
+        return bool(latest)
+    return bool(await page.optional.items(page.api.dashboard.circulars(1, status="issued")))

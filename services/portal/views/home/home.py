@@ -1,0 +1,137 @@
+"""The home page: a dashboard for each role, and an introduction for the public."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+from typing import TypeVar
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.common import Convention, Register
+from services.portal.client.dashboard import DeletionRequest, OwnMember
+from services.portal.client.models import Items
+from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
+from services.portal.views.home import first_steps
+from services.portal.views.home.task_sources import MAX_MEMBERS, other_members, read_tasks
+from services.portal.views.home.tasks import in_order, news_in, reference_of
+from services.portal.views.members.actions import ACTIONS as MEMBER_ACTIONS
+from services.portal.views.members.growth import GrowthChart
+from services.portal.web.citations import full_labels
+from services.portal.web.menu import STAFF
+from services.portal.web.page import CurrentPage, Page, PublicPage
+
+T = TypeVar("T")
+
+router = APIRouter()
+
+ROWS = 5
+ANSWER_SHOWN_FOR = timedelta(days=90)
+"""A person without a member has no inbox, so the home page shows the answer to their deletion request."""
+
+
+@router.get("/")
+async def home(page: CurrentPage) -> Response:
+    if not page.visitor.token:
+        return await _public_home(page)
+    api = page.api.dashboard
+    text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
+    (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
+        asyncio.gather(
+            page.optional(page.api.common.register()),
+            _own_member(page),
+            read_tasks(page, text),
+            _list_for(
+                page, {"member", *STAFF}, lambda: page.api.inbox.listing(unread=True, limit=30)
+            ),
+            _list_for(page, {"member", "guest"}, api.latest_deletion_request),
+        ),
+        asyncio.gather(
+            _list_for(page, {"secretary"}, lambda: api.circulars(ROWS)),
+            _list_for(page, {"secretary", "ballot_officer"}, lambda: api.proposals(ROWS)),
+            _list_for(page, {"registrar"}, lambda: api.applications(ROWS)),
+            _list_for(
+                page, {"case_officer", "authority"}, lambda: api.matters("violation-cases", ROWS)
+            ),
+            _list_for(page, {"mediator"}, lambda: api.matters("disputes", ROWS)),
+        ),
+        page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
+    )
+    circulars, proposals, applications, cases, disputes = in_progress
+    steps = []
+    if register and text and page.has_role(*STAFF):
+        steps = await first_steps.association_steps(page, register, text, circulars)
+    elif register and member:
+        steps = await first_steps.member_steps(page, register, member)
+    return await page.render(
+        "home/dashboard.html",
+        register=register,
+        member=member,
+        member_actions=MEMBER_ACTIONS,
+        tasks=in_order(task for task in tasks if not task.is_waiting),
+        waiting=in_order(task for task in tasks if task.is_waiting),
+        members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
+        steps=steps,
+        news=[(message, reference_of(message.link)) for message in news_in(unread)],
+        deletions=[one for one in deletions if _is_recent(page, one, register)],
+        mailbox=mailbox,
+        circulars=[circular for circular in circulars if circular.status != "discarded"],
+        proposals=proposals,
+        applications=applications,
+        cases=cases,
+        case_statuses=CASE_STATUSES,
+        disputes=disputes,
+    )
+
+
+@router.get("/menu")
+async def menu(page: PublicPage) -> Response:
+    """Show every link. On a phone, this is the tab "More"."""
+    return await page.render("menu.html")
+
+
+async def _public_home(page: Page) -> Response:
+    api, optional = page.api, page.optional
+    text, register, growth, movements = await asyncio.gather(
+        optional(api.common.convention()),
+        optional(api.common.register()),
+        optional(api.members.growth()),
+        optional.items(api.dashboard.movements(ROWS)),
+    )
+    changes, points = None, growth.points if growth else []
+    if text and text.version.previous:
+        changes = await optional(api.dashboard.redline(text.version.previous, text.version.version))
+    return await page.render(
+        "home/public.html",
+        text=text,
+        changes=changes.provisions[:3] if changes else [],
+        labels=full_labels(text.provisions) if text and changes else {},
+        register=register,
+        chart=GrowthChart(points, register.as_of) if points and register else None,
+        movements=movements,
+    )
+
+
+async def _current_text(page: Page) -> Convention | None:
+    """Until a text is in force, it can change from one minute to the next, so staff do not get it from the cache."""
+    text = await page.optional(page.site.texts.convention())
+    if text and (text.is_summary or not text.version.in_force_on) and page.has_role(*STAFF):
+        return await page.optional(page.api.common.convention())
+    return text
+
+
+async def _own_member(page: Page) -> OwnMember | None:
+    if page.has_role("member") and page.visitor.member:
+        return await page.optional(page.api.dashboard.own_member(page.visitor.member))
+    return None
+
+
+async def _list_for(
+    page: Page, roles: set[str], read: Callable[[], Awaitable[Items[T]]]
+) -> list[T]:
+    return await page.optional.items(read()) if page.has_role(*roles) else []
+
+
+def _is_recent(page: Page, request: DeletionRequest, register: Register | None) -> bool:
+    if not (request.ended_at and register):
+        return True
+    return register.as_of - page.formats.local_date(request.ended_at) <= ANSWER_SHOWN_FOR

@@ -1,0 +1,79 @@
+"""One search over members, circulars, messages, requests, applications and the convention."""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from typing import TypeVar
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.common import Convention
+from services.portal.client.models import Items
+from services.portal.web.citations import Citation, citations_of
+from services.portal.web.menu import STAFF
+from services.portal.web.page import CurrentPage
+from shared.kernel.text import normal_form
+
+T = TypeVar("T")
+
+router = APIRouter()
+
+MAX_HITS = 8
+
+
+@router.get("/search")
+async def search(page: CurrentPage, q: str = "") -> Response:
+    """Show the first hits of each list that the visitor may read."""
+    q, api = q.strip()[:200], page.api
+
+    async def hits(roles: set[str], read: Callable[[], Awaitable[Items[T]]]) -> list[T]:
+        return await page.optional.items(read()) if q and page.has_role(*roles) else []
+
+    everybody, office = {"public", "signed-in"}, {"member", "secretary"}
+    (members, former, applications), (circulars, petitions, messages), text = await asyncio.gather(
+        asyncio.gather(
+            hits(everybody, lambda: api.dashboard.members(MAX_HITS, q=q)),
+            hits(everybody, lambda: api.dashboard.members(MAX_HITS, q=q, status="ceased")),
+            hits({"registrar"}, lambda: api.dashboard.applications(MAX_HITS, q=q)),
+        ),
+        asyncio.gather(
+            hits(office, lambda: api.dashboard.circulars(MAX_HITS, q=q)),
+            hits(office, lambda: api.petitions.listing(q=q, limit=MAX_HITS)),
+            hits({"member", *STAFF}, lambda: api.inbox.listing(q=q, limit=MAX_HITS)),
+        ),
+        page.optional(page.site.texts.convention()),
+    )
+    words = _folded(q).split()
+    links = {link.path: link for section in page.menu for link in section.links}
+    return await page.render(
+        "home/search.html",
+        q=q,
+        pages=[link for link in links.values() if words and _matches(words, str(link.label))],
+        members=(members + former)[:MAX_HITS],
+        applications=applications,
+        circulars=circulars,
+        petitions=petitions,
+        messages=messages,
+        provisions=provisions_with(words, text)[:MAX_HITS] if text and words else [],
+    )
+
+
+def provisions_with(words: list[str], convention: Convention) -> list[Citation]:
+    """Find the provisions whose label or text has all the words. A number also finds its article."""
+    number = words[0].removeprefix("第").removesuffix("条") if len(words) == 1 else ""
+    return [
+        one
+        for one in citations_of(convention).values()
+        if one.id == f"art_{number}"
+        or _matches(
+            words, " ".join(filter(None, (one.label.zh, one.label.en, one.text.zh, one.text.en)))
+        )
+    ]
+
+
+def _matches(words: list[str], text: str) -> bool:
+    folded = _folded(text)
+    return all(word in folded for word in words)
+
+
+def _folded(text: str) -> str:
+    return normal_form("NFKC", text).casefold()

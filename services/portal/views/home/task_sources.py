@@ -1,0 +1,263 @@
+"""Reads the visitor's tasks. A service that is unavailable hides only its own."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterator
+from dataclasses import replace
+
+from services.portal.api import NO_MEMBER
+from services.portal.client.agenda import Agenda
+from services.portal.client.base import all_pages, path_of
+from services.portal.client.common import Convention, OwnMandate
+from services.portal.client.dashboard import ListedMatter
+from services.portal.client.models import Listing, Record, Service, Text
+from services.portal.client.root import Client
+from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in
+from services.portal.web.i18n import _, localized, ngettext, pgettext
+from services.portal.web.menu import APPROVERS
+from services.portal.web.page import Page
+
+MAX_MEMBERS = 10
+"""The home page reads the deadlines of this many of a person's members, and says how many it leaves out."""
+
+MAX_TASKS = 20
+"""Each list contributes this many tasks. An agenda contributes this many overdue ones, and as many others."""
+
+AGENDA_READERS: dict[Service, set[str]] = {
+    "cases": {"member", "case_officer", "mediator"},
+    "amendments": {"member", *APPROVERS},
+    "membership": {"member", "guest", *APPROVERS},
+    "notifications": {"member", *APPROVERS},
+}
+
+
+async def read_tasks(page: Page, text: Convention | None) -> list[Task]:
+    sources: list[tuple[set[str], Callable[[Page], Awaitable[list[Task]]]]] = [
+        ({"signed-in"}, _deadlines),
+        ({"member", "guest"}, _own_applications),
+        ({"guest", "authority"}, _own_complaints),
+        ({"secretary"}, _for_secretaries),
+        ({"registrar"}, _for_registrars),
+        ({"case_officer"}, _for_case_officers),
+        ({"authority"}, _for_the_authority),
+        ({"operator"}, _for_operators),
+    ]
+    found = await asyncio.gather(
+        *(read(page) for roles, read in sources if page.has_role(*roles)),
+        _outside_case(page),
+        _founding(page, text),
+    )
+    return [task for tasks in found for task in tasks]
+
+
+def other_members(page: Page) -> list[OwnMandate]:
+    """List the members that the visitor represents besides the chosen one, present members first."""
+    mandates = page.me.mandates if page.me and not page.visitor.roles else []
+    others = (one for one in mandates if one.member_id != page.visitor.member)
+    return sorted(others, key=lambda one: not one.is_member)
+
+
+async def _deadlines(page: Page) -> list[Task]:
+    others = other_members(page)[: MAX_MEMBERS - 1]
+    services = [name for name, roles in AGENDA_READERS.items() if page.has_role(*roles)]
+    own, *theirs = await asyncio.gather(
+        _agendas(page, page.api, services),
+        *(
+            _agendas(page, Client(page.connection.acting_for(one.member_id)), list(AGENDA_READERS))
+            for one in others
+        ),
+    )
+    chosen = page.company if others else None
+    tasks = list(tasks_in(own, Principal(chosen.member_id, chosen.name) if chosen else None))
+    for member, agendas in zip(others, theirs, strict=True):
+        tasks += tasks_in(agendas, Principal(member.member_id, member.name))
+    return tasks
+
+
+async def _agendas(page: Page, api: Client, services: list[Service]) -> list[Agenda | None]:
+    """An agenda starts with what is overdue. A full one is read again without that, so that nothing is crowded out."""
+
+    def read(service: Service, *, overdue: bool) -> Awaitable[Agenda | None]:
+        call = api.agenda.listing(service, mine=True, overdue=overdue, days=366, limit=MAX_TASKS)
+        return page.optional(call)
+
+    first = await asyncio.gather(*(read(service, overdue=True) for service in services))
+    full = (service for service, one in zip(services, first, strict=True) if one and one.has_more)
+    return [*first, *await asyncio.gather(*(read(service, overdue=False) for service in full))]
+
+
+async def _own_applications(page: Page) -> list[Task]:
+    labels = {
+        "returned": pgettext("task", "Complete the application and submit it again"),
+        "submitted": _("The association is reviewing your application"),
+    }
+    return [
+        Task(
+            f"applications/{one.id}",
+            labels[one.status],
+            one.particulars.name,
+            is_waiting=one.status == "submitted",
+        )
+        for one in await page.optional.items(page.api.dashboard.applications(MAX_TASKS))
+        if one.status in labels
+    ]
+
+
+async def _own_complaints(page: Page) -> list[Task]:
+    tasks = []
+    for one in await page.optional.items(
+        page.api.dashboard.matters("reports", MAX_TASKS, mine=True)
+    ):
+        if one.next_action == "response":
+            tasks.append(_matter_task(one, pgettext("task", "Answer the association’s question")))
+        elif one.status in ("received", "contested"):
+            task = _matter_task(one, _("The association is reviewing your complaint"))
+            tasks.append(replace(task, is_waiting=True, received_at=None))
+    return tasks
+
+
+async def _for_secretaries(page: Page) -> list[Task]:
+    statuses = ("submitted", "forwarded")
+    calls = (page.api.petitions.listing(status=status, limit=MAX_TASKS) for status in statuses)
+    lists, holidays = await asyncio.gather(
+        asyncio.gather(*map(page.optional, calls)), page.optional(page.api.dashboard.holidays())
+    )
+    tasks, label = [], pgettext("task", "Answer a member")
+    for status, petitions in zip(statuses, lists, strict=True):
+        tasks += [
+            Task(f"petitions/{one.id}", label, one.title, received_at=one.created_at)
+            for one in reversed(petitions.items if petitions else [])
+        ]
+        if petitions and petitions.next_cursor:
+            tasks.append(overflow(f"petitions?status={status}"))
+    if holidays and (year := holidays.missing_year):
+        label = pgettext("task", "Enter the public holidays for %(year)s", year=year)
+        tasks.append(Task(f"days-off?year={year}", label))
+    return tasks
+
+
+async def _for_registrars(page: Page) -> list[Task]:
+    api, optional = page.api.dashboard, page.optional
+    entries, batches, terminations, incomplete, unreachable = await asyncio.gather(
+        optional(api.members(MAX_TASKS, awaits_registrar=True)),
+        optional.items(api.access_codes()),
+        optional(all_pages(api.terminations)),
+        optional(api.members(1, lacks="anything")),
+        optional(api.members(1, lacks="reachability")),
+    )
+    label = _("A change needs a second registrar’s approval")
+    tasks = [
+        Task(f"members/{one.id}", label, one.name) for one in (entries.items if entries else ())
+    ]
+    if entries and entries.next_cursor:
+        tasks.append(overflow("members?awaits_registrar=true"))
+    for batch in batches:
+        title = _("Legal representatives") if batch.addresses else _("Access codes")
+        tasks += _approval(
+            batch,
+            "release",
+            Task(f"claim-codes/{batch.id}", "", title, received_at=batch.issued_at),
+        )
+    for one in terminations or ():
+        title = _("Termination: %(name)s", name=localized(one.name))
+        tasks += _approval(
+            one, "confirmation", Task(f"endings/{one.id}", "", title, received_at=one.created_at)
+        )
+    if incomplete and (count := incomplete.total):
+        title = ngettext("%(num)d member", "%(num)d members", count)
+        label = pgettext("task", "Add a missing e-mail address, sector or legal representative")
+        tasks.append(Task("members?lacks=anything", label, title))
+    if unreachable and (count := unreachable.total):
+        title = ngettext("%(num)d member", "%(num)d members", count)
+        label = pgettext("task", "Contact members that cannot be reached")
+        tasks.append(Task("members?lacks=reachability", label, title))
+    return tasks
+
+
+def _approval(record: Record, action: str, task: Task) -> Iterator[Task]:
+    """The registrar who entered it sees it too, because nobody else may know that it is waiting."""
+    if action in record.allowed_actions:
+        yield replace(task, label=pgettext("task", "Approve or decline"))
+    elif any(one.action == action for one in record.withheld_actions):
+        label = _("Waiting for a second registrar’s approval")
+        yield replace(task, label=label, is_waiting=True, received_at=None)
+
+
+async def _for_case_officers(page: Page) -> list[Task]:
+    api = page.api.dashboard
+    queues: dict[str, tuple[str, Awaitable[Listing[ListedMatter]]]] = {
+        "assessments?status=answered": (
+            pgettext("task", "Review a self-assessment"),
+            api.matters("assessments", MAX_TASKS, status="answered"),
+        ),
+        "inspections?overdue=true": (
+            pgettext("task", "Close an inspection whose deadline has passed"),
+            api.matters("inspections", MAX_TASKS, overdue=True),
+        ),
+        "reports": (pgettext("task", "Print and post a letter"), api.unposted_letters(50)),
+    }
+    lists = await asyncio.gather(*(page.optional(call) for _label, call in queues.values()))
+    tasks = []
+    for (path, (label, _call)), matters in zip(queues.items(), lists, strict=True):
+        tasks += [_matter_task(one, label) for one in (matters.items if matters else ())]
+        if matters and matters.next_cursor:
+            tasks.append(overflow(path))
+    return tasks
+
+
+async def _for_the_authority(page: Page) -> list[Task]:
+    """What the authority must answer, and what the association is late with."""
+    sealed, agenda = await asyncio.gather(
+        page.optional(page.api.dashboard.unanswered_sealed_complaints()),
+        page.optional(page.api.agenda.listing("cases", days=1, limit=MAX_TASKS)),
+    )
+    tasks = [task for task in map(task_of, agenda.items if agenda else ()) if task.is_overdue]
+    if tasks and agenda and agenda.has_more:
+        tasks.append(replace(overflow("agenda"), is_waiting=True))
+    if sealed and sealed.items:
+        count = f"{len(sealed.items)}{'+' if sealed.next_cursor else ''}"
+        title = _("Without an answer: %(count)s", count=count)
+        tasks.append(Task("oversight-reports", pgettext("task", "Read sealed complaints"), title))
+    return tasks
+
+
+async def _for_operators(page: Page) -> list[Task]:
+    if await page.optional.items(page.api.dashboard.failing_receivers()):
+        return [Task("operator#receivers", pgettext("task", "Check failing deliveries to members"))]
+    return []
+
+
+async def _outside_case(page: Page) -> list[Task]:
+    """The case for which the visitor was appointed from outside. A representative judges it in person."""
+    if page.has_role("case_officer", "authority"):
+        return []
+    api = Client(page.connection.acting_for(NO_MEMBER))
+    cases = await page.optional.items(api.dashboard.matters("violation-cases", 1))
+    if not cases:
+        return []
+    principal = Principal(NO_MEMBER, _("yourself")) if page.has_role("member") else None
+    call = api.agenda.listing("cases", mine=True, days=366, about=path_of(cases[0].url))
+    due = [task for task in tasks_in([await page.optional(call)], principal) if not task.is_waiting]
+    if due:
+        return [
+            replace(task, label=pgettext("task", "Decide the case or the appeal")) for task in due
+        ]
+    task = _matter_task(cases[0], _("The case for which you were appointed"))
+    return [replace(task, is_waiting=True, principal=principal, received_at=None)]
+
+
+async def _founding(page: Page, text: Convention | None) -> list[Task]:
+    """The steps before the convention is published."""
+    if text and not text.is_summary and text.version.in_force_on:
+        return []
+    founding, tasks = await page.optional(page.api.dashboard.founding()), []
+    if founding and "signature" in founding.allowed_actions:
+        tasks.append(Task("founding", pgettext("task", "Sign the convention")))
+    needs_list = not founding or any(member.has_lost_sector for member in founding.units)
+    if text and not text.is_summary and needs_list and page.has_role("secretary"):
+        tasks.append(Task("founding", pgettext("task", "Name the founding members")))
+    return tasks
+
+
+def _matter_task(matter: ListedMatter, label: str) -> Task:
+    member = next((one.name for one in matter.participants if one.member_id), Text())
+    return Task(path_of(matter.url), label, matter.title or member, received_at=matter.created_at)

@@ -1,0 +1,112 @@
+"""The visitor's to-do list: one list from the deadlines of all services and from records that wait without one."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+
+from services.portal.client.agenda import Agenda, Due
+from services.portal.client.base import path_of
+from services.portal.client.inbox import Heading
+from services.portal.client.models import Text
+from services.portal.views.home.labels import TASKS, WAITING_FOR, deadline_name
+from services.portal.web.i18n import _
+from shared.kernel.agenda import WAITING
+from shared.kernel.ids import short_id
+
+MAX_NEWS = 5
+_MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
+
+CALLS_TO_ACT = (
+    "_due.v1",
+    "_overdue.v1",
+    ".waits.v1",
+    ".submitted.v1",
+    ".proposal.opened.v1",
+    ".inspection.announced.v1",
+)
+"""The endings of the kinds of messages that only announce a task."""
+
+
+@dataclass(frozen=True)
+class Principal:
+    """The member, or the person themselves, for whom a task is done."""
+
+    id: str
+    name: Text | str
+
+
+@dataclass(frozen=True)
+class Task:
+    """Something to do on the page at ``path``.
+
+    ``is_waiting`` means that it is somebody else's turn. ``is_overflow`` marks the link to tasks that were not read.
+    """
+
+    path: str
+    label: str
+    title: Text | str = ""
+    due_on: date | None = None
+    is_overdue: bool = False
+    received_at: datetime | None = None
+    is_waiting: bool = False
+    who_can: Text | None = None
+    principal: Principal | None = None
+    is_overflow: bool = False
+
+    @property
+    def reference(self) -> str:
+        return reference_of(self.path)
+
+
+def reference_of(address: str) -> str:
+    """Return the short id that tells a matter apart from others of the same members, or "" for any other record."""
+    id = address.rpartition("/")[2]
+    return short_id(id) if id.startswith(_MATTERS) else ""
+
+
+def overflow(path: str, principal: Principal | None = None) -> Task:
+    return Task(path, _("More tasks are waiting"), principal=principal, is_overflow=True)
+
+
+def task_of(due: Due) -> Task:
+    is_mine = due.is_mine and not due.waits_for
+    label = TASKS.get(due.rule) if is_mine else WAITING_FOR.get(due.waits_for or "")
+    return Task(
+        path_of(due.url),
+        str(label or deadline_name(due.rule)),
+        due.title,
+        due_on=None if due.then == "second_officer" else due.due_on,
+        is_overdue=due.then == WAITING,
+        is_waiting=not is_mine,
+        who_can=due.withheld_actions[0].who_can if due.withheld_actions else None,
+    )
+
+
+def tasks_in(agendas: Iterable[Agenda | None], principal: Principal | None) -> Iterator[Task]:
+    """Yield the tasks in the agendas of one principal.
+
+    What waits for a second registrar is left out, because the records themselves describe it better.
+    """
+    for agenda in filter(None, agendas):
+        for task in (task_of(due) for due in agenda.items if "second_registrar" not in due.binds):
+            is_personal = task.path.startswith("applications/")  # the same under each mandate
+            yield replace(task, principal=None if is_personal else principal)
+        if agenda.has_more:
+            yield overflow("agenda?mine=true", principal)
+
+
+def in_order(tasks: Iterable[Task]) -> list[Task]:
+    """List each task once: overdue ones first, then by deadline, then those without one."""
+    return sorted(
+        dict.fromkeys(tasks),
+        key=lambda task: (task.is_overflow, not task.is_overdue, task.due_on or date.max),
+    )
+
+
+def news_in(unread: Iterable[Heading]) -> list[Heading]:
+    """Return the latest unread message on each topic, without those that only repeat a task."""
+    latest: dict[str, Heading] = {}
+    for message in unread:
+        if not message.acknowledge_by and not message.kind.endswith(CALLS_TO_ACT):
+            latest.setdefault(message.topic or message.link, message)
+    return list(latest.values())[:MAX_NEWS]
