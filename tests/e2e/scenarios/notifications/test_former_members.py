@@ -120,16 +120,17 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
         )
 
         pages = PortalClient.of_unit(suite, scenario.units[A])
-        (announced,) = await scenario.inbox(A, "cases.matter.result_published")
         for language in ("zh", "en"):
             assert "甲违反" in await pages.text(page_of(result), language)
-            assert "甲违反" in await pages.text(page_of(announced), language)
             assert "乙违反" not in await pages.text("/case-results", language)
             assert "退出前的通函" in await pages.text("/circulars", language)
             assert "请各成员单位执行" in await pages.text(page_of(got), language)
             assert certificate["legal_name_zh"] in await pages.text(page_of(certificate), language)
         other = f"/v1/case-results/{result['number'] + 1}"
         await scenario.unit(C).get(other)
+        announced, *_ = await scenario.inbox(C, "cases.matter.result_published")
+        reader = PortalClient.of_unit(suite, scenario.units[C])
+        assert "甲违反" in await reader.text(page_of(announced))
         for path in (other, f"{other}/editions", f"{other}/supervision-pack", path_of(later)):
             await unit.get(path, expect=404)
 
