@@ -39,7 +39,7 @@ class DatedVersion(Version):
 
 class FullText(Convention):
     version: DatedVersion
-    provisions: list[AnnotatedProvision]  # type: ignore[assignment]
+    provisions: list[AnnotatedProvision]  # type: ignore[assignment]  # narrows a list that is only read
     is_in_force: bool
     digest: str
     to_come: list[DatedVersion]

@@ -73,7 +73,7 @@ class Field(wtforms.Field):
     def validate(self, form: BaseForm, extra_validators: Any = ()) -> bool:
         return super().validate(form, extra_validators) if self.is_active else True
 
-    def pre_validate(self, form: BaseForm) -> None:  # noqa: ARG002
+    def pre_validate(self, form: BaseForm) -> None:  # noqa: ARG002 - an override
         if self.process_errors or (self.is_empty and not self.required):
             raise StopValidation
         if self.is_empty:
@@ -334,7 +334,7 @@ class FileField(Field):
     def process_formdata(self, valuelist: list[Any]) -> None:
         self.data = [one for one in valuelist if isinstance(one, UploadFile) and one.filename]
 
-    async def prepare(self, api: Client) -> None:  # noqa: ARG002
+    async def prepare(self, api: Client) -> None:  # noqa: ARG002 - an override
         for upload in self.data or ():
             if content := await upload.read():
                 self.files.append(ChosenFile(upload.filename, content))

@@ -62,7 +62,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
 
 
 @router.get("/{id}/representatives/{representative_id}")
-async def representative_page(page: OfflinePage, id: str, representative_id: str) -> Response:  # noqa: ARG001
+async def representative_page(page: OfflinePage, id: str, representative_id: str) -> Response:  # noqa: ARG001 - a path parameter
     """Messages and deadlines link to an authorization, which is shown on the member's page."""
     return RedirectResponse(f"/{page.language}/members/{quote(id, safe='')}")
 
