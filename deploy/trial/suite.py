@@ -6,15 +6,13 @@ It runs what ``gongyue serve`` runs, with an embedded PostgreSQL, a development 
 import asyncio
 import secrets
 import socket
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import aclosing, asynccontextmanager, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from shlex import quote
-from typing import Any
 
 import httpx
-from fastapi import FastAPI
 from pydantic import SecretStr
 
 from deploy.clock import ClockedService, TestClock
@@ -51,7 +49,6 @@ class EmbeddedSuite:
     """An embedded installation that is ready to start: services with migrated databases, a token issuer and a socket.
 
     ``example`` holds the ids of the example association by name once it is fully loaded, and is empty otherwise.
-    ``document_of`` returns an app's OpenAPI document, from which the portal builds its forms.
     """
 
     services: Sequence[Service]
@@ -59,7 +56,6 @@ class EmbeddedSuite:
     url: str
     listener: socket.socket
     example: dict[str, str] = field(default_factory=dict)
-    document_of: Callable[[FastAPI], dict[str, Any]] = lambda app: app.openapi()
 
     def client(self) -> httpx.AsyncClient:
         """Return an HTTP client for the running installation."""
@@ -83,7 +79,6 @@ class EmbeddedSuite:
             DemonstrationProvider(self.issuer, self.services[0].suite, whole.api, example),
             people,
             example,
-            self.document_of,
         )
 
 

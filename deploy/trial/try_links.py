@@ -14,7 +14,7 @@ from deploy.clock import ClockError, TestClock
 from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from services.portal.api import Refused
-from services.portal.web.i18n import LANGUAGES
+from services.portal.languages import LANGUAGES
 from services.portal.web.page import check_site
 from services.portal.web.refusals import message_of
 from shared.kernel.actor import Role

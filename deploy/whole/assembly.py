@@ -4,12 +4,10 @@ Settings, tokens, permissions and safety checks are the same as in a container d
 it is in memory. Events are stored in the databases, so their delivery resumes after a crash.
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 import httpx
-from fastapi import FastAPI
 from starlette.routing import BaseRoute
 from starlette.types import ASGIApp, Receive, Scope, Send
 
@@ -19,7 +17,8 @@ from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
 from deploy.whole.transport import InProcessTransport
 from services.notifications.settings import NotificationsSettings
-from services.portal.app import People, Portal
+from services.portal.app import portal_routes
+from services.portal.web.site import People, Site
 from services.signin.by_mail import SignInByMail
 from services.signin.protocol import Provider
 from services.signin.signer import JWKS_PATH, Signer
@@ -39,7 +38,7 @@ PROVIDER_TIMEOUT_SECONDS = 5
 class Trial:
     """Extra routes and portal options for trials and tests.
 
-    ``provider`` is the sign-in provider to use when e-mail sign-in is not configured. See ``Portal`` for the other
+    ``provider`` is the sign-in provider to use when e-mail sign-in is not configured. See ``Site`` for the other
     fields.
     """
 
@@ -47,7 +46,6 @@ class Trial:
     provider: Provider | None = None
     people: People = ()
     example: Mapping[str, str] = field(default_factory=dict)
-    document_of: Callable[[FastAPI], dict[str, Any]] = lambda app: app.openapi()
 
 
 class SingleProcessSuite:
@@ -58,7 +56,6 @@ class SingleProcessSuite:
     """
 
     _host: Host
-    pages: Portal
 
     def __init__(self, services: Sequence[Service], signer: Signer | None) -> None:
         self._services, self._signer, self._suite = services, signer, services[0].suite
@@ -76,19 +73,18 @@ class SingleProcessSuite:
         """Build the combined ASGI app, wrapped in admission control."""
         trial, suite, signer = trial or Trial(), self._suite, self._signer
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
-        self.pages = Portal(
+        site = Site(
             self.api,
-            lambda: [trial.document_of(app) for app in self.apps],
-            suite.organ_zone,
             suite.public_url,
+            suite.organ_zone,
             create_sign_in(suite, self._to_provider, self.api, is_own=provider is not None),
             trial.people,
-            has_systems=suite.signs_in_by_mail,
+            signs_in_by_mail=suite.signs_in_by_mail,
             takes_complaints=accepts_complaints(self._services),
             example=trial.example,
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []
-        self._host = Host(self.apps, [*own, *trial.routes, *self.pages.routes()])
+        self._host = Host(self.apps, [*own, *trial.routes, *portal_routes(site)])
         return AdmissionControl(self._host)
 
     async def aclose(self) -> None:

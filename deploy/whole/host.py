@@ -42,7 +42,7 @@ class Host:
         )
         self._own.state.public_url = apps[0].state.public_url
         problems.install(self._own)
-        self._own.add_exception_handler(Exception, _on_error)
+        self._own.add_exception_handler(Exception, self._on_error)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -52,13 +52,14 @@ class Host:
         app = self._by_segment.get((first, rest.partition("/")[0]), self._own)
         await app(scope, receive, send)
 
+    async def _on_error(self, request: Request, error: Exception) -> Response:
+        # A mounted app, such as the portal, has replaced ``request.app`` by itself.
+        own = Request({**request.scope, "app": self._own})
+        return problems.problem(own, problems.refusal_for(error))
+
 
 async def _to_docs(_: Request) -> Response:
     return RedirectResponse("/docs")
-
-
-async def _on_error(request: Request, error: Exception) -> Response:
-    return problems.problem(request, problems.refusal_for(error))
 
 
 def _lifespan_of(apps: Sequence[FastAPI]) -> Lifespan[Starlette]:

@@ -10,6 +10,7 @@ from deploy.service_definitions import services
 from deploy.whole.assembly import SingleProcessSuite
 from services.signin.signer import Signer
 from shared import logs
+from shared.http.docs.site import prepare_docs
 from shared.http.problems import Unavailable, refusal_for
 from shared.serve import freeze_gc, reject_advanced_clock, server
 from shared.service import Service
@@ -48,7 +49,7 @@ def run(key_file: Path, host: str, port: int) -> None:
     async def serve() -> None:
         async with aclosing(whole):
             await _wait_for_databases(declared)
-            await whole.pages.learn()  # so that the first visitor need not wait
+            prepare_docs(whole.apps)
             freeze_gc()
             await running.serve()
 

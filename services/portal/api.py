@@ -92,12 +92,6 @@ class Visitor:
         ends = self._claims.get("exp")
         return isinstance(ends, int | float) and now >= ends
 
-    def is_one_of(self, who: str) -> bool:
-        """True if one of the words in ``who`` fits: a role, ``member``, ``guest`` for all others, or ``signed-in``."""
-        own = {*self.roles, *(["member"] if self.member and not self.roles else [])} or {"guest"}
-        own |= {"signed-in"} if self.token else set()
-        return not own.isdisjoint(who.split())
-
 
 class Answer(NamedTuple):
     """The JSON body of a response, and its ETag. ``file``: the response, if it is not JSON but has a body."""

@@ -9,7 +9,6 @@ import base64
 import hashlib
 import secrets
 import time
-from dataclasses import replace
 from typing import Any
 from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
 
@@ -19,8 +18,8 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
+from services.portal.languages import LANGUAGES
 from services.portal.redirects import address_of
-from services.portal.web.i18n import LANGUAGES
 
 TOKEN, MEMBER, ATTEMPT = "gongyue_token", "gongyue_member", "gongyue_sign_in"
 TRIED = "gongyue_renewal"
@@ -102,33 +101,6 @@ class SignIn:
             return None
         asked = {"prompt": "none", "to": address_of(request)}
         return RedirectResponse(f"/sign-in?{urlencode(asked)}", 303)
-
-    def renewing(self, route: Route) -> Route:
-        """The same route, which first gets a new token if necessary."""
-
-        async def answer(request: Request) -> Response:
-            response: Response = self.renewal(request) or await route.endpoint(request)
-            return response
-
-        return Route(route.path, answer, methods=route.methods)
-
-    async def checked(self, visitor: Visitor) -> Visitor | None:
-        """The visitor with the member that it can act for now, or None if it must choose. Mandates begin and end during a session.
-
-        Another member never takes the place of the chosen one without a question: a form for the first may still be open.
-        """
-        if not visitor.token or visitor.roles or visitor.is_private:
-            return visitor
-        try:
-            held = await Api(self._api, visitor, "en").get("mandates?limit=200")
-        except Refused:
-            return visitor
-        members = [mandate["member_id"] for mandate in held["items"]]
-        if visitor.member in members or (visitor.member and held["next_cursor"]):
-            return visitor
-        if len(members) > 1 or (members and visitor.member):
-            return None
-        return replace(visitor, member=members[0] if members else None)
 
     async def start(self, request: Request) -> Response:
         """Send the visitor to the provider.

@@ -10,9 +10,10 @@ from starlette.requests import Request
 from starlette.responses import HTMLResponse, Response
 
 from services.portal.api import Visitor
-from services.portal.client.base import Optionals
-from services.portal.client.common import Association
-from services.portal.web.i18n import LANGUAGES, current_language, using_language
+from services.portal.client.endpoints import Optionals
+from services.portal.client.lookups import Association
+from services.portal.languages import LANGUAGES
+from services.portal.web.i18n import current_language, using_language
 from services.portal.web.page import POLICY, Page
 from services.portal.web.site import Site
 from services.portal.web.templating import environment
@@ -37,7 +38,7 @@ class PageLayout:
         """Return a portal page for a person who is signed in with the provider."""
         page = Page(request, self._site)
         page.visitor = visitor
-        page.me = await Optionals()(page.api.common.me())
+        page.me = await Optionals()(page.api.lookups.me())
         return page
 
     def sign_in_page(self, template: str, status: int, **context: Any) -> Response:

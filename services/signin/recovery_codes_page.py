@@ -15,8 +15,9 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import Api, Refused, Visitor
-from services.portal.web.errors import error_page
-from services.portal.web.i18n import LANGUAGES, _l
+from services.portal.languages import LANGUAGES
+from services.portal.web.error_pages import error_page
+from services.portal.web.i18n import _l
 from services.portal.web.page import Page, check_site
 from services.portal.web.refusals import message_of
 from services.signin.authenticators import AuthenticatorStore, Holder

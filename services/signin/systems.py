@@ -23,8 +23,9 @@ from starlette.routing import Route
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.client.models import Named
-from services.portal.web.errors import error_page
-from services.portal.web.i18n import LANGUAGES, _l
+from services.portal.languages import LANGUAGES
+from services.portal.web.error_pages import error_page
+from services.portal.web.i18n import _l
 from services.portal.web.page import check_site
 from services.portal.web.refusals import message_of
 from services.signin.layout import PageLayout, in_language

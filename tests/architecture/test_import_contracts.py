@@ -19,9 +19,9 @@ AMENDMENTS, NOTIFICATIONS = "services.amendments", "services.notifications"
 VIOLATIONS = [
     ("floors", "shared.timers", "services"),
     ("independence", f"{MEMBERSHIP}.register.domain.rules", f"{NOTIFICATIONS}.notices.errors"),
-    ("independence", "services.portal.home", f"{MEMBERSHIP}.settings"),
+    ("independence", "services.portal.app", f"{MEMBERSHIP}.settings"),
     ("independence", "services.signin.code_emails", f"{NOTIFICATIONS}.settings"),
-    ("independence", f"{CASES}.settings", "services.portal.words"),
+    ("independence", f"{CASES}.settings", "services.portal.languages"),
     ("membership", f"{MEMBERSHIP}.bulletins.domain", f"{MEMBERSHIP}.officers.errors"),
     ("cases", f"{CASES}.results.domain", f"{CASES}.oversight.errors"),
     ("amendments", f"{AMENDMENTS}.founding.errors", f"{AMENDMENTS}.overview.errors"),

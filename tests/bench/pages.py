@@ -12,9 +12,9 @@ from starlette.applications import Starlette
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
-from deploy.trial.suite import SERVICES
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.web.site import Site
 from tests.bench.goal import Measured, Ratio, interleaved, size
 from tests.bench.servers import Servers
 from tests.support.postgres import ZONE
@@ -79,8 +79,7 @@ async def _visitor(suite: Suite) -> tuple[httpx.AsyncClient, Replay]:
     sign_in = SignIn(
         http, http, provider="", client_id="", audience="", url="http://x.test", roles_claim="roles"
     )
-    documents = [(await suite.http.get(f"/openapi/{name}.json")).json() for name in SERVICES]
-    pages = Starlette(routes=Portal(http, lambda: documents, ZONE, "http://x", sign_in).routes())
+    pages = Starlette(routes=portal_routes(Site(http, "http://x", ZONE, sign_in)))
     cookies = {TOKEN: suite.issuer.token(sub=f"dev:{member}"), MEMBER: member}
     transport = httpx.ASGITransport(pages)
     return httpx.AsyncClient(transport=transport, base_url="http://x.test", cookies=cookies), replay

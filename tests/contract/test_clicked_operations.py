@@ -1,6 +1,7 @@
 """Every write operation is exercised by the browser tests, or is listed with the reason why not."""
 
 from services.portal.schema import Calls
+
 from tests.e2e.pages.operations import CLICKED, OTHERWISE
 from tests.support.openapi_checks import openapi_documents
 

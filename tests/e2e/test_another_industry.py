@@ -4,7 +4,7 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime
 from zoneinfo import ZoneInfo
 
@@ -21,7 +21,6 @@ from tests.architecture.source_code import ROOT
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.openapi_checks import document_of
 from tests.support.postgres import TestPostgres
 from tests.support.visitors import SignInCodes
 
@@ -100,7 +99,6 @@ async def industry(
         mails = await stack.enter_async_context(mailbox())
         monkeypatch.setenv("NOTIFICATIONS_SMTP_URL", mails.url)
         suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
-        suite = replace(suite, document_of=document_of)
         await stack.enter_async_context(serving(suite))
         http = await stack.enter_async_context(suite.client())
         operator = Caller(http, suite.issuer.token(sub=OPERATOR, roles=[Role.OPERATOR]))

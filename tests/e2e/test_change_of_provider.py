@@ -16,8 +16,9 @@ from deploy.trial.suite import SERVICES, prepare, serving
 from deploy.whole.host import Host
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import TOKEN, SignIn
+from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
@@ -85,8 +86,8 @@ async def running_with_provider(postgres: TestPostgres, provider: str) -> AsyncI
             roles_claim="roles",
             parameters="resource=urn:gongyue",
         )
-        portal = Portal(http, lambda: [app.openapi()], suite.organ_zone, own_url, sign_in)
-        pages.router.routes.extend(portal.routes())
+        site = Site(http, own_url, suite.organ_zone, sign_in)
+        pages.router.routes.extend(portal_routes(site))
         yield own_url
 
 

@@ -17,8 +17,9 @@ from starlette.routing import Route
 
 from deploy.demo.caller import path_of
 from deploy.issuer import DevelopmentIssuer
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import SignIn
+from services.portal.web.site import Site
 from tests.integration.http.sockets import listening
 from tests.support.browser import chromium, reload_with_expiring_token
 from tests.support.node import FOLDER, node_with
@@ -132,6 +133,6 @@ async def test_a_page_on_another_origin_signs_in_and_votes(
                     url=own_url,
                     roles_claim="roles",
                 )
-                portal = Portal(http, documents_of(world), suite.organ_zone, own_url, sign_in)
-                pages.router.routes.extend(portal.routes())
+                site = Site(http, own_url, suite.organ_zone, sign_in)
+                pages.router.routes.extend(portal_routes(site))
                 await check_portal_sign_in(browser, own_url, own)

@@ -7,7 +7,7 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -33,7 +33,6 @@ from tests.support.oauth_client import (
     code_exchange_form,
     refresh_form,
 )
-from tests.support.openapi_checks import document_of
 from tests.support.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite
@@ -67,7 +66,7 @@ class Office:
         made = await asyncio.to_thread(
             prepare, self.postgres.server, port=0, keys=self.keys, is_demo=is_demo
         )
-        self.embedded = replace(made, document_of=document_of)
+        self.embedded = made
 
         async def advance(days: int) -> None:
             await self.as_("clock", Role.OPERATOR).post("/v1/test-clock", {"days": days})

@@ -6,7 +6,6 @@ This applies both to expired data and to data that was deleted on request.
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -24,7 +23,6 @@ from tests.e2e.test_from_trial_to_deployment import gongyue
 from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
-from tests.support.openapi_checks import document_of
 from tests.support.personal_data_search import find_traces
 from tests.support.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
@@ -44,7 +42,7 @@ ANY = {"If-Match": "*"}
 async def running(postgres: TestPostgres, keys: Path) -> AsyncIterator[tuple[Suite, EmbeddedSuite]]:
     """Run the suite on the existing databases."""
     made = await asyncio.to_thread(prepare, postgres.server, port=0, keys=keys)
-    async with serving(replace(made, document_of=document_of)), made.client() as http:
+    async with serving(made), made.client() as http:
 
         async def advance(days: int) -> None:
             token = made.issuer.token(sub="dev:operator", roles=[Role.OPERATOR])

@@ -10,13 +10,13 @@ from typing import Any
 import httpx
 from starlette.applications import Starlette
 
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.web.page import DONE
+from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from tests.support.case_office import CaseOffice
 from tests.support.html_form import Fields, HtmlForm
-from tests.support.openapi_checks import document_of
 from tests.support.portal_client import text_of
 from tests.support.postgres import ZONE
 from tests.support.suite import token
@@ -96,8 +96,6 @@ async def pages_of(office: CaseOffice) -> AsyncIterator[CasePages]:
         sign_in = SignIn(
             api, api, provider="", client_id="x", audience="x", url=url, roles_claim="roles"
         )
-        portal = Starlette(
-            routes=Portal(api, lambda: [document_of(app)], ZONE, url, sign_in).routes()
-        )
+        portal = Starlette(routes=portal_routes(Site(api, url, ZONE, sign_in)))
         async with httpx.AsyncClient(transport=httpx.ASGITransport(portal), base_url=url) as http:
             yield CasePages(office, http)

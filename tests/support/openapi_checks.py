@@ -7,21 +7,28 @@ from typing import Any
 
 import httpx
 from fastapi import FastAPI
+from starlette.routing import compile_path
 
 from deploy.service_definitions import services
-from services.portal.schema import Calls
-from services.portal.words import acts
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 
 JSON = "application/json"
 
+IRREGULAR_ACTIONS = {
+    "change": [("patch", ""), ("put", "")],
+    "removal": [("post", "/removal"), ("delete", "")],
+    "signature": [("post", "/signatures")],
+    "support": [("put", "/supports")],
+    "support-retraction": [("delete", "/supports")],
+}
+"""The actions whose route does not always have their name."""
+
 _documents: dict[tuple[str, int], dict[str, Any]] = {}
-_calls: dict[tuple[str, int], Calls] = {}
 
 
 def check_allowed_actions(apps: Sequence[FastAPI]) -> Callable[[httpx.Response], Awaitable[None]]:
-    """Return an httpx response hook that fails if a resource lists an allowed action that the portal cannot offer."""
+    """Return an httpx response hook that fails if a resource lists an allowed action that has no route."""
 
     async def check(answer: httpx.Response) -> None:
         if answer.request.method == "GET" and answer.headers.get("content-type") == JSON:
@@ -32,9 +39,22 @@ def check_allowed_actions(apps: Sequence[FastAPI]) -> Callable[[httpx.Response],
 
 def _check_actions(apps: Sequence[FastAPI], path: str, body: Any) -> None:
     for action in body.get("allowed_actions", ()) if isinstance(body, dict) else ():
-        found = [_calls_of(app).of_action(path.removeprefix("/v1/"), action) for app in apps]
-        assert any(found), f"{path} allows {action!r}, which is no operation"
-        assert any(a.operation.call in acts() for a in found if a), f"{action!r} has no words"
+        routes = [route for app in apps for route in _write_routes(app)]
+        assert _has_route(routes, path, action), f"{path} allows {action!r}, which is no operation"
+
+
+def _has_route(routes: Sequence[tuple[str, str]], path: str, action: str) -> bool:
+    """An action is a route below the resource or below its collection."""
+    candidates = [(method, f"/{action}") for method in ("post", "put", "delete")]
+    if action.endswith("-retraction"):
+        candidates = [("delete", f"/{action.removesuffix('-retraction')}")]
+    collection = "/".join(path.split("/")[:3])
+    return any(
+        method == wanted and template.endswith(end) and compile_path(template)[0].match(start + end)
+        for wanted, end in IRREGULAR_ACTIONS.get(action, candidates)
+        for method, template in routes
+        for start in (path, collection)
+    )
 
 
 @cache
@@ -53,8 +73,10 @@ def document_of(app: FastAPI) -> dict[str, Any]:
     return _documents[name]
 
 
-def _calls_of(app: FastAPI) -> Calls:
-    name = app.state.service.name, len(app.routes)
-    if name not in _calls:
-        _calls[name] = Calls([document_of(app)])
-    return _calls[name]
+def _write_routes(app: FastAPI) -> list[tuple[str, str]]:
+    return [
+        (method, path)
+        for path, methods in document_of(app)["paths"].items()
+        for method in methods
+        if method != "get"
+    ]

@@ -11,7 +11,7 @@ from deploy.demo.meeting import INVITATION
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.demo_runner import fill_example
 from deploy.trial.suite import EmbeddedSuite, prepare, serving
-from services.portal.app import HERE
+from services.portal.web.templating import PORTAL
 from shared import logs
 from tests.support.browser import chromium
 
@@ -53,7 +53,7 @@ async def take_help_screenshots(page: Page, url: str, language: str) -> None:
         top = max(0, start["y"] - MARGIN / 2)
         height = end["y"] + end["height"] + MARGIN / 2 - top
         await page.screenshot(
-            path=HERE / "static" / "help" / f"{name}.{language}.png",
+            path=PORTAL / "static" / "help" / f"{name}.{language}.png",
             clip={"x": 0, "y": top, "width": width, "height": height},
         )
 

@@ -9,7 +9,7 @@ from functools import cache
 
 from fastapi import APIRouter
 
-from services.portal.routing import routers
+from services.portal.app import routers
 
 
 @dataclass(frozen=True)

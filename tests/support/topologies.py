@@ -6,7 +6,7 @@ import signal
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
 from pathlib import Path
@@ -40,7 +40,6 @@ from tests.architecture.source_code import ROOT
 from tests.support.broker import RabbitNode
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
-from tests.support.openapi_checks import document_of
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 
@@ -95,7 +94,6 @@ async def embedded(postgres: TestPostgres) -> AsyncIterator[Suite]:
     """Run all services in the test process for the duration of the block."""
     await asyncio.to_thread(clone_databases, postgres)
     suite = await asyncio.to_thread(prepare, postgres.server, port=0, keys=None)
-    suite = replace(suite, document_of=document_of)
     async with serving(suite), suite.client() as http:
         operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
 

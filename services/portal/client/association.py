@@ -2,8 +2,8 @@
 
 from datetime import datetime
 
-from services.portal.client.base import Endpoints
-from services.portal.client.common import Association
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.lookups import Association
 from services.portal.client.models import Input, Listing, Model, Text
 
 

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Named
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints, given
-from services.portal.client.common import MemberName
+from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -4,7 +4,7 @@ from datetime import datetime
 
 from pydantic import Field
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Named, Record, Subject
 from shared.http.paging import MAX_PAGE_SIZE
 

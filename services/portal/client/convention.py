@@ -3,8 +3,8 @@
 from datetime import date
 from typing import Literal
 
-from services.portal.client.base import Endpoints, given
-from services.portal.client.common import Convention, Provision, Version
+from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.lookups import Convention, Provision, Version
 from services.portal.client.models import Input, Listing, Model, Text
 from services.portal.client.proposal_drafts import RatioInput, TermInput, TextInput
 from services.portal.client.redlines import Redline

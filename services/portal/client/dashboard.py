@@ -3,9 +3,9 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints
 from services.portal.client.circulars import ListedCircular
-from services.portal.client.common import MemberName
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.lookups import MemberName
 from services.portal.client.matters import Matter
 from services.portal.client.members import Member
 from services.portal.client.models import Listing, Model, Named, Record

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Service
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, datetime
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Model, Named, Record, Subject
 
 

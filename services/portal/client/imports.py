@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Listing, Model, Named, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -4,9 +4,9 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints
 from services.portal.client.circulars import Block, Deadline, Question
-from services.portal.client.common import Upload
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.lookups import Upload
 from services.portal.client.models import Items, Listing, Model, Record, Text
 from services.portal.client.notices import Answers, Reply
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Literal
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.matters import Entry, Matter, Participant
 from services.portal.client.models import Listing, Model, Named
 from services.portal.client.violation_cases import CaseFilter, Statement

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Listing, Model, Text
 from services.portal.client.proposal_drafts import RuleChangeInput, TextInput
 

@@ -1,6 +1,6 @@
 """Becoming a member's representative."""
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.models import Model
 
 

@@ -3,7 +3,7 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.members import AuditEntry
 from services.portal.client.models import Items, Listing, Model, Service, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE

@@ -6,9 +6,9 @@ from urllib.parse import quote
 
 import httpx
 
-from services.portal.client.base import Endpoints
 from services.portal.client.circulars import Deadline, Document, Question
-from services.portal.client.common import Upload
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.lookups import Upload
 from services.portal.client.models import Items, Listing, Model, Named, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.matters import Matter
 from services.portal.client.models import Input, Listing, Model, Record
 from shared.http.paging import MAX_PAGE_SIZE

@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Listing, Model, Service
 
 

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.models import Listing, Model, Named, Record, Service
 
 

@@ -3,8 +3,8 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints
-from services.portal.client.common import Convention, Version
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.lookups import Convention, Version
 from services.portal.client.models import Input, Listing, Model, Text
 from services.portal.client.proposals import Content, Effect, Proposal
 from services.portal.client.redlines import Redline

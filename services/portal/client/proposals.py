@@ -3,8 +3,8 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints, given
-from services.portal.client.common import Ratio, Term
+from services.portal.client.endpoints import Endpoints, given
+from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Listing, Model, Named, Record, Text
 from services.portal.client.redlines import Redline
 

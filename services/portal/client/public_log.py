@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Model
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import datetime
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.models import Input, Listing, Model, Record, Subject
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from services.portal.client.base import Endpoints, given
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.matters import Deadline
 from services.portal.client.models import Listing, Model, Text
 from shared.http.paging import MAX_PAGE_SIZE

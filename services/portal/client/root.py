@@ -9,7 +9,6 @@ from services.portal.client.bulletins import BulletinsApi
 from services.portal.client.certificates import CertificatesApi
 from services.portal.client.circulars import CircularsApi
 from services.portal.client.claim_codes import ClaimCodesApi
-from services.portal.client.common import CommonApi
 from services.portal.client.convention import ConventionApi
 from services.portal.client.dashboard import DashboardApi
 from services.portal.client.days_off import DaysOffApi
@@ -21,6 +20,7 @@ from services.portal.client.imports import ImportsApi
 from services.portal.client.inbox import InboxApi
 from services.portal.client.inspections import InspectionsApi
 from services.portal.client.interpretations import InterpretationsApi
+from services.portal.client.lookups import LookupsApi
 from services.portal.client.mandates import MandatesApi
 from services.portal.client.member_record import MemberRecordApi
 from services.portal.client.members import MembersApi
@@ -53,7 +53,7 @@ class Client:
         self.certificates = CertificatesApi(api)
         self.circulars = CircularsApi(api)
         self.claim_codes = ClaimCodesApi(api)
-        self.common = CommonApi(api)
+        self.lookups = LookupsApi(api)
         self.convention = ConventionApi(api)
         self.dashboard = DashboardApi(api)
         self.days_off = DaysOffApi(api)
@@ -84,4 +84,4 @@ class Client:
         self.violation_cases = ViolationCasesApi(api)
         self.webhooks = WebhooksApi(api)
         # Public data is read without the token, so that it does not count against the visitor's rate limit.
-        self.public = CommonApi(api.as_public())
+        self.public = LookupsApi(api.as_public())

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from services.portal.client.common import Convention, Provision
+from services.portal.client.lookups import Convention, Provision
 from services.portal.client.models import Text
 from services.portal.web.i18n import _, localized
 from shared.kernel.text import shortened

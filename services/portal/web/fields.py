@@ -22,7 +22,7 @@ from wtforms.form import BaseForm
 from wtforms.validators import StopValidation
 
 from services.portal.api import Refused
-from services.portal.client.common import Upload
+from services.portal.client.lookups import Upload
 from services.portal.client.matters import Attachment
 from services.portal.client.root import Client
 from services.portal.web.i18n import _
@@ -381,7 +381,7 @@ class UploadsField(FileField):
         for file in self.files:
             try:
                 stored = await (
-                    self.upload(file) if self.upload else api.common.upload(file.content)
+                    self.upload(file) if self.upload else api.lookups.upload(file.content)
                 )
             except Refused as refusal:
                 if refusal.status == HTTPStatus.UNAUTHORIZED:

@@ -11,7 +11,8 @@ from babel import Locale, dates, numbers
 from markupsafe import Markup, escape
 
 from services.portal.client.models import Text
-from services.portal.web.i18n import LANGUAGES, choose
+from services.portal.languages import LANGUAGES
+from services.portal.web.i18n import choose
 
 LOCALES = {"zh": Locale("zh"), "en": Locale("en", "GB")}
 

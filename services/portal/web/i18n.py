@@ -15,9 +15,6 @@ from babel.support import LazyProxy
 
 from services.portal.client.models import Text
 
-LANGUAGES = {"zh": "zh-CN", "en": "en"}
-"""The first segment of a page's path, and its language tag."""
-
 CATALOGUE = Path(__file__).parent.parent / "locale" / "zh_CN" / "LC_MESSAGES" / "portal.po"
 
 current_language: ContextVar[str] = ContextVar("current_language", default="en")

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from services.portal.client.base import all_pages
-from services.portal.client.common import CommonApi, MemberName
+from services.portal.client.endpoints import all_pages
+from services.portal.client.lookups import LookupsApi, MemberName
 from services.portal.client.root import Client
 from services.portal.web.fields import TextAreaField
 from services.portal.web.i18n import _
@@ -64,7 +64,7 @@ class MemberField(TextAreaField):
             if id and id not in self.ids:
                 self.ids.append(id)
 
-    async def _resolve(self, api: CommonApi, typed: str) -> str | None:
+    async def _resolve(self, api: LookupsApi, typed: str) -> str | None:
         matches, key = await find_members(api, typed), comparison_key(typed)
         named = [
             m for m in matches if key in (comparison_key(n or "") for n in (m.name.zh, m.name.en))
@@ -86,7 +86,7 @@ class MemberField(TextAreaField):
         return answer
 
 
-async def find_members(api: CommonApi, typed: str) -> list[MemberName]:
+async def find_members(api: LookupsApi, typed: str) -> list[MemberName]:
     """Find the present and former members with these words in their name, or with this identifier."""
     code = normalize_code(typed)
     words = code if _IDENTIFIER.fullmatch(code) else _SEPARATORS.sub(" ", normalize_pasted(typed))

@@ -1,6 +1,6 @@
 """The names and values of the rules of procedure, as pages show them."""
 
-from services.portal.client.common import Ratio, Term
+from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Text
 from services.portal.web.i18n import _, localized, ngettext, pgettext
 from shared.kernel.rule_names import RULE_NAMES

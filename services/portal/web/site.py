@@ -11,7 +11,7 @@ import httpx
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, KnownAssociation
-from services.portal.client.common import CommonApi, Convention, Rulebook
+from services.portal.client.lookups import Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
 from services.portal.officers import KnownOfficers
 from services.portal.sign_in import SignIn
@@ -44,7 +44,7 @@ class PublicTexts:
     """The convention and the rulebook, for labels and choices. They are public, so all visitors share the cache."""
 
     def __init__(self, http: httpx.AsyncClient) -> None:
-        self._api = CommonApi(Api(http, Visitor(), "en"))
+        self._api = LookupsApi(Api(http, Visitor(), "en"))
         self._conventions = _VersionCache(self._read_convention)
         self._rulebooks = _VersionCache(self._api.rulebook)
 
@@ -80,7 +80,19 @@ class PublicTexts:
 
 @dataclass
 class Site:
-    """See ``Portal`` for the settings."""
+    """The portal's settings and caches.
+
+    Attributes:
+        http: The client for the API.
+        url: The public address. A request names another host if a gateway has forwarded it.
+        zone: The association's time zone.
+        sign_in: None if only the public pages are served.
+        people: The accounts of a demo, each as login hint, Chinese name and English name.
+        example: The ids of the example association's records, by name.
+        signs_in_by_mail: Whether the built-in provider is used, which has the page for connected systems.
+        takes_complaints: False while the supervising authority's key is missing.
+        template_folders: Further folders of templates that extend the portal's layout.
+    """
 
     http: httpx.AsyncClient
     url: str
@@ -93,6 +105,7 @@ class Site:
     template_folders: Sequence[Path] = ()
 
     def __post_init__(self) -> None:
+        self.url = self.url.rstrip("/")
         self.association = KnownAssociation(self.http)
         self.officers = KnownOfficers()
         self.texts = PublicTexts(self.http)

@@ -78,6 +78,12 @@ class EventPage:
     example: str
 
 
+def prepare_docs(apps: Sequence[FastAPI]) -> None:
+    """Generate the OpenAPI documents before serving requests, because it blocks the event loop for seconds."""
+    for app in apps:
+        app.openapi()
+
+
 def docs_routes(
     apps: Sequence[FastAPI], *, hub_title: str = "Gongyue", own_errors: Sequence[type[Refusal]] = ()
 ) -> list[BaseRoute]:

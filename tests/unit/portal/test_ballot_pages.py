@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from services.portal.client.common import Ratio, Term
+from services.portal.client.lookups import Ratio, Term
 from services.portal.views.proposals.squares import MAX_SQUARES, Grid
 from services.portal.web.rules import describe_rule
 

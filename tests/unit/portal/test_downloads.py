@@ -5,10 +5,10 @@ from typing import Any
 from zipfile import ZipFile
 
 import pytest
-
 from services.portal.file_names import with_ending
 from services.portal.sheets import ADDRESSEES, BY_POST, LETTERS, SHEETS
 from services.portal.words import Words
+
 from tests.support.postgres import ZONE
 
 

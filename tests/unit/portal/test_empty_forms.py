@@ -5,13 +5,13 @@ from typing import Any
 
 import httpx
 import pytest
-from starlette.datastructures import FormData
-
-from services.portal.api import Api, Refused, Visitor
 from services.portal.by_hand import without_address
 from services.portal.filling import mistakes_in
 from services.portal.forms import Forms
 from services.portal.schema import Calls
+from starlette.datastructures import FormData
+
+from services.portal.api import Api, Refused, Visitor
 from tests.support.postgres import ZONE
 
 

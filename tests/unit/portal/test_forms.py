@@ -9,11 +9,11 @@ from fastapi import FastAPI, Response
 from starlette.applications import Starlette
 from starlette.routing import Mount
 
-from services.portal.client.base import Endpoints
+from services.portal.app import InLanguage
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Record
-from services.portal.routing import InLanguage
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
-from services.portal.web import errors
+from services.portal.web import error_pages
 from services.portal.web import fields as f
 from services.portal.web.forms import FORM, Action, Form, Row, RowsField
 from services.portal.web.member_field import MemberField
@@ -100,7 +100,7 @@ async def sample(page: CurrentPage, action: str) -> Response:
                 "incidents": [{"facts": row.facts.value} for row in form.incidents.rows],
                 "documents": form.documents.attachments,
             }
-            await SampleApi.send(api.common, body)  # with the form's headers
+            await SampleApi.send(api.lookups, body)  # with the form's headers
             return page.redirect("sample/change", "Saved.")
     return await page.render_form(form, Action("Change", "", ""), Back("", "Home"))
 
@@ -124,7 +124,7 @@ async def browser(api):
     app.state.site = Site(http, "https://x", ZONE, sign_in)
     app.add_api_route("/sample/{action}", sample, methods=FORM)
     app.add_api_route("/crash", crash, methods=FORM)
-    errors.install(app)
+    error_pages.install(app)
     site = Starlette(routes=[Mount("/en", InLanguage(app, "en"))])
     transport = httpx.ASGITransport(site, raise_app_exceptions=False)
     cookies = {TOKEN: "a.b.c", MEMBER: A["id"]}

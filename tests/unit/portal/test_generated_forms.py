@@ -18,8 +18,9 @@ from deploy.issuer import DevelopmentIssuer
 from services import portal
 from services.amendments.convention.domain.redline import diff_texts
 from services.portal.api import MEMBER_HEADER, Visitor
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import TOKEN, SignIn, own_path
+from services.portal.web.site import Site
 from services.signin.signer import LIFETIME_SECONDS
 from tests.support.postgres import ZONE
 
@@ -66,8 +67,6 @@ async def send(
 ) -> tuple[httpx.Response, httpx.Request]:
     """Send a form as a visitor who is signed in. Returns the page, and the request that the API got and answered."""
     sent: list[httpx.Request] = []
-    resource = form["act"].split()[1].split("/")[0]
-    document = next(d for d in documents if f"/v1/{resource}" in d["paths"])
 
     def api(request: httpx.Request) -> httpx.Response:
         if request.method == "GET":
@@ -79,7 +78,7 @@ async def send(
     sign_in = SignIn(
         http, http, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    app = Starlette(routes=Portal(http, lambda: [document], ZONE, "https://x", sign_in).routes())
+    app = Starlette(routes=portal_routes(Site(http, "https://x", ZONE, sign_in)))
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x", cookies={TOKEN: "a.b.c"}
     ) as visitor:
@@ -198,7 +197,7 @@ async def fill_in(
     sign_in = SignIn(
         http, http, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    app = Starlette(routes=Portal(http, lambda: described, ZONE, "http://x", sign_in).routes())
+    app = Starlette(routes=portal_routes(Site(http, "http://x", ZONE, sign_in)))
     files = {name: value for name, value in fields.items() if isinstance(value, tuple)}
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x", cookies={TOKEN: "a.b.c"}
@@ -288,7 +287,7 @@ async def test_a_representative_can_act_for_itself_until_somebody_else_signs_in(
     sign_in = SignIn(
         http, http, provider="http://p", client_id="", audience="", url="http://x", roles_claim=""
     )
-    app = Starlette(routes=Portal(http, list, ZONE, "http://x", sign_in).routes())
+    app = Starlette(routes=portal_routes(Site(http, "http://x", ZONE, sign_in)))
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://x"
     ) as visitor:
@@ -342,7 +341,7 @@ async def test_pages_keep_their_token_while_the_provider_is_down() -> None:
     sign_in = SignIn(
         http, http, provider="http://p", client_id="", audience="", url="http://x", roles_claim=""
     )
-    app = Starlette(routes=Portal(http, list, ZONE, "http://x", sign_in).routes())
+    app = Starlette(routes=portal_routes(Site(http, "http://x", ZONE, sign_in)))
     issuer = DevelopmentIssuer(None, issuer="http://p", environment="development")
     old = issuer.token(sub="a", now=lambda: time.time() - LIFETIME_SECONDS + 60)
     async with httpx.AsyncClient(
@@ -370,7 +369,7 @@ async def test_the_page_of_the_public_log_says_if_there_is_none() -> None:
     http = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOTHING), base_url="http://api.test"
     )
-    app = Starlette(routes=Portal(http, list, ZONE, "http://x").routes())
+    app = Starlette(routes=portal_routes(Site(http, "http://x", ZONE)))
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://x") as them:
         assert "The association keeps no public log" in (await them.get("/en/log")).text
         assert "协会没有公开日志" in (await them.get("/zh/log")).text

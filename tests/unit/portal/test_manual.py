@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 from jinja2 import Environment, FileSystemLoader
+from services.portal.pages import ALL_PAGES
 
 from services.portal import manual
 from services.portal.app import HERE
-from services.portal.pages import ALL_PAGES
-from services.portal.words import LANGUAGES
+from services.portal.languages import LANGUAGES
 from tests.support.pictures import HELP_SCREENSHOTS
 from tests.unit.portal.test_no_jargon import JARGON
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 from jinja2 import Environment, nodes
-
 from services.portal.words import table
+
 from shared.kernel.errors import Refusal
 
 JARGON = re.compile(

@@ -7,8 +7,9 @@ import pytest
 from lxml import html
 from starlette.applications import Starlette
 
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.web.site import Site
 from tests.support.postgres import ZONE
 
 URL = "http://portal.test"
@@ -41,7 +42,7 @@ async def member() -> AsyncIterator[httpx.AsyncClient]:
         sign_in = SignIn(
             api, api, provider=URL, client_id="portal", audience="api", url=URL, roles_claim="roles"
         )
-        app = Starlette(routes=Portal(api, list, ZONE, URL, sign_in).routes())
+        app = Starlette(routes=portal_routes(Site(api, URL, ZONE, sign_in)))
         async with httpx.AsyncClient(
             transport=httpx.ASGITransport(app),
             base_url=URL,

@@ -7,7 +7,8 @@ import pytest
 from starlette.applications import Starlette
 
 from services.notifications.notices.wording import render_announcement
-from services.portal.app import Portal
+from services.portal.app import portal_routes
+from services.portal.web.site import Site
 from shared.contracts.base import Event
 from tests.support.notice_events import NOTICE_EVENTS, example_event
 from tests.support.postgres import ZONE
@@ -20,7 +21,7 @@ async def ask(url: str) -> httpx.Response:
     api = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOT_FOUND), base_url="http://api.test"
     )
-    app = Starlette(routes=Portal(api, list, ZONE, "http://x").routes())
+    app = Starlette(routes=portal_routes(Site(api, "http://x", ZONE)))
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app), base_url="http://hub:8000"
     ) as visitor:

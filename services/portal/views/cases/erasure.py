@@ -5,7 +5,7 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.matters import Exhibit
 from services.portal.client.violation_cases import MatterKind
 from services.portal.web.fields import TextField

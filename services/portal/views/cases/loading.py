@@ -7,7 +7,7 @@ from typing import Any
 
 from fastapi import Response
 
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.violation_cases import (
     Allegation,
     Case,

@@ -10,7 +10,7 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
 from services.portal.client.results import Result
 from services.portal.views.cases import labels

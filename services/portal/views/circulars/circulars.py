@@ -6,8 +6,8 @@ from typing import Any, Literal
 from fastapi import APIRouter, Response
 
 from services.portal.client.circulars import Circular
-from services.portal.client.common import Association
 from services.portal.client.inbox import Message
+from services.portal.client.lookups import Association
 from services.portal.client.notices import CIRCULAR_ISSUED
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import read_follow_up

@@ -8,7 +8,7 @@ from typing import Literal
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.base import path_of
+from services.portal.client.endpoints import path_of
 from services.portal.client.inbox import Heading, Message
 from services.portal.client.notices import CIRCULAR_ISSUED
 from services.portal.views.cases.results import render_result

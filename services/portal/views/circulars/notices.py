@@ -10,7 +10,7 @@ from fastapi.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.notices import CIRCULAR_ISSUED, MemberReply, Replies
 from services.portal.views.circulars.follow_up import contacts_of, read_follow_up
 from services.portal.views.circulars.reply_form import reply_form

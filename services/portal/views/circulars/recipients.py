@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from functools import partial
 from typing import Any, Literal
 
-from services.portal.client.base import all_pages
-from services.portal.client.common import MemberName
+from services.portal.client.endpoints import all_pages
+from services.portal.client.lookups import MemberName
 from services.portal.client.root import Client
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.web.i18n import _

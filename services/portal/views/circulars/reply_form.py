@@ -7,7 +7,7 @@ from starlette.datastructures import FormData
 
 from services.portal.api import Api
 from services.portal.client.circulars import Question
-from services.portal.client.common import Upload
+from services.portal.client.lookups import Upload
 from services.portal.client.matters import Attachment
 from services.portal.client.notices import Answers, Reply
 from services.portal.web.fields import (

@@ -89,7 +89,7 @@ async def founding_page(page: PublicPage) -> Response:
 async def name_founders(page: PublicPage, each: str = "") -> Response:
     """``each`` selects the form with fields for each organization."""
     page.require("secretary")
-    founding, rulebook = await asyncio.gather(_find_founding(page), page.api.common.rulebook())
+    founding, rulebook = await asyncio.gather(_find_founding(page), page.api.lookups.rulebook())
     if founding and founding.status != "named" and page.formdata is None:
         raise ActionUnavailable(None)
     founders = [one.particulars for one in founding.units if one.particulars] if founding else []

@@ -6,7 +6,6 @@ from http import HTTPStatus
 from typing import Any
 
 from services.portal.api import Refused
-from services.portal.client.common import Rule, Rulebook
 from services.portal.client.convention import (
     Article,
     FullText,
@@ -14,6 +13,7 @@ from services.portal.client.convention import (
     RuleInput,
     SectorInput,
 )
+from services.portal.client.lookups import Rule, Rulebook
 from services.portal.client.proposal_drafts import TextInput
 from services.portal.views.convention.rule_fields import (
     TOPICS,

@@ -39,7 +39,7 @@ async def import_text(page: PublicPage) -> Response:
     page.require("secretary")
     present, rulebook, _pending = await asyncio.gather(
         page.api.convention.text(),
-        page.api.common.rulebook(),
+        page.api.lookups.rulebook(),
         page.load_pending("amendments", "convention"),
     )
     form = await page.form(ImportForm, **initial_import(present, rulebook))

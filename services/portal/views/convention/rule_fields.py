@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from services.portal.client.common import Ratio, Rule, Term
+from services.portal.client.lookups import Ratio, Rule, Term
 from services.portal.client.proposal_drafts import RatioInput, TermInput
 from services.portal.web.fields import Field, IntegerField, RadioField
 from services.portal.web.forms import Row, RowsField

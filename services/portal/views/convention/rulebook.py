@@ -7,9 +7,9 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.approvals import Deletable
-from services.portal.client.common import Convention, Ratio, Rule, Rulebook, Term
 from services.portal.client.convention import FullText
 from services.portal.client.interpretations import InterpretationInput
+from services.portal.client.lookups import Convention, Ratio, Rule, Rulebook, Term
 from services.portal.client.proposal_drafts import (
     RatioInput,
     RuleChangeInput,
@@ -51,7 +51,7 @@ class HouseRuleForm(RuleFields, Form):
 async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
     """``rule`` selects the form for that house rule."""
     rulebook, text, _pending = await asyncio.gather(
-        page.api.common.rulebook(),
+        page.api.lookups.rulebook(),
         page.api.convention.text()
         if page.has_role("secretary")
         else page.optional(page.site.texts.convention()),

@@ -6,7 +6,7 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.inspections import Assessment, AssessmentAction, InspectionEntry
 from services.portal.views.disputes.matters import (
     ListFilter,

@@ -10,7 +10,6 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.base import all_pages
 from services.portal.client.disputes import (
     Dispute,
     DisputeEntry,
@@ -18,6 +17,7 @@ from services.portal.client.disputes import (
     PlainAction,
     StatementAction,
 )
+from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
 from services.portal.client.violation_cases import CaseFilter
 from services.portal.views.disputes import dispute_forms as forms

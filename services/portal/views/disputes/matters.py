@@ -8,7 +8,7 @@ from typing import Annotated, Any
 from fastapi import Depends
 from pydantic import BeforeValidator
 
-from services.portal.client.common import Term
+from services.portal.client.lookups import Term
 from services.portal.client.matters import Deadline, Entry, Matter
 from services.portal.client.violation_cases import CaseFilter, Statement
 from services.portal.views.cases.opening import files_field

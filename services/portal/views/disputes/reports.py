@@ -14,7 +14,7 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
 from services.portal.client.reports import Report, ReportEntry, StatementAction
 from services.portal.client.violation_cases import Case, CaseFilter

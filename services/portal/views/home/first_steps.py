@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from services.portal.client.circulars import ListedCircular
-from services.portal.client.common import Convention, Register
 from services.portal.client.dashboard import OwnMember
+from services.portal.client.lookups import Convention, Register
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
 
@@ -88,13 +88,13 @@ def _unless_done(page: Page, steps: list[Step]) -> list[Step]:
 
 async def _has_name(page: Page) -> bool:
     association = page.association if page.association.name_zh else None
-    association = association or await page.optional(page.api.common.association())
+    association = association or await page.optional(page.api.lookups.association())
     return bool(association and association.name_zh)
 
 
 async def _has_staff(page: Page) -> bool:
     known = page.site.officers.names or (page.me and page.me.name)
-    return bool(known or await page.optional.items(page.api.common.officer_names()))
+    return bool(known or await page.optional.items(page.api.lookups.officer_names()))
 
 
 async def _has_representatives(page: Page) -> bool | None:

@@ -7,8 +7,8 @@ from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.common import Convention, Register
 from services.portal.client.dashboard import DeletionRequest, OwnMember
+from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
@@ -37,7 +37,7 @@ async def home(page: CurrentPage) -> Response:
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
     (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
         asyncio.gather(
-            page.optional(page.api.common.register()),
+            page.optional(page.api.lookups.register()),
             _own_member(page),
             read_tasks(page, text),
             _list_for(
@@ -92,8 +92,8 @@ async def menu(page: PublicPage) -> Response:
 async def _public_home(page: Page) -> Response:
     api, optional = page.api, page.optional
     text, register, growth, movements = await asyncio.gather(
-        optional(api.common.convention()),
-        optional(api.common.register()),
+        optional(api.lookups.convention()),
+        optional(api.lookups.register()),
         optional(api.members.growth()),
         optional.items(api.dashboard.movements(ROWS)),
     )
@@ -115,7 +115,7 @@ async def _current_text(page: Page) -> Convention | None:
     """Until a text is in force, it can change from one minute to the next, so staff do not get it from the cache."""
     text = await page.optional(page.site.texts.convention())
     if text and (text.is_summary or not text.version.in_force_on) and page.has_role(*STAFF):
-        return await page.optional(page.api.common.convention())
+        return await page.optional(page.api.lookups.convention())
     return text
 
 

@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.common import Convention
+from services.portal.client.lookups import Convention
 from services.portal.client.models import Items
 from services.portal.web.citations import Citation, citations_of
 from services.portal.web.menu import STAFF

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.agenda import Agenda
-from services.portal.client.base import all_pages, path_of
-from services.portal.client.common import Convention, OwnMandate
 from services.portal.client.dashboard import ListedMatter
+from services.portal.client.endpoints import all_pages, path_of
+from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Record, Service, Text
 from services.portal.client.root import Client
 from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in

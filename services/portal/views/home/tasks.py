@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime
 
 from services.portal.client.agenda import Agenda, Due
-from services.portal.client.base import path_of
+from services.portal.client.endpoints import path_of
 from services.portal.client.inbox import Heading
 from services.portal.client.models import Text
 from services.portal.views.home.labels import TASKS, WAITING_FOR, deadline_name

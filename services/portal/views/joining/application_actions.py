@@ -103,7 +103,7 @@ async def authorize_signatory(page: PublicPage, id: str) -> Response:
     _adapt_to_sign_in(page, form.account)
     if await form.is_valid():
         with form.sending() as api:
-            first_day = form.valid_from.optional or (await page.api.common.register()).as_of
+            first_day = form.valid_from.optional or (await page.api.lookups.register()).as_of
             start, end = datetime.combine(first_day, time.min, page.site.zone), None
             if last_day := form.valid_until.optional:
                 end = datetime.combine(last_day, time(23, 59, 59), page.site.zone)

@@ -5,7 +5,7 @@ import asyncio
 from fastapi import APIRouter, Response
 
 from services.portal.client.applications import Application
-from services.portal.client.common import Rulebook, Term
+from services.portal.client.lookups import Rulebook, Term
 from services.portal.views.joining.application_forms import ACTIONS, DOCUMENTS, GROUNDS, NEW
 from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.page import PublicPage

@@ -205,7 +205,7 @@ def _options_of(page: Page, job: Import) -> dict[str, Any]:
 
 
 async def _form(page: Page, preset: Preset) -> ImportForm:
-    register, sectors = await asyncio.gather(page.api.common.register(), page.site.texts.sectors())
+    register, sectors = await asyncio.gather(page.api.lookups.register(), page.site.texts.sectors())
     form = await page.form(
         ImportForm,
         has_changes="true" if preset.has_changes or preset.seen else "false",

@@ -6,7 +6,7 @@ from fastapi import APIRouter, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.api import NO_MEMBER
-from services.portal.client.common import OwnMandate
+from services.portal.client.lookups import OwnMandate
 from services.portal.sign_in import own_path
 from services.portal.web.fields import TextField
 from services.portal.web.forms import FORM, Action, Form
@@ -87,4 +87,4 @@ def redirect_as_representative(page: Page, member_id: str, path: str, done: str)
 
 async def _mandates_of(page: Page) -> list[OwnMandate]:
     """Return the visitor's mandates. Unlike ``page.me``, this fails if they cannot be read."""
-    return (page.me or await page.api.common.me()).mandates if page.visitor.token else []
+    return (page.me or await page.api.lookups.me()).mandates if page.visitor.token else []

@@ -4,10 +4,10 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.base import path_of
 from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.endpoints import path_of
 from services.portal.client.members import History, Member
-from services.portal.views.members.common import manages, render_member_form
+from services.portal.views.members.member_context import manages, render_member_form
 from services.portal.views.members.qr_code import qr_code
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l
@@ -130,7 +130,7 @@ async def _render(page: Page, issued: Issued) -> Response:
     kind = "certificate" if isinstance(issued, Certificate) else "clearance"
     log, proof, issuer = await asyncio.gather(
         page.optional(page.api.certificates.log()),
-        page.optional(page.api.common.proof(f"{kind}/{issued.id}")),
+        page.optional(page.api.lookups.proof(f"{kind}/{issued.id}")),
         page.optional(page.api.public.association(issued.issued_at)),
     )
     return await page.render(

@@ -14,7 +14,7 @@ from services.portal.client.members import (
     NewExtras,
 )
 from services.portal.views.members.actions import ACTIONS
-from services.portal.views.members.common import needs_approval, render_member_form
+from services.portal.views.members.member_context import needs_approval, render_member_form
 from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,

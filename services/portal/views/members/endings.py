@@ -6,7 +6,7 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.client.endings import Ending
-from services.portal.views.members.common import (
+from services.portal.views.members.member_context import (
     ENDING_KINDS,
     OUTCOMES,
     author_names,

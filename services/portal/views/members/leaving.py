@@ -7,7 +7,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.members import Member, Retractable
 from services.portal.views.members.actions import ACTIONS
-from services.portal.views.members.common import (
+from services.portal.views.members.member_context import (
     ENDING_KINDS,
     needs_approval,
     render_member_form,

@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple, TypeVar
 
-from services.portal.client.base import path_of
+from services.portal.client.endpoints import path_of
 from services.portal.client.member_record import Due, MatterKind
 from services.portal.client.models import Subject, Text
-from services.portal.views.members.common import ENDING_KINDS
+from services.portal.views.members.member_context import ENDING_KINDS
 from services.portal.views.members.operations import operation_label
 from services.portal.views.members.record_sources import Sources
 from services.portal.web.i18n import _, _l, _lp, current_language, localized

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar, get_args
 
-from services.portal.client.base import all_pages
 from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.endpoints import all_pages
 from services.portal.client.member_record import (
     AuditedService,
     Circular,
@@ -21,7 +21,7 @@ from services.portal.client.member_record import (
 from services.portal.client.members import AuditEntry, History, Member
 from services.portal.client.models import Listing, Service
 from services.portal.client.representatives import Representative
-from services.portal.views.members.common import acts_for
+from services.portal.views.members.member_context import acts_for
 from services.portal.web.page import Page
 
 T = TypeVar("T")

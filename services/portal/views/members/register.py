@@ -6,7 +6,7 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Response
 
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.members import Filters, Members, Point, Position
 from services.portal.views.members.growth import GrowthChart
 from services.portal.web.page import Page, PublicPage

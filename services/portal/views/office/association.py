@@ -3,7 +3,7 @@
 from fastapi import APIRouter, Response
 
 from services.portal.client.association import Profile
-from services.portal.client.common import Association
+from services.portal.client.lookups import Association
 from services.portal.web.fields import FileField, TextField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l
@@ -54,7 +54,7 @@ class LogoForm(Form):
 
 @router.get("")
 async def association_page(page: PublicPage) -> Response:
-    association = await page.api.common.association()
+    association = await page.api.lookups.association()
     if page.has_role("secretary"):
         _show_everywhere(page, association)
     return await page.render(
@@ -69,7 +69,7 @@ async def association_page(page: PublicPage) -> Response:
 @router.api_route("/change", methods=FORM)
 async def change_association(page: PublicPage) -> Response:
     page.require("secretary")
-    form = await page.form(ProfileForm, **(await page.api.common.association()).model_dump())
+    form = await page.form(ProfileForm, **(await page.api.lookups.association()).model_dump())
     if await form.is_valid():
         with form.sending() as api:
             profile = Profile(
@@ -102,7 +102,7 @@ async def remove_logo(page: PublicPage) -> Response:
     if await form.is_valid():
         with form.sending() as api:
             await api.association.remove_logo()
-            _show_everywhere(page, await page.api.common.association())
+            _show_everywhere(page, await page.api.lookups.association())
             return page.redirect("association", REMOVAL.done)
     return await page.render_form(form, REMOVAL, BACK)
 

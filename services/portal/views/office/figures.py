@@ -7,7 +7,7 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.base import all_pages
+from services.portal.client.endpoints import all_pages
 from services.portal.client.figures import Figures, ReportedChange
 from services.portal.client.models import Service
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext

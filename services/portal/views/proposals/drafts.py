@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.common import Ratio
+from services.portal.client.lookups import Ratio
 from services.portal.client.proposal_drafts import Draft, MinutesInput
 from services.portal.client.proposals import Proposal
 from services.portal.views.proposals.content import can_propose, changes_of

@@ -6,7 +6,7 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.common import Rulebook
+from services.portal.client.lookups import Rulebook
 from services.portal.client.models import Text
 from services.portal.client.proposal_drafts import BaseText, ChangeInput, Draft, DraftInput
 from services.portal.client.proposals import Content
@@ -208,7 +208,7 @@ async def _read_base(page: Page) -> Base | None:
         return None
     text, rulebook = await asyncio.gather(
         page.api.proposal_drafts.base_text(latest.version),
-        page.api.common.rulebook(latest.rulebook_version),
+        page.api.lookups.rulebook(latest.rulebook_version),
     )
     return Base(text, rulebook)
 

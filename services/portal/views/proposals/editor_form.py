@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
-from services.portal.client.common import Provision, Ratio, Rule
+from services.portal.client.lookups import Provision, Ratio, Rule
 from services.portal.client.models import Text
 from services.portal.client.proposal_drafts import (
     ChangeInput,

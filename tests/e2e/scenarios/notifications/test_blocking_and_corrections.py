@@ -74,9 +74,7 @@ async def test_blocked_text_is_never_returned_but_its_hash_is_retained(suite: Su
         for page in (page_of(wrong), page_of(notice)):
             text = await PortalClient.of_unit(suite, scenario.units[0]).text(page)
             assert SECRET not in text
-            assert all(
-                w in text for w in (WHY["reasons"], block["sha256"], "cannot be recalled")
-            )
+            assert all(w in text for w in (WHY["reasons"], block["sha256"], "cannot be recalled"))
 
         assert (await unit.get("/v1/inbox/counts"))["unacknowledged"] == 0
         assert (await unit.get("/v1/notifications-agenda"))["items"] == []

@@ -11,7 +11,8 @@ import pytest_asyncio
 from starlette.applications import Starlette
 
 from services.portal import association as kept
-from services.portal.app import Portal
+from services.portal.app import portal_routes
+from services.portal.web.site import Site
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
@@ -73,7 +74,7 @@ def client_for(app: Starlette) -> httpx.AsyncClient:
 def new_portal_client(network: RecordingTransport) -> httpx.AsyncClient:
     """Return a client for a new portal instance, whose cache is empty."""
     api = httpx.AsyncClient(transport=network, base_url=URL)
-    return client_for(Starlette(routes=Portal(api, list, ZONE, URL).routes()))
+    return client_for(Starlette(routes=portal_routes(Site(api, URL, ZONE))))
 
 
 async def test_name_and_office_details_appear_on_pages_immediately(suite: Suite) -> None:

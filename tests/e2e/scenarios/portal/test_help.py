@@ -5,8 +5,8 @@ from html import unescape
 
 import pytest
 
+from services.portal.languages import LANGUAGES
 from services.portal.manual import CHAPTERS
-from services.portal.words import LANGUAGES
 from shared.kernel.actor import Role
 from tests.support.portal_client import PortalClient
 from tests.support.topologies import Suite

@@ -6,14 +6,15 @@ import httpx
 import pytest
 import pytest_asyncio
 from markupsafe import Markup
+from services.portal.pages import SECTIONS
+from services.portal.words import names
 from starlette.applications import Starlette
 
 from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
-from services.portal.app import Portal
-from services.portal.pages import SECTIONS
+from services.portal.app import portal_routes
 from services.portal.sign_in import TOKEN, SignIn
-from services.portal.words import names
+from services.portal.web.site import Site
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
@@ -123,8 +124,8 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
 async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite: Suite) -> None:
     api = suite.http
     sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
-    portal = Portal(api, list, ZONE, "", sign_in, takes_complaints=False)
-    pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+    site = Site(api, "", ZONE, sign_in, takes_complaints=False)
+    pages = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
     cookies = {TOKEN: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
     async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
         assert "set CASES_AUTHORITY_KEY" in (await they.get("/en/operator")).text

@@ -13,9 +13,10 @@ from starlette.applications import Starlette
 
 from deploy.demo.association import NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import path_of
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
+from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.eventually import eventually
@@ -236,7 +237,7 @@ async def home_without(suite: Suite, unit: str, paths: str) -> str:
 
     api = httpx.AsyncClient(transport=httpx.MockTransport(network), base_url=suite.http.base_url)
     sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
-    pages = httpx.ASGITransport(Starlette(routes=Portal(api, list, ZONE, "", sign_in).routes()))
+    pages = httpx.ASGITransport(Starlette(routes=portal_routes(Site(api, "", ZONE, sign_in))))
     cookies = {TOKEN: suite.issuer.token(sub=f"dev:{unit}"), MEMBER: unit}
     async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
         return (await they.get("/en/")).raise_for_status().text

@@ -15,8 +15,9 @@ from sqlalchemy import text
 from starlette.applications import Starlette
 
 from deploy.demo.caller import path_of
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.web.site import Site
 from shared.contracts.amendments import ConventionDescribed
 from tests.support import proposal_requests as ballots
 from tests.support.case_stages import (
@@ -28,7 +29,6 @@ from tests.support.case_stages import (
     do,
     officer,
 )
-from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import status_and_code
 from tests.support.world import Who, World, populated_world
@@ -54,12 +54,11 @@ async def read_page(world: World) -> AsyncIterator[Read]:
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    documents = [document_of(world.apps[name]) for name in ("cases", "amendments")]
 
     async def words(path: str, who: Who = Who.FULL, *, as_html: bool = False) -> str:
         # A new portal has no cached convention text.
-        portal = Portal(api, lambda: documents, ZONE, "http://x", sign_in)
-        pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+        site = Site(api, "http://x", ZONE, sign_in)
+        pages = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
         cookie = f"{TOKEN}={world.bearer(who)}; {MEMBER}={world.own}"
         async with httpx.AsyncClient(transport=pages, base_url="http://x/en") as visitor:
             page = await visitor.get(path.removeprefix("/v1"), headers={"Cookie": cookie})

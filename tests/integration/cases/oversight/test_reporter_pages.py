@@ -10,13 +10,13 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from starlette.applications import Starlette
 
 from deploy.oversight import decrypt_report, encrypt_answer
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.views.disputes.oversight import MAX_FILES, MAX_FILES_KILOBYTES
+from services.portal.web.site import Site
 from shared.http.strict import PROSE_LENGTH
 from shared.kernel.actor import Role
 from tests.support.html_form import Fields, HtmlForm
-from tests.support.openapi_checks import document_of
 from tests.support.oversight_requests import PATH
 from tests.support.portal_client import main_of, text_of
 from tests.support.postgres import ZONE
@@ -54,8 +54,8 @@ async def browser(app: RunningApp) -> AsyncIterator[Browser]:
         sign_in = SignIn(
             api, api, provider="", client_id="x", audience="x", url=URL, roles_claim="roles"
         )
-        portal = Portal(api, lambda: [document_of(app.app)], ZONE, URL, sign_in)
-        pages = httpx.ASGITransport(Starlette(routes=portal.routes()))
+        site = Site(api, URL, ZONE, sign_in)
+        pages = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
         async with httpx.AsyncClient(transport=pages, base_url=URL) as http:
             yield Browser(http, calls)
 

@@ -19,9 +19,10 @@ from services.notifications.endpoints.domain.target import DINGTALK, FEISHU, ROB
 from services.notifications.endpoints.store import machine_now
 from services.notifications.optional.group_robots.usecases import WebhooksAndRobots
 from services.notifications.workers import Deliverer
-from services.portal.app import Portal
+from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, SignIn
 from services.portal.sign_in import TOKEN as TOKEN_COOKIE
+from services.portal.web.site import Site
 from shared.contracts.base import envelope
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.ids import new_id
@@ -36,7 +37,6 @@ from tests.support.event_pipeline import consume_events
 from tests.support.group_chats import TOKEN, GroupChat
 from tests.support.html_form import HtmlForm
 from tests.support.notice_events import example_event
-from tests.support.openapi_checks import document_of
 from tests.support.postgres import ZONE
 from tests.support.suite import SUITE, status_and_code, token
 from tests.support.webhook_receiver import running_receiver
@@ -268,9 +268,9 @@ async def test_a_representative_can_add_a_bot_in_the_portal(
     sign_in = SignIn(
         api, api, provider="", client_id="x", audience="x", url="http://x", roles_claim="roles"
     )
-    pages = Portal(api, lambda: [document_of(office.app.app)], ZONE, "http://x", sign_in)
+    site = Site(api, "http://x", ZONE, sign_in)
     cookies = {TOKEN_COOKIE: token(f"rep of {unit}"), MEMBER: unit}
-    transport = httpx.ASGITransport(app=Starlette(routes=pages.routes()))
+    transport = httpx.ASGITransport(app=Starlette(routes=portal_routes(site)))
     async with (
         posting(office, trusted_ca, group) as owners,
         httpx.AsyncClient(transport=transport, base_url="http://x", cookies=cookies) as person,

@@ -6,8 +6,8 @@ from typing import Any
 
 from fastapi import Response
 
-from services.portal.client.base import Optionals
-from services.portal.client.common import Ratio, Term
+from services.portal.client.endpoints import Optionals
+from services.portal.client.lookups import Ratio, Term
 from services.portal.client.members import Member
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, _l, _lp

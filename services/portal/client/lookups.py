@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.base import Endpoints
+from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Items, Listing, Model, Named, Service, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -146,7 +146,7 @@ class Upload(Model):
     id: str
 
 
-class CommonApi(Endpoints):
+class LookupsApi(Endpoints):
     async def me(self) -> Me:
         return await self._get(Me, "me")
 

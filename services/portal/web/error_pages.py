@@ -11,7 +11,7 @@ from fastapi.responses import RedirectResponse, Response
 from starlette.exceptions import HTTPException
 
 from services.portal.api import Refused
-from services.portal.client.base import AwaitsApproval
+from services.portal.client.endpoints import AwaitsApproval
 from services.portal.sign_in import TRIED
 from services.portal.web.fields import UploadsField
 from services.portal.web.i18n import _
