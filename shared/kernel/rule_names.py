@@ -22,7 +22,7 @@ RULE_NAMES: Mapping[str, Text] = {
     "dispute.extension_term": Text("争议调解最长延期", "Maximum extension in a dispute"),
     "dispute.mediation_term": Text("调解", "Mediation"),
     "ending.objection_term": Text(
-        "对投诉处理结果提出异议", "Objection to the outcome of a complaint"
+        "对终止成员资格提出异议", "Objection to a termination"
     ),
     "founding.publication_term": Text("公布公约", "Publication of the convention"),
     "holidays.CN": Text(
@@ -53,7 +53,7 @@ RULE_NAMES: Mapping[str, Text] = {
     "violation.hearing_term": Text("陈述申辩", "Comments on the findings"),
     "violation.investigation_term": Text("调查", "Investigation"),
     "violation.objection_term": Text(
-        "对投诉处理结果提出异议", "Objection to the outcome of a complaint"
+        "对终止成员资格提出异议", "Objection to a termination"
     ),
     "violation.organ_extension_term": Text(
         "协会办案最长延期", "Maximum extension for the association"

@@ -49,12 +49,15 @@ TEXT_FIELDS = {
 
 
 @router.api_route("/{id}/assignment", methods=FORM)
-async def take_case(page: CurrentPage, id: str) -> Response:
+async def take_case(
+    page: CurrentPage, id: str, capacity: str = "", takeover_reason: str = ""
+) -> Response:
     file = await load_case(page, id)
     is_outsider = not page.has_role("case_officer")
     capacities = [one for one in file.assignable if not (is_outsider and one == "investigator")]
+    chosen = capacity if capacity in capacities else "".join(capacities[-1:])
     form = await page.form(
-        AssignmentForm, file.case, "assignment", capacity="".join(capacities[-1:])
+        AssignmentForm, file.case, "assignment", capacity=chosen, takeover_reason=takeover_reason
     )
     _offer(form, form.capacity, await _officer_options(page, file, capacities))
     form.takeover_reason.is_omitted = not any(map(file.holder_of, capacities))

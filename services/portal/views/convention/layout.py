@@ -6,7 +6,6 @@ from dataclasses import dataclass
 
 from services.portal.client.convention import AnnotatedProvision
 from services.portal.client.models import Text
-from shared.kernel.text import around_items
 
 
 @dataclass(frozen=True)
@@ -27,13 +26,9 @@ def blocks_of(provisions: Sequence[AnnotatedProvision], whole: Collection[str] =
 
     def block(one: AnnotatedProvision) -> Block:
         own = [block(item) for item in items.get(one.id, ())]
-        start, rest = _split(one.texts) if own and one.id not in whole else (one.texts, Text())
+        start, rest = (
+            one.texts.around_items() if own and one.id not in whole else (one.texts, Text())
+        )
         return Block(one, start, own, rest)
 
     return [block(one) for one in items[None]]
-
-
-def _split(text: Text) -> tuple[Text, Text]:
-    zh, en = around_items(text.zh or ""), around_items(text.en or "")
-    start, rest = (Text(zh="\n".join(zh[part]), en="\n".join(en[part])) for part in (0, 1))
-    return start, rest

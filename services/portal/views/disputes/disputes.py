@@ -203,9 +203,11 @@ async def _confirm(page: Page, id: str, name: PlainAction) -> Response:
 
 
 @router.api_route("/{id}/assignment", methods=FORM)
-async def take_mediation(page: CurrentPage, id: str) -> Response:
+async def take_mediation(page: CurrentPage, id: str, takeover_reason: str = "") -> Response:
     file = await _read(page, id)
-    form = await page.form(forms.AssignmentForm, file.dispute, "assignment")
+    form = await page.form(
+        forms.AssignmentForm, file.dispute, "assignment", takeover_reason=takeover_reason
+    )
     form.takeover_reason.is_omitted = file.dispute.mediator is None
     if await form.is_valid():
         with form.sending() as api:

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 
 from services.portal.client.applications import ProvisionToSign
 from services.portal.client.models import Text
-from shared.kernel.text import around_items
 
 
 @dataclass(frozen=True)
@@ -28,7 +27,7 @@ def passages_of(provisions: Sequence[ProvisionToSign]) -> list[Passage]:
             items[one.parent if one.kind == "item" else None].append(one)
 
     def walk(one: ProvisionToSign) -> Iterator[Passage]:
-        start, rest = _split(one.texts) if one.id in items else (one.texts, Text())
+        start, rest = one.texts.around_items() if one.id in items else (one.texts, Text())
         is_heading, is_item = one.kind in ("chapter", "section", "annex"), one.kind == "item"
         yield Passage(one.label, start, is_heading, is_item, one.is_translation_older)
         for item in items.get(one.id, ()):
@@ -37,9 +36,3 @@ def passages_of(provisions: Sequence[ProvisionToSign]) -> list[Passage]:
             yield Passage(Text(), rest, is_item=is_item)
 
     return [passage for one in items[None] for passage in walk(one)]
-
-
-def _split(text: Text) -> tuple[Text, Text]:
-    zh, en = around_items(text.zh or ""), around_items(text.en or "")
-    start, rest = (Text(zh="\n".join(zh[part]), en="\n".join(en[part])) for part in (0, 1))
-    return start, rest

@@ -15,7 +15,7 @@ ACTIONS = {
     "claim-code": Action(
         _l("Issue an access code"),
         _l(
-            "Whoever enters the code acts as this member’s legal representative. It is shown only once, and "
+            "The person who enters the code acts as this member’s legal representative. It is shown once, and "
             "replaces any earlier code. If the legal representative has changed, enter the new name first: "
             "changing it later cancels the code."
         ),
