@@ -31,7 +31,7 @@ UNREACHABLE = {
 
 
 class Refused(Exception):
-    """The API refused a call. ``problem``: its problem document, in the visitor's language (RFC 9457)."""
+    """An error response of the API. ``problem`` is its RFC 9457 document, in the visitor's language."""
 
     def __init__(self, status: int, problem: Mapping[str, Any]) -> None:
         super().__init__(status, problem.get("code"))
@@ -49,11 +49,12 @@ class Refused(Exception):
 
 @dataclass(frozen=True)
 class Visitor:
-    """Who looks at a page. ``token``: the access token, None without sign-in. ``member``: the id of the member acted for.
+    """The user of a page.
 
-    ``is_private``: the visitor acts for itself, although it represents a member.
+    ``token`` is the access token, or None if the user is not signed in. ``member`` is the id of the member that the
+    user acts for. ``is_private`` is true for a representative who acts as a private person.
 
-    The claims only decide what a page offers. The API checks the token.
+    The token's claims are not verified here. They only decide what a page offers; the API verifies the token.
     """
 
     token: str | None = None
@@ -77,18 +78,18 @@ class Visitor:
 
     @cached_property
     def roles(self) -> frozenset[str]:
-        """The visitor's roles in the association's organ."""
+        """The visitor's staff roles."""
         return frozenset(role.value for role in roles_in(self._claims, self.roles_claim))
 
     def is_half_over(self, now: float) -> bool:
-        """True if half of the token's time is over at ``now``, in seconds since 1970."""
+        """Whether half of the token's lifetime has passed at the Unix time ``now``."""
         begun, ends = self._claims.get("iat"), self._claims.get("exp")
         if not isinstance(begun, int | float) or not isinstance(ends, int | float):
             return False
         return now > (begun + ends) / 2
 
-    def is_over(self, now: float) -> bool:
-        """True if the token's time is over at ``now``."""
+    def has_expired(self, now: float) -> bool:
+        """Whether the token has expired at ``now``."""
         ends = self._claims.get("exp")
         return isinstance(ends, int | float) and now >= ends
 
@@ -116,7 +117,7 @@ class Api:
                 self._headers[MEMBER_HEADER] = member
 
     def as_public(self) -> "Api":
-        """The same API without a token. A complaint about the organ must not show who sends it."""
+        """The same API without a token. A complaint about the association must not reveal its sender."""
         return Api(self._http, Visitor(), self._headers["Accept-Language"])
 
     def with_headers(self, headers: Mapping[str, str]) -> "Api":
@@ -155,7 +156,7 @@ class Api:
     async def raw(
         self, method: str, path: str, *, headers: Mapping[str, str] | None = None, **body: Any
     ) -> httpx.Response:
-        """The same, for a response that is not JSON."""
+        """Like ``send``, but return the response as it is."""
         url = path if path.startswith("/") else f"/v1/{path}"
         try:
             response = await self._http.request(

@@ -1,4 +1,4 @@
-"""The names, the seal and the office of the association, which every page shows."""
+"""Caches the association's names, logo and office details, which every page shows."""
 
 import asyncio
 import time
@@ -15,26 +15,26 @@ WAIT_SECONDS = 2
 
 
 class KnownAssociation:
-    """``shown``: the latest answer of the API, or nothing before the first one."""
+    """``shown`` is the API's latest response, and is empty before the first one."""
 
     def __init__(self, http: httpx.AsyncClient) -> None:
         self._api = Api(http, Visitor(), "zh")
-        self._old_at = float("-inf")
+        self._expires_at = float("-inf")
         self.shown: Mapping[str, Any] = {}
 
     async def refresh(self) -> None:
-        """Read it again if it is old. Only one page waits for that, and not for long. If the API is away, the old one stays."""
-        if time.monotonic() < self._old_at:
+        """Reload an expired entry. Only one request waits for that, briefly. If the API is down, keep the old entry."""
+        if time.monotonic() < self._expires_at:
             return
-        self._old_at = retry_at = time.monotonic() + RETRY_SECONDS
+        self._expires_at = retry_at = time.monotonic() + RETRY_SECONDS
         try:
             async with asyncio.timeout(WAIT_SECONDS):
                 found = await self._api.get("association")
         except (Refused, TimeoutError):
             return
-        if self._old_at == retry_at:  # otherwise a later one was taken meanwhile
+        if self._expires_at == retry_at:  # otherwise a newer response was stored meanwhile
             self.take(found)
 
     def take(self, found: Mapping[str, Any]) -> None:
-        """Show this answer of the API from now on."""
-        self.shown, self._old_at = found, time.monotonic() + CACHE_SECONDS
+        """Store a response of the API."""
+        self.shown, self._expires_at = found, time.monotonic() + CACHE_SECONDS

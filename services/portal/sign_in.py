@@ -1,8 +1,8 @@
 """Signs visitors in with the association's OpenID Connect provider: authorization code flow with PKCE (RFC 7636).
 
 The access token is the session. It is in a cookie that scripts cannot read, so the pages need no database and no secret.
-When half of its time is over, the next page asks the provider for a new one, without asking the visitor. The cookie
-lasts longer than the token, so this also happens after a break.
+After half of its lifetime, the next page silently asks the provider for a new token. The cookie outlives the token, so
+this also works after a break.
 """
 
 import base64
@@ -30,7 +30,7 @@ PIECE = 3_500
 """Characters of a token in each cookie. Browsers keep at most 4,096 bytes, with the name and the attributes."""
 
 LAPSED_SECONDS = 12 * 3_600
-"""So long a token is kept after its end. It opens nothing, but shows that the provider may still know the visitor."""
+"""How long an expired token is kept. It grants no access, but shows that the provider may still have a session."""
 
 TRIED_SECONDS = 60
 ATTEMPT_SECONDS = 600
@@ -44,9 +44,16 @@ MANY = "mandates"
 class SignIn:
     """The routes ``/sign-in``, ``/signed-in`` and ``/sign-out``.
 
-    ``provider``: the base URL of the OpenID provider, and ``inside`` for requests from here, if it differs. ``client_id``: a public client there. ``audience``: that of the access
-    tokens, which some providers want to be asked for. ``parameters``: what others want instead, as in a URL. ``url``: the public
-    base URL of the pages. ``api``: for the members that a person can act for.
+    Args:
+        http: The client for the provider.
+        api: The client for the API, which lists the members that a person can act for.
+        provider: The base URL of the OpenID provider.
+        client_id: A public client of that provider.
+        audience: The audience of the access tokens, which some providers need as a parameter.
+        url: The public base URL of the pages.
+        roles_claim: The claim that holds the staff roles.
+        parameters: Further parameters of the authorization request, as a query string.
+        inside: The provider's base URL for requests from this process, if it differs.
     """
 
     def __init__(
@@ -83,9 +90,9 @@ class SignIn:
         ]
 
     def visitor(self, request: Request) -> Visitor:
-        """Who sent a request, according to its cookies. Without a token that is still good, the public."""
+        """Read the visitor from a request's cookies. Without an unexpired token, the visitor is anonymous."""
         kept = self._kept(request)
-        return kept if kept.token and not kept.is_over(time.time()) else Visitor()
+        return kept if kept.token and not kept.has_expired(time.time()) else Visitor()
 
     def _kept(self, request: Request) -> Visitor:
         cookies = request.cookies

@@ -16,7 +16,7 @@ from services.portal.sign_in import TRIED
 from services.portal.web.fields import UploadsField
 from services.portal.web.i18n import _
 from services.portal.web.menu import MENU
-from services.portal.web.page import Page, Redirect, page_of
+from services.portal.web.page import Page, Redirect, load_visitor, page_of
 from services.portal.web.refusals import ActionUnavailable, message_of
 from shared.logs import get_logger, request_id
 
@@ -47,14 +47,14 @@ def install(app: FastAPI) -> None:
     @app.exception_handler(RequestValidationError)
     async def invalid_address(request: Request, error: RequestValidationError) -> Response:
         if any(one["loc"][0] == "path" for one in error.errors()):
-            return missing_page(page_of(request))
+            return await missing_page(page_of(request))
         refusal = Refused(HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "invalid_request"})
         return error_page(page_of(request), refusal)
 
     @app.exception_handler(HTTPException)
     async def http_error(request: Request, error: HTTPException) -> Response:
         if error.status_code == HTTPStatus.NOT_FOUND:
-            return missing_page(page_of(request))
+            return await missing_page(page_of(request))
         refusal = Refused(error.status_code, {"code": "invalid_request"})
         response = error_page(page_of(request), refusal)
         response.headers.update(error.headers or {})
@@ -79,9 +79,11 @@ def error_page(page: Page, refusal: Refused) -> Response:
     return page.render_now("error.html", refusal.status, **context)
 
 
-def missing_page(page: Page) -> Response:
+async def missing_page(page: Page) -> Response:
+    if page.visitor.token and not (page.me or page.is_offline):
+        await load_visitor(page)
     similar = get_close_matches(page.path[:50].lower(), _MENU_PATHS, 1, 0.7)
-    return page.render_now(
+    return await page.render(
         "missing.html", HTTPStatus.NOT_FOUND, similar=similar, request_id=request_id.get()
     )
 
