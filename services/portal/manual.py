@@ -1,9 +1,24 @@
-"""The chapters of Help."""
+"""The Help pages: ``help/en.md`` and ``help/zh.md``, with one chapter for each top-level heading.
+
+The files are ordinary Markdown. Bold text is reserved for labels of the pages, which a test checks against the catalogue.
+"""
+
+import re
+from collections.abc import Set
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+from markupsafe import Markup
+
+from services.portal.web.menu import MENU, menu_for
+
+FOR_MEMBERS = "/help/representatives"
 
 CHAPTERS = {
     "/help": "/association /founding",
-    "/help/daily": "/inbox /agenda /petitions /receivers /mandates /webhook-endpoints /deliveries",
-    "/help/officers": "/officers /pending-acts /codes",
+    "/help/daily": "/inbox /agenda /search /menu /petitions /receivers /mandates /webhook-endpoints /deliveries",
+    "/help/officers": "/officers /pending-acts",
     "/help/members": "/members /imports /claim-codes",
     "/help/applications": "/applications /deletion-requests /my-data /join /endings /bulletins",
     "/help/circulars": "/circulars /notices",
@@ -11,13 +26,64 @@ CHAPTERS = {
     "/help/amendments": "/convention /proposals /proposal-drafts /interpretations /rulebook",
     "/help/year": "/days-off /figures",
     "/help/trouble": "/operator",
+    FOR_MEMBERS: "",
 }
-"""The chapters in their order, each with the pages whose “Help” opens it."""
+"""The chapters in their order, each with the pages on which the Help link opens it for staff."""
 
 _OPENED_BY = {page[1:]: path for path, pages in CHAPTERS.items() for page in pages.split()}
+_PAGE_LINK = re.compile(r'<a href="/\w+/(?P<page>[\w-]*)[^>]*>(?P<text>.*?)</a>')
 
 
-def chapter_for(path: str) -> str:
-    """The path of the chapter about the page at ``path``."""
+@dataclass(frozen=True)
+class Chapter:
+    """``body`` is HTML, in which the heading of the n-th of the ``sections`` has the id ``section-n``."""
+
+    title: str
+    sections: list[str]
+    body: str
+
+    def html_for(self, roles: Set[str]) -> Markup:
+        """Return the body without links to pages that the menu hides from a signed-in reader with these roles.
+
+        The public keeps all links, because those pages ask to sign in.
+        """
+        hidden = {link.path for section in MENU for link in section.links}
+        hidden -= {link.path for section in menu_for(roles) for link in section.links}
+
+        def shown(link: re.Match[str]) -> str:
+            return link["text"] if "signed-in" in roles and link["page"] in hidden else link[0]
+
+        return Markup(_PAGE_LINK.sub(shown, self.body))  # noqa: S704 - rendered from our own files
+
+
+def chapter_for(path: str, is_staff: bool) -> str:
+    """Return the path of the chapter that the Help link opens on the page at ``path``."""
+    if not is_staff:
+        return FOR_MEMBERS
     page = path.strip("/").partition("/")[0]
     return _OPENED_BY.get("pending-acts" if page.endswith("-pending-acts") else page, "/help")
+
+
+def source(language: str) -> str:
+    """Return all chapters as Markdown."""
+    return (Path(__file__).with_name("help") / f"{language}.md").read_text(encoding="utf-8")
+
+
+@cache
+def chapters(language: str) -> dict[str, Chapter]:
+    """Return the chapters by path."""
+    texts = re.split(r"(?m)^# ", source(language))[1:]
+    return {path: _render(text) for path, text in zip(CHAPTERS, texts, strict=True)}
+
+
+def _render(text: str) -> Chapter:
+    from markdown_it import MarkdownIt  # noqa: PLC0415 - most processes never show Help
+
+    title, _, body = text.partition("\n")
+    markdown, sections = MarkdownIt().enable("table"), list[str]()
+    tokens = markdown.parse(body)
+    for index, token in enumerate(tokens):
+        if token.type == "heading_open":
+            sections.append(tokens[index + 1].content)
+            token.attrSet("id", f"section-{len(sections)}")
+    return Chapter(title, sections, markdown.renderer.render(tokens, markdown.options, {}))
