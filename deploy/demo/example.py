@@ -50,6 +50,7 @@ The case takes another 31 days, which leaves the ballot open for three more days
 """
 
 CIRCULAR_TITLE = ("关于开展用户信息保护自查的通知", "Please review how you protect users' data")
+CONTACTS = ("赵宁", "孙悦", "周航", "吴倩", "郑凯", "冯雪", "何俊")
 
 
 def example_members() -> bytes:
@@ -57,6 +58,9 @@ def example_members() -> bytes:
     rows = list(csv.reader(io.StringIO(invented_member_list(MEMBERS).decode())))
     for row, names in zip(rows[1:], MEMBER_A_B_NAMES, strict=False):
         row[:2] = names
+    rows[0] += ["联系人", "联系电话"]
+    for number, row in enumerate(rows[1:], 1):
+        row += [CONTACTS[number % len(CONTACTS)], f"010-5550{number:04}"]
     out = io.StringIO()
     csv.writer(out).writerows(rows)
     return out.getvalue().encode()

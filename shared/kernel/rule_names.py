@@ -10,20 +10,18 @@ RULE_NAMES: Mapping[str, Text] = {
     "annex.adoption": Text("通过附件所需赞成比例", "Majority needed for an annex"),
     "annex.initiative": Text("附件提案所需附议比例", "Seconders needed for an annex"),
     "application.review_term": Text("审核加入申请", "Application review"),
-    "application.signature_term": Text("签署加入书", "Signing to join"),
+    "application.signature_term": Text("签署加入书", "Signing the instrument of accession"),
     "ballot.extension_term": Text("表决最长延期", "Maximum ballot extension"),
     "ballot.notice_term": Text("表决预告期", "Ballot notice period"),
     "ballot.reminder_share": Text("投票提醒时间", "Voting reminder"),
     "ballot.voting_term": Text("投票期", "Voting period"),
-    "bulletin.period": Text("成员变动公告", "Membership changes"),
+    "bulletin.period": Text("成员变动公告周期", "Interval between membership bulletins"),
     "case.reminder_share": Text("案件提醒时间", "Case reminder"),
     "circular.acknowledgement_term": Text("确认收悉", "Confirmation of receipt"),
     "dispute.answer_term": Text("答复调解申请", "Response to a dispute"),
     "dispute.extension_term": Text("争议调解最长延期", "Maximum extension in a dispute"),
     "dispute.mediation_term": Text("调解", "Mediation"),
-    "ending.objection_term": Text(
-        "对终止成员资格提出异议", "Objection to a termination"
-    ),
+    "ending.objection_term": Text("对终止成员资格提出异议", "Objection to a termination"),
     "founding.publication_term": Text("公布公约", "Publication of the convention"),
     "holidays.CN": Text(
         "截止日遇节假日顺延（中国）", "Move deadlines that fall on public holidays (China)"
@@ -53,14 +51,14 @@ RULE_NAMES: Mapping[str, Text] = {
     "violation.hearing_term": Text("陈述申辩", "Comments on the findings"),
     "violation.investigation_term": Text("调查", "Investigation"),
     "violation.objection_term": Text(
-        "对终止成员资格提出异议", "Objection to a termination"
+        "对不予立案提出异议", "Objection to the refusal of a complaint"
     ),
     "violation.organ_extension_term": Text(
         "协会办案最长延期", "Maximum extension for the association"
     ),
     "violation.publication_term": Text("公布处理结果", "Publication of the result"),
     "violation.reconsideration_term": Text("申请复核", "Appeal"),
-    "violation.response_term": Text("答辩", "Response"),
+    "violation.response_term": Text("答辩", "Response to the allegations"),
     "violation.screening_term": Text("处理投诉", "Initial review of a complaint"),
     "withdrawal.notice_term": Text("退出预告期", "Withdrawal notice period"),
 }

@@ -21,6 +21,11 @@ class Receipt(Model):
     hour: str
     signature: str
 
+    @property
+    def arrived_at(self) -> datetime:
+        """``hour`` stays a string, because the signature covers its exact spelling."""
+        return datetime.fromisoformat(self.hour)
+
 
 class Filed(Model):
     """``code`` is None if the complaint continues an earlier one."""

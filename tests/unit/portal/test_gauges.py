@@ -18,6 +18,12 @@ def test_a_problem_of_several_services_is_listed_once():
     assert titles(a=late, b=late) == [("Time without a backup: 3 days", ["a", "b"])]
 
 
+def test_a_missing_backup_is_a_problem_from_the_first_day():
+    for age in 5, 3 * DAY:
+        found = titles(a={"backups_made": 0, "backup_age_seconds": age})
+        assert found == [("There is no backup yet", ["a"])]
+
+
 def test_a_clock_that_is_behind_is_a_problem():
     ((title, _services),) = titles(a={"clock_ahead_seconds": -7200})
     assert title.endswith(": 2 hours")

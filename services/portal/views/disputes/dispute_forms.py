@@ -46,7 +46,7 @@ STATEMENTS: Mapping[StatementAction, Step] = {
             _l("Record a mediation session"),
             _l("All parties can read the minutes. They cannot be changed afterwards."),
             _l("The minutes have been sent to the parties."),
-            button=_l("Save the minutes"),
+            button=_l("Send the minutes"),
         ),
         _lp("dispute", "Minutes"),
         _l("When the session took place, who attended, and what was said."),

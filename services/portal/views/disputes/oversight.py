@@ -43,7 +43,7 @@ FOLLOW_UP = Action(
     button=_l("Show the reply"),
 )
 ANSWER = Action(
-    _l("Reply to a sealed complaint"),
+    _l("Reply to a complaint about the association"),
     _l("Only the complainant can read your reply, with their follow-up code."),
     _l("Your reply has been sent. The complainant can read it with their follow-up code."),
     button=_l("Send the encrypted reply"),
@@ -122,7 +122,8 @@ async def complain_to_authority(page: OfflinePage) -> Response:
             filed = await api.oversight.file(
                 form.text.value, form.member.value, form.encoded_files(), form.code.value
             )
-            return await page.render("oversight/sent.html", filed=filed)
+            names = [file.name for file in form.attachments.files]
+            return await page.render("oversight/sent.html", filed=filed, file_names=names)
     return await page.render_form(form, COMPLAIN, Back("", _("Home")), "oversight/form.html")
 
 

@@ -13,7 +13,7 @@ TASKS = {
     "conflict_of_interest": _lp("task", "Check a possible conflict of interest"),
     "deletion_request": _lp("task", "Answer a deletion request"),
     "dispute.answer_term": _lp("task", "Respond to a dispute"),
-    "dispute.mediation_term": _lp("task", "Take part in mediation"),
+    "dispute.mediation_term": _lp("task", "Continue the mediation"),
     "ending.objection_term": _lp("task", "You can object to the termination"),
     "erasure": _lp("task", "Approve deleting a file"),
     "founding.publication_term": _lp("task", "Publish the convention"),

@@ -12,6 +12,7 @@ from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Record, Service, Text
 from services.portal.client.root import Client
 from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in
+from services.portal.views.office.operations import problems_of, read_gauges
 from services.portal.web.i18n import _, localized, ngettext, pgettext
 from services.portal.web.menu import APPROVERS
 from services.portal.web.page import Page
@@ -215,15 +216,20 @@ async def _for_the_authority(page: Page) -> list[Task]:
         tasks.append(replace(overflow("agenda"), is_waiting=True))
     if sealed and sealed.items:
         count = f"{len(sealed.items)}{'+' if sealed.next_cursor else ''}"
-        title = _("Without an answer: %(count)s", count=count)
-        tasks.append(Task("oversight-reports", pgettext("task", "Read sealed complaints"), title))
+        title = _("Complaints about the association that await your reply: %(count)s", count=count)
+        tasks.append(Task("oversight-reports", pgettext("task", "Read and reply"), title))
     return tasks
 
 
 async def _for_operators(page: Page) -> list[Task]:
-    if await page.optional.items(page.api.dashboard.failing_receivers()):
-        return [Task("operator#receivers", pgettext("task", "Check failing deliveries to members"))]
-    return []
+    gauges, failing = await asyncio.gather(
+        read_gauges(page), page.optional.items(page.api.dashboard.failing_receivers())
+    )
+    tasks = [Task("operator", _("System status"), one.title) for one in problems_of(gauges)]
+    if failing:
+        label = pgettext("task", "Check failing deliveries to members")
+        tasks.append(Task("operator#receivers", label))
+    return tasks
 
 
 async def _outside_case(page: Page) -> list[Task]:

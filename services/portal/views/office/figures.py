@@ -36,7 +36,7 @@ LABELS = {
     "cases_opened": _lp("figure", "Cases opened"),
     "cases_open_now": _lp("figure", "Cases in progress now"),
     "cases_late_now": _lp("figure", "Cases that are late now"),
-    "results_published": _lp("figure", "Results published"),
+    "results_published": _lp("figure", "Cases decided and published"),
     "results_cleared": _lp("figure", "Cases in which the member was cleared"),
     "results_discontinued": _lp("figure", "Cases ended without a decision, such as settled ones"),
     "disputes_opened": _lp("figure", "Disputes opened"),

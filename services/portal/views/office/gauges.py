@@ -68,7 +68,7 @@ CHECKS = {
         _l("The API lists them with their reasons at /operations/{service}/poison-messages."),
     ),
     "receivers_disabled": Check(
-        _l("Disabled addresses of members"),
+        _l("Members’ webhooks and e-mail addresses that were disabled after failures"),
         _l("The members are listed below. Ask them to fix the address and enable it again."),
     ),
     "receivers_failing_share": Check(
@@ -106,11 +106,15 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]
 def _problems_of(values: Mapping[str, int] | None) -> list[Problem]:
     if values is None:
         return [Problem(_("A service is not responding"), _("Run “gongyue check” on the server."))]
-    return [
-        Problem(_title(name, abs(values[name])), check.advice)
+    problems = {
+        name: Problem(_title(name, abs(values[name])), check.advice)
         for name, check in CHECKS.items()
         if abs(values.get(name, 0)) > check.normal
-    ]
+    }
+    if values.get("backups_made") == 0:
+        advice = CHECKS["backup_age_seconds"].advice
+        problems["backup_age_seconds"] = Problem(_("There is no backup yet"), advice)
+    return list(problems.values())
 
 
 def _title(name: str, value: int) -> str:

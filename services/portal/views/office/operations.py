@@ -9,7 +9,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.models import Service
 from services.portal.client.operations import QueuedEvent
-from services.portal.views.office.gauges import CHECKS, QUEUES, duration, problems_in
+from services.portal.views.office.gauges import CHECKS, QUEUES, Problem, duration, problems_in
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, CurrentPage, Page
@@ -46,14 +46,22 @@ class EventList:
     events: list[QueuedEvent]
 
 
+async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
+    """Return the gauges of each service, or None if it does not answer."""
+    states = await asyncio.gather(*(page.optional(page.api.operations.gauges(s)) for s in SERVICES))
+    return {one: s.gauges if s else None for one, s in zip(SERVICES, states, strict=True)}
+
+
+def problems_of(gauges: Mapping[Service, Mapping[str, int] | None]) -> list[Problem]:
+    return problems_in({str(SERVICES[one]): values for one, values in gauges.items()})
+
+
 @router.get("/operator")
 async def status_page(page: CurrentPage) -> Response:
     page.require("operator")
-    receivers, states = await asyncio.gather(
-        page.optional(page.api.webhooks.receivers(failing=True)),
-        asyncio.gather(*(page.optional(page.api.operations.gauges(one)) for one in SERVICES)),
+    receivers, gauges = await asyncio.gather(
+        page.optional(page.api.webhooks.receivers(failing=True)), read_gauges(page)
     )
-    gauges = {one: s.gauges if s else None for one, s in zip(SERVICES, states, strict=True)}
     names, lists = await asyncio.gather(
         page.member_names(one.member_id for one in (receivers.items if receivers else ())),
         asyncio.gather(*(_read_events(page, one, gauges[one] or {}) for one in SERVICES)),
@@ -62,10 +70,9 @@ async def status_page(page: CurrentPage) -> Response:
         "operations/status.html",
         services=SERVICES,
         gauges=gauges,
-        problems=problems_in({str(SERVICES[one]): values for one, values in gauges.items()}),
+        problems=problems_of(gauges),
         queues=QUEUES,
         duration=duration,
-        backup_advice=CHECKS["backup_age_seconds"].advice,
         event_lists=[one for of_service in lists for one in of_service if one.events],
         receivers=receivers,
         names=names,
