@@ -6,21 +6,27 @@ from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 from axe_playwright_python.async_playwright import Axe
 from fastapi import APIRouter
 from lxml import html
-from playwright.async_api import Browser, Page, Route
+from playwright.async_api import Browser, Page
 
 from services.portal.api import NO_MEMBER
 from services.portal.api import Visitor as TokenHolder
 from services.portal.sign_in import MEMBER, TOKEN
+from services.portal.web.page import POLICY
 from tests.e2e.pages.visitor import PHONE, Visitor, visiting
 from tests.support.portal_routes import address_of, addresses_of
 from tests.support.topologies import Suite
 
-DESK = 1280
+PHONE_SCREEN = {"width": PHONE, "height": 844}
+DESK_SCREEN = {"width": 1280, "height": 700}
+RUN_AXE = """async () => {
+    const {violations} = await axe.run({resultTypes: ["violations"]});
+    return violations.map((one) => `${one.id}: ${one.nodes[0].html}`);
+}"""
 INTERNAL_ID = re.compile(r"\b[a-z]{3}_[0-9a-f]{32}\b")
 
 
@@ -94,6 +100,8 @@ class CoveringVisitor(Visitor):
         if response.status >= 400 and not (role == "public" and response.status == 401):
             self.errors.append(f"{role} gets {response.status} at {url}, linked from {linked_from}")
         is_page = response.status == 200 and "text/html" in response.headers["content-type"]
+        if is_page and response.headers.get("content-security-policy") != POLICY:
+            self.errors.append(f"{url} lacks the content security policy")
         return await response.text() if is_page else None
 
     async def _role(self) -> str:
@@ -152,35 +160,32 @@ async def audit(
 ) -> list[str]:
     """Check the width of every snapshot, and run axe on each route: alternately in the light and the dark scheme.
 
-    axe needs scripts, which the visitor's browser lacks, so the saved pages are loaded into another window.
+    axe needs scripts, which the visitor's browser lacks, so the saved pages are written into another window. That
+    window never navigates, so axe is loaded only once.
     """
-    context = await browser.new_context(bypass_csp=True, viewport={"width": PHONE, "height": 844})
-    page, errors, audited = await context.new_page(), [], set()
-    for snapshot in snapshots:
-        await _load(page, snapshot)
-        place = f"{snapshot.role} at {snapshot.url}"
-        if await page.evaluate("document.documentElement.scrollWidth > innerWidth"):
-            errors.append(f"{place}: scrolls sideways at {PHONE} px")
-        is_chinese = "/zh/" in snapshot.url
-        if snapshot.route not in audited:
-            audited.add(snapshot.route)
-            await page.emulate_media(color_scheme="dark" if len(audited) % 2 else "light")
-            found = (await Axe().run(page)).response["violations"]
-            errors += [f"{place}: {one['id']}: {one['nodes'][0]['html']}" for one in found]
-        if screenshots and is_chinese:
-            await _take_screenshot(page, snapshot, screenshots)
-    await context.close()
+    if not snapshots:
+        return []
+    async with await browser.new_context(bypass_csp=True, viewport=PHONE_SCREEN) as context:
+        page, errors, audited = await context.new_page(), [], set()
+        await page.goto(urljoin(snapshots[0].url, "/en/menu"))
+        await page.evaluate(Axe().axe_script)
+        for snapshot in snapshots:
+            found = []
+            await page.set_content(snapshot.source)
+            if await page.evaluate("document.documentElement.scrollWidth > innerWidth"):
+                found.append(f"scrolls sideways at {PHONE} px")
+            if snapshot.route not in audited:
+                audited.add(snapshot.route)
+                await page.emulate_media(color_scheme="dark" if len(audited) % 2 else "light")
+                found += await page.evaluate(RUN_AXE)
+            if snapshot is snapshots[0]:  # a phone hides the sidebar, which all pages share
+                await page.set_viewport_size(DESK_SCREEN)
+                found += await page.evaluate(RUN_AXE)
+                await page.set_viewport_size(PHONE_SCREEN)
+            errors += [f"{snapshot.role} at {snapshot.url}: {error}" for error in found]
+            if screenshots and "/zh/" in snapshot.url:
+                await _take_screenshot(page, snapshot, screenshots)
     return errors
-
-
-async def _load(page: Page, snapshot: Snapshot) -> None:
-    async def fulfil(route: Route) -> None:
-        await route.fulfill(body=snapshot.source, content_type="text/html; charset=utf-8")
-
-    await page.route("**/snapshot", fulfil, times=1)
-    await page.goto(
-        urlsplit(snapshot.url)._replace(path="/snapshot", query="", fragment="").geturl()
-    )
 
 
 async def _take_screenshot(page: Page, snapshot: Snapshot, folder: Path) -> None:
@@ -189,6 +194,6 @@ async def _take_screenshot(page: Page, snapshot: Snapshot, folder: Path) -> None
     await page.emulate_media(color_scheme="light")
     if snapshot.role in ("member", "guest", "public"):
         await page.screenshot(path=folder / f"{name}.phone.png", full_page=True)
-    await page.set_viewport_size({"width": DESK, "height": 700})
+    await page.set_viewport_size(DESK_SCREEN)
     await page.screenshot(path=folder / f"{name}.png", full_page=True)
-    await page.set_viewport_size({"width": PHONE, "height": 844})
+    await page.set_viewport_size(PHONE_SCREEN)

@@ -8,7 +8,7 @@ from datetime import date
 from pathlib import Path
 from typing import TypeVar
 
-from playwright.async_api import Browser, FilePayload, Locator, Page, Request, expect
+from playwright.async_api import Browser, ConsoleMessage, FilePayload, Locator, Page, expect
 
 from shared.kernel.actor import TOKEN_ROLES
 from tests.support.topologies import Suite
@@ -16,14 +16,14 @@ from tests.support.topologies import Suite
 TIMEOUT_MS = 60_000
 PATIENCE_SECONDS = 30
 PHONE, DESK = 390, 1440
-MAIN_BUTTON = "main form button.primary, main button.main"
+MAIN_BUTTON = "main form button.primary"
 NOTHING: Mapping[str, str | bool] = {}
 
 
 class Visitor:
-    """Each person has a window: officers at a desk, others on a phone. ``page`` is the window of the present one.
+    """Gives each person a browser window: a desktop for staff, a phone for others. ``page`` is the current window.
 
-    ``acts``: the method and path of every form that was sent. ``strangers``: the URLs of other hosts that a page has asked for.
+    ``violations`` holds what the content security policy has blocked, such as an inline style or a third-party image.
     """
 
     page: Page
@@ -33,8 +33,7 @@ class Visitor:
     def __init__(self, browser: Browser, suite: Suite) -> None:
         self.suite = suite
         self.url = str(suite.http.base_url).rstrip("/")
-        self.acts: set[str] = set()
-        self.strangers: list[str] = []
+        self.violations: list[str] = []
         self._browser = browser
         self._windows: dict[str, Page] = {}
 
@@ -50,11 +49,15 @@ class Visitor:
             )
             self.page = await context.new_page()
             self.page.set_default_timeout(TIMEOUT_MS)
-            self.page.on("request", self._note)
+            self.page.on("console", self._note_violation)
             self._windows[hint] = self.page
             if hint != "public":
                 await self.sign_in(hint)
         self.page = self._windows[hint]
+
+    async def close(self) -> None:
+        for window in self._windows.values():
+            await window.context.close()
 
     async def sign_in(self, hint: str) -> None:
         """Sign in in this window. It also finds new mandates."""
@@ -62,9 +65,9 @@ class Visitor:
         sign_out = self.page.get_by_role("link", name="Sign out", include_hidden=True)
         await expect(sign_out.first).to_be_attached()  # a phone shows it only on the page "More"
 
-    def _note(self, request: Request) -> None:
-        if not request.url.startswith(self.url):
-            self.strangers.append(request.url)
+    def _note_violation(self, message: ConsoleMessage) -> None:
+        if "Content Security Policy" in message.text:
+            self.violations.append(f"{message.location['url']}: {message.text}")
 
     @property
     def path(self) -> str:
@@ -171,9 +174,6 @@ class Visitor:
         form = button.locator("xpath=ancestor::form")
         for field, value in fields.items():
             await self._fill(form, field, value)
-        act = form.locator('[name="act"]')
-        if await act.count():
-            self.acts.add(await act.first.get_attribute("value") or "")
         return button
 
     async def today(self) -> date:
@@ -223,12 +223,6 @@ class Visitor:
         raise AssertionError(f"{text!r} is missing in {await self.page.inner_text('main')}")
 
 
-class OfficersOnPhones(Visitor):
-    """The same with the other widths."""
-
-    members_width, officers_width = DESK, PHONE
-
-
 Kind = TypeVar("Kind", bound=Visitor)
 
 
@@ -236,7 +230,10 @@ Kind = TypeVar("Kind", bound=Visitor)
 async def visiting(
     browser: Browser, suite: Suite, kind: Callable[[Browser, Suite], Kind]
 ) -> AsyncIterator[Kind]:
-    """A visitor of the pages. Fails if a page has loaded something from another host."""
+    """Yield a visitor, and close its windows afterwards. Fail if a page has violated its content security policy."""
     visitor = kind(browser, suite)
-    yield visitor
-    assert visitor.strangers == []
+    try:
+        yield visitor
+    finally:
+        await visitor.close()
+    assert visitor.violations == []
