@@ -1,6 +1,8 @@
 """Generate the screenshots for the README and the Help pages in each language (``make pictures``)."""
 
 import asyncio
+from collections.abc import Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -17,65 +19,75 @@ from tests.support.browser import chromium
 
 FOLDER = Path("docs/pictures")
 FILES = {"en": "ballot.png", "zh": "ballot.zh-CN.png"}
-WIDTH, MARGIN = 1280, 24
-HIDING_CSS = ".people, .try { display: none !important }"
+HIDING_CSS = ".demo-bar, .try { display: none !important }"
+MARGIN = 12
 
-HELP_SCREENSHOTS = {
-    "home": ("secretary", "/", ".work", "main > section"),
-    "import": ("registrar", "/imports", "main .card", "main .card"),
-    "application": ("registrar", "/try/application", "main .over", "main .actions"),
-    "replies": ("secretary", "/notices", "main h1", "main tbody tr:nth-child(2)"),
-    "report": ("secretary", "/figures", "main h1", "main section"),
-    "ballot": ("secretary", "/try/recount", "main .over", ".verdict"),
-}
-"""The Help screenshots by name: the user, the page path, and CSS selectors of the first and last element shown."""
-
-NARROW, WITH_MENU = 720, 960
-"""Screenshot widths in pixels. Narrow screenshots are readable on a phone and make small files."""
+PHONE, NARROW, WITH_MENU, DESKTOP = 390, 720, 960, 1280
+"""Window widths in pixels. Narrow screenshots are readable on a phone and make small files."""
 
 
-async def take_help_screenshots(page: Page, url: str, language: str) -> None:
-    """Take the Help screenshots in one language and save them in the portal's static files, which every deployment
-    has.
+@dataclass(frozen=True)
+class Screenshot:
+    """The page at ``path`` as ``person`` sees it, from the element ``first`` down to the element ``last``.
+
+    Elements are CSS selectors and not labels, so that new wording does not break them. Without ``last``, the picture
+    shows the whole window. ``link`` is the text, in each language, of a link to follow first.
     """
-    for name, (person, path, first, last) in HELP_SCREENSHOTS.items():
-        width = WITH_MENU if first == ".work" else NARROW
-        await page.set_viewport_size({"width": width, "height": 2000})
-        await page.goto(f"{url}/sign-in?login_hint={person}&to=/{language}{path}")
-        if name == "replies":
-            await page.get_by_role("link", name=INVITATION["title"][language]).click()
-            await page.goto(f"{page.url}/replies")
-        await page.add_style_tag(content=HIDING_CSS)
-        await page.evaluate("scrollTo(0, 0)")
-        start, end = [await page.locator(one).first.bounding_box() for one in (first, last)]
-        assert start
-        assert end
-        top = max(0, start["y"] - MARGIN / 2)
-        height = end["y"] + end["height"] + MARGIN / 2 - top
-        await page.screenshot(
-            path=PORTAL / "static" / "help" / f"{name}.{language}.png",
-            clip={"x": 0, "y": top, "width": width, "height": height},
-        )
+
+    person: str
+    path: str
+    first: str = "body"
+    last: str = ""
+    width: int = NARROW
+    height: int = 2000
+    link: Mapping[str, str] | None = None
+
+
+README_SCREENSHOT = Screenshot("member-a", "/try/vote", last=".count-panel", width=DESKTOP)
+HELP_SCREENSHOTS = {
+    "home": Screenshot("secretary", "/", width=WITH_MENU, height=720),
+    "import": Screenshot("registrar", "/imports", "main .panel", "main .panel"),
+    "application": Screenshot("registrar", "/try/application", ".page-header", ".next-step"),
+    "replies": Screenshot(
+        "secretary", "/circulars", ".page-header", "tbody tr:nth-child(2)", link=INVITATION["title"]
+    ),
+    "report": Screenshot("secretary", "/figures", ".halves + .panel", ".halves + .panel"),
+    "ballot": Screenshot("secretary", "/try/recount", ".page-header", ".count-panel"),
+    "member": Screenshot("member-a", "/", width=PHONE, height=780),
+}
+
+
+async def take(page: Page, url: str, language: str, shot: Screenshot, file: Path) -> None:
+    await page.set_viewport_size({"width": shot.width, "height": shot.height})
+    await page.goto(f"{url}/sign-in?login_hint={shot.person}&to=/{language}{shot.path}")
+    if shot.link:
+        async with page.expect_navigation():
+            await page.get_by_role("link", name=shot.link[language]).click()
+    await page.add_style_tag(content=HIDING_CSS)
+    await page.mouse.move(0, 0)
+    await page.evaluate("scrollTo(0, 0)")
+    top = max(0, await _edge(page, shot.first, "top") - MARGIN)
+    bottom = await _edge(page, shot.last, "bottom") + MARGIN if shot.last else shot.height
+    await page.screenshot(
+        path=file, clip={"x": 0, "y": top, "width": shot.width, "height": bottom - top}
+    )
+
+
+async def _edge(page: Page, selector: str, side: str) -> float:
+    element = page.locator(selector).first
+    return float(await element.evaluate(f"node => node.getBoundingClientRect().{side}"))
 
 
 async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
-    """Load the demo data, then take the screenshots for the README and the Help pages.
-
-    The README screenshot shows the open ballot as member A sees it, down to the proposed changes.
-    """
+    """Load the demo data and take all screenshots. Those for Help are static files of the portal."""
     async with serving(suite), chromium() as browser:
         await fill_example(suite, Console(quiet=True), keys)
-        page = await browser.new_page(viewport={"width": WIDTH, "height": WIDTH}, bypass_csp=True)
-        for language, name in FILES.items():
-            await page.goto(f"{suite.url}/{language}/try/vote")
-            await page.add_style_tag(content=HIDING_CSS)
-            await page.evaluate("scrollTo(0, 0)")
-            end = await page.locator(".law").evaluate("law => law.getBoundingClientRect().bottom")
-            await page.screenshot(
-                path=FOLDER / name, clip={"x": 0, "y": 0, "width": WIDTH, "height": end + MARGIN}
-            )
-        for language in FILES:
-            await take_help_screenshots(page, suite.url, language)
+        page = await browser.new_page(bypass_csp=True)
+        for language, readme_file in FILES.items():
+            await take(page, suite.url, language, README_SCREENSHOT, FOLDER / readme_file)
+            for name, shot in HELP_SCREENSHOTS.items():
+                file = PORTAL / "static" / "help" / f"{name}.{language}.png"
+                await take(page, suite.url, language, shot, file)
 
 
 def main() -> None:

@@ -1,71 +1,121 @@
-"""The manual behind “Help” says what the pages say."""
+"""Help names the buttons and menu entries that the pages have, and says the same in both languages."""
 
 import re
-from pathlib import Path
+from collections import defaultdict
+from functools import cache
 
 import pytest
-from jinja2 import Environment, FileSystemLoader
-from services.portal.pages import ALL_PAGES
+from babel.messages.pofile import read_po
+from lxml import html
 
 from services.portal import manual
-from services.portal.app import HERE
 from services.portal.languages import LANGUAGES
+from services.portal.web.i18n import CATALOGUE, using_language
+from services.portal.web.menu import MENU
+from services.portal.web.templating import PORTAL
+from shared.kernel.rule_names import RULE_NAMES
 from tests.support.pictures import HELP_SCREENSHOTS
-from tests.unit.portal.test_no_jargon import JARGON
+from tests.support.portal_routes import all_addresses
+from tests.unit.test_user_facing_terms import JARGON
 
 each_language = pytest.mark.parametrize("language", LANGUAGES)
+MAX_PICTURE_BYTES = 100_000
 
 
-def outline(language: str) -> list[str]:
-    """All that is the same in each language: headings, steps, listed words, links and pictures, in their order."""
-    parts = re.findall(r"(?m)^#+ |^\d+\. |^- |`.+?`|]\(.+?\)", manual.source(language))
-    return [one if one[0] != "`" or manual.listed_words(one[1:-1]) else "quote" for one in parts]
+@cache
+def page_labels():
+    """Map each English text of the pages to its translations, of which there is one for each context."""
+    labels = defaultdict(set, {en: {zh} for zh, en in RULE_NAMES.values()})
+    with CATALOGUE.open("rb") as po:
+        for message in read_po(po):
+            labels[message.id].add(message.string)
+    return dict(labels)
 
 
-def test_both_languages_have_the_same_chapters_steps_links_and_pictures() -> None:
-    for zh, en in zip(*(" ".join(outline(one)).split("# ") for one in LANGUAGES), strict=True):
-        assert sorted(zh.split()) == sorted(en.split())
-    assert len(manual.chapters("zh")) <= 10
+def select(language, xpath):
+    chapters = manual.chapters(language).values()
+    return html.fromstring("".join(chapter.body for chapter in chapters)).xpath(xpath)
 
 
-@each_language
-def test_every_quoted_button_is_on_a_page(language: str) -> None:
-    files = [*HERE.glob("pages/**/*.html"), *Path("services/signin").glob("*.html")]
-    templates = "".join(file.read_text(encoding="utf-8") for file in files)
-    message = {*re.findall(r"(?<=[(, ]')[^'\n]+(?=')", templates)}
-    message |= {text.strip(" ·") for text in re.findall(r">([^<>]+)<", templates)}
-    quoted = re.findall(r"`(.+?)`", manual.source(language))
-    assert [one for one in quoted if not manual.listed_words(one) and one not in message] == []
-
-
-@each_language
-def test_the_pictures_are_those_that_are_taken_and_each_is_small_and_described(
-    language: str,
-) -> None:
-    shown = re.findall(r"!\[.{6,}]\((\w+)\)", manual.source(language))
-    files = {file.name: file.stat().st_size for file in HERE.glob(f"static/help/*.{language}.png")}
-    assert sorted(shown) == sorted(HELP_SCREENSHOTS)
-    assert files.keys() == {f"{name}.{language}.png" for name in shown}
-    assert max(files.values()) < 100_000
+def labels_in(element):
+    return [" ".join(bold.text_content().split()) for bold in element.iter("strong")]
 
 
 @each_language
-def test_the_manual_has_no_jargon_and_no_markdown_is_left_over(language: str) -> None:
-    for chapter in manual.chapters(language).values():
-        text = re.sub(r"<.*?>", "", chapter.body)
-        assert not JARGON.findall(text)
-        assert not re.findall(r".{0,10}[*`\[\]].{0,10}", text)
+def test_every_bold_label_is_a_text_of_the_pages(language):
+    known = set(page_labels()) if language == "en" else set().union(*page_labels().values())
+    labels = [label for bold in select(language, "//strong") for label in labels_in(bold)]
+    assert labels
+    assert [label for label in labels if label not in known] == []
 
 
-@pytest.mark.parametrize(("message", "chapter"), [("", "/help"), ("Wrong code", "/help/trouble")])
-def test_the_page_to_sign_in_has_help_in_both_languages(message: str, chapter: str) -> None:
-    loader = FileSystemLoader(["services/signin", HERE / "pages"])
-    template = Environment(loader=loader, autoescape=True).get_template("page.html")
-    page = template.render(association={}, step="address", message=message)
-    assert chapter in manual.CHAPTERS
-    assert re.findall(r'href="(/\w+/help.*?)"', page) == [f"/zh{chapter}", f"/en{chapter}"]
+def test_each_chinese_paragraph_has_the_translations_of_the_english_labels():
+    paragraphs = [select(language, "//p | //li | //td") for language in ("en", "zh")]
+    different = [
+        (en, zh)
+        for en, zh in zip(*(map(labels_in, one) for one in paragraphs), strict=True)
+        if len(en) != len(zh) or any(page_labels().get(one, set()).isdisjoint(zh) for one in en)
+    ]
+    assert different == []
 
 
-def test_each_page_that_a_chapter_is_about_exists() -> None:
+@pytest.mark.parametrize("path", manual.CHAPTERS)
+def test_both_languages_have_the_same_sections_steps_links_and_pictures(path):
+    def outline(language):
+        body = manual.chapters(language)[path].body
+        addresses = re.findall(r'(?:href|src)="(.*?)"', body)
+        neutral = sorted(re.sub(rf"\b{language}\b", "*", address) for address in addresses)
+        return re.findall(r"<(h2|p|ol|ul|li|tr)\b", body), neutral
+
+    assert outline("zh") == outline("en")
+
+
+@each_language
+def test_links_to_the_pages_of_the_menu_have_the_labels_of_the_menu(language):
+    with using_language(language):
+        menu = {(str(one.label), f"/{language}/{one.path}") for part in MENU for one in part.links}
+    labels, addresses = zip(*menu, strict=True)
+    links = {(link.text_content(), link.get("href")) for link in select(language, "//a[strong]")}
+    named = {
+        (label, address) for label, address in links if label in labels or address in addresses
+    }
+    assert named
+    assert named - menu == set()
+
+
+@each_language
+def test_every_screenshot_is_shown_described_and_small(language):
+    expected = sorted(f"{name}.{language}.png" for name in HELP_SCREENSHOTS)
+    shown = select(language, "//img[string-length(@alt) > 5]/@src")
+    files = sorted(PORTAL.glob(f"static/help/*.{language}.png"))
+    assert sorted(shown) == [f"/pages/help/{name}" for name in expected]
+    assert [file.name for file in files] == expected
+    assert [file.name for file in files if file.stat().st_size > MAX_PICTURE_BYTES] == []
+
+
+@each_language
+def test_the_text_has_no_jargon_and_no_unrendered_markdown(language):
+    text = " ".join(select(language, "/*")[0].text_content().split())
+    assert [match[0] for match in JARGON.finditer(text)] == []
+    assert re.findall(r".{0,10}[*`|\[\]].{0,10}", text) == []
+
+
+def test_every_page_that_opens_a_chapter_exists():
     named = {page[1:] for pages in manual.CHAPTERS.values() for page in pages.split()}
-    assert named - {page.path.split("/")[1] for page in ALL_PAGES} == {"codes"}  # the provider's
+    assert named - {address.path.split("/")[1] for address in all_addresses()} == set()
+
+
+@pytest.mark.parametrize(
+    ("page", "is_staff", "chapter"),
+    [
+        ("", True, "/help"),
+        ("circulars/new", True, "/help/circulars"),
+        ("membership-pending-acts/act_1", True, "/help/officers"),
+        ("oversight", True, "/help"),
+        ("circulars", False, manual.FOR_MEMBERS),
+    ],
+)
+def test_staff_get_the_chapter_about_the_page_and_others_the_guide_for_members(
+    page, is_staff, chapter
+):
+    assert manual.chapter_for(page, is_staff) == chapter

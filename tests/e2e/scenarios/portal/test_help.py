@@ -1,4 +1,4 @@
-"""“Help” opens the manual for the office, and the manual leads back to the pages."""
+"""The Help link opens the right chapter, and the chapters link to pages that their reader can open."""
 
 import re
 from html import unescape
@@ -6,7 +6,7 @@ from html import unescape
 import pytest
 
 from services.portal.languages import LANGUAGES
-from services.portal.manual import CHAPTERS
+from services.portal.manual import CHAPTERS, FOR_MEMBERS
 from shared.kernel.actor import Role
 from tests.support.portal_client import PortalClient
 from tests.support.topologies import Suite
@@ -14,18 +14,20 @@ from tests.support.topologies import Suite
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 ALL_ROLES = (Role.SECRETARY, Role.REGISTRAR, Role.CASE_OFFICER, Role.MEDIATOR, Role.OPERATOR)
+FOR_STAFF = [path for path in CHAPTERS if path != FOR_MEMBERS]
 
 
-async def links_for(reader: PortalClient, language: str) -> set[str]:
-    pages = "".join([await reader.html(path, language) for path in CHAPTERS])
+async def links_for(reader: PortalClient, language: str, paths=CHAPTERS) -> set[str]:
+    pages = "".join([await reader.html(path, language) for path in paths])
     return {unescape(link) for link in re.findall(r'(?:href|src)="(/.*?)"', pages)}
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-async def test_every_link_and_picture_opens(suite: Suite, language: str) -> None:
+async def test_every_link_and_picture_for_staff_opens(suite: Suite, language: str) -> None:
     officer = PortalClient(suite, "dev:all", *ALL_ROLES)
-    links = await links_for(officer, language)
-    assert links == await links_for(PortalClient(suite), language)
+    links = await links_for(officer, language, FOR_STAFF)
+    not_in_their_menu = {f"/{language}/join"}
+    assert links | not_in_their_menu == await links_for(PortalClient(suite), language, FOR_STAFF)
     assert {f"/{language}/imports", f"/pages/help/home.{language}.png"} <= links
     for link in links:
         await officer.get(link)
@@ -38,22 +40,28 @@ async def test_nobody_is_led_to_a_page_of_another_role(
     reader = PortalClient(suite, "dev:one", *roles)
     for link in await links_for(reader, "en"):
         await reader.get(link)
-    assert "Open “Import members”" in await reader.text("/help/members")
+    assert "Open Import members and" in await reader.text("/help/members")
 
 
 @pytest.mark.parametrize(
-    ("page", "title"),
+    ("roles", "page", "title"),
     [
-        ("/", "第一天"),
-        ("/circulars?do=new", "通函与回执"),
-        ("/imports", "成员名单"),
-        ("/pending-acts", "官员与两人决定"),
-        ("/oversight", "第一天"),
+        (ALL_ROLES, "/", "开始使用"),
+        (ALL_ROLES, "/circulars/new", "通知与回执"),
+        (ALL_ROLES, "/imports", "成员名单"),
+        (ALL_ROLES, "/pending-acts", "工作人员与审批"),
+        (ALL_ROLES, "/oversight", "开始使用"),
+        ((), "/members", "成员单位使用指南"),
     ],
 )
-async def test_help_opens_the_chapter_about_the_page(suite: Suite, page: str, title: str) -> None:
-    officer = PortalClient(suite, "dev:all", *ALL_ROLES)
-    (link,) = re.findall(
-        r'href="(\S+)" target="_blank">帮助<', (await officer.get(f"/zh{page}")).text
-    )
-    assert f"<h1>{title}</h1>" in (await officer.get(link)).text
+async def test_help_opens_the_chapter_about_the_page(
+    suite: Suite, roles: tuple[Role, ...], page: str, title: str
+) -> None:
+    reader = PortalClient(suite, "dev:all", *roles)
+    source = (await reader.get(f"/zh{page}")).text
+    (link,) = re.findall(r'href="(\S+)" target="_blank">帮助<', source)
+    assert f"<h1>{title}</h1>" in (await reader.get(link)).text
+
+
+async def test_an_unknown_chapter_is_not_found(suite: Suite) -> None:
+    assert (await PortalClient(suite).get_page("/help/unknown")).status_code == 404

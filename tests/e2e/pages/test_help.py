@@ -1,0 +1,28 @@
+"""Help, in a browser."""
+
+import pytest
+
+from services.portal.manual import CHAPTERS, FOR_MEMBERS
+from services.portal.views.help import chapters
+from tests.e2e.pages.coverage import covering
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def test_a_member_opens_the_guide_and_every_other_chapter(
+    browser, suite, office, screenshots
+):
+    async with covering(browser, suite, [chapters.router], screenshots) as they:
+        await they.become("member-a")
+        await they.open("/menu")
+        link = they.page.locator("main").get_by_role("link", name="Help")
+        assert await link.get_attribute("href") == f"/en{FOR_MEMBERS}"
+        await they.open(FOR_MEMBERS)
+        await they.sees("Reply to a circular")
+
+        for path in CHAPTERS:
+            await they.open(path)
+            if path == "/help/daily":  # it has a table and the widest picture
+                await they.keep_snapshot("daily")
+        await they.follow("Ballots")
+        assert they.path == "/proposals"
