@@ -239,7 +239,9 @@ async def upgrade_to_a_broken_release(office: Office) -> None:
     await office.publish("broken")
     await office.run(NIGHT, status=1)
     email = office.mails.to(LI)[-1]
-    assert re.search(r"90\.1\.0 .* has not started, so 90\.0\.0 .* runs on", email.get_content())
+    assert re.search(
+        r"90\.1\.0 .* failed to start, so 90\.0\.0 .* is still running", email.get_content()
+    )
     await office.run(MORNING, status=1)
     assert "The nightly upgrade has failed" in office.mails.to(LI)[-1].get_content()
     assert "no earlier release" in await office.run_documented("server back$", status=1)
