@@ -53,8 +53,9 @@ def approved_result_text(matter: Matter, reasons: str, *, has_four_eyes: bool) -
         first: Addendum = earlier[-1].payload
         if (first.text, first.summary) == (words.text, words.summary):
             return first
-    unchanged = (Publication(ResultText(reasons)), Addendum(ResultText(reasons)))
-    is_decided = latest.subject == ruling.subject or words in unchanged
+    has_additions = words.summary or (isinstance(words, Publication) and words.redactions)
+    is_unchanged = words.text == ResultText(reasons) and not has_additions
+    is_decided = latest.subject == ruling.subject or is_unchanged
     return words if is_decided or not has_four_eyes else None
 
 

@@ -29,6 +29,18 @@ async def published_text_and_edition(office: CaseOffice) -> tuple[str, int]:
     return result["text_zh"], result["edition"]
 
 
+@pytest.mark.parametrize("redactions", [[], LEFT_OUT])
+async def test_the_deciders_reasons_need_approval_only_with_redactions(
+    office: CaseOffice, redactions: list[dict[str, str]]
+) -> None:
+    case = await Case.open(office)
+    await case.decide(None)
+    published = await case.as_officer(1, "publication", {**REASONS, "redactions": redactions})
+    assert bool(published["words_wait"]) == bool(redactions)
+    text = AWAITING_APPROVAL_TEXT.text.zh if redactions else STATEMENT["text"]
+    assert await published_text_and_edition(office) == (text, 1)
+
+
 async def test_result_text_is_published_only_from_the_decider_or_two_officers(
     office: CaseOffice,
 ) -> None:
