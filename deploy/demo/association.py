@@ -12,6 +12,7 @@ from shared.kernel.actor import Role
 Matter = dict[str, Any]
 
 TEXT = "对方未经许可使用我单位的数据。Another unit used our data without permission."
+REASONS = "该单位未经许可使用其他单位的数据，事实清楚。The member used another member's data without permission."
 NO_CONFLICT = {"no_conflict": True}
 CONDUCT = {
     "provision": "art_13",
@@ -81,13 +82,19 @@ class Association:
         filed: Matter = await self.unit(filer).post("/v1/disputes", body, expect=201)
         return filed
 
-    async def report(self, reporter: int, respondent: int, text: str = TEXT) -> Matter:
-        """File a violation report by one member against another. Both are given as positions in ``units``."""
+    async def report(
+        self, reporter: int, respondent: int, text: str = TEXT, **overrides: str
+    ) -> Matter:
+        """File a violation report by one member against another. Both are given as positions in ``units``.
+
+        ``overrides`` replaces fields of the allegation.
+        """
         allegation = {
             "citation": "英文版第十三条 Art. 13 of the English text",
             "facts": text,
             "from_on": "2026-01-01",
             "to_on": "2026-02-01",
+            **overrides,
         }
         body = {"respondent": self.units[respondent], "allegations": [allegation], "text": text}
         filed: Matter = await self.unit(reporter).post("/v1/reports", body, expect=201)
@@ -133,6 +140,6 @@ class Association:
         await self.investigate(case, intended=measure)
         await self.advance_days(HEARING_DAYS)
         await self.assign(2, case, "decider")
-        body = {"text": "依第二十三条。By Art. 23.", "measure": measure}
+        body = {"text": REASONS, "measure": measure}
         decision: Matter = await self.officer(2).act(case, "decision", body)
         return decision

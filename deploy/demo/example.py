@@ -34,6 +34,7 @@ OFFICERS = {
     "ballot_officer": "孙悦",
     "case_officer": "吴建华",
     "case_officer-2": "郑岚",
+    "case_officer-3": "韩冰",
     "mediator": "何平",
     "operator": "马骏",
 }
@@ -85,6 +86,8 @@ class Example(Demo):
 
     ``member_list`` must be ``example_members()``.
     """
+
+    imports_extras = True
 
     async def create_history(self) -> None:
         """Create the example's history: members, a webhook endpoint, an amendment, a dispute and a case."""
@@ -216,9 +219,9 @@ class Example(Demo):
         self._print_step("A mediator has made an offer in a dispute between members A and B")
 
     async def _report_and_petition(self) -> None:
-        await self._people.report(
-            3, 4, "其安装程序暗中捆绑其他软件。Their installer secretly adds other software."
-        )
+        today = (await self._public.get("/v1/register"))["as_of"]
+        facts = "其安装程序暗中捆绑其他软件。Their installer secretly adds other software."
+        await self._people.report(3, 4, facts, citation="第八条 Art. 8", from_on=today, to_on=today)
         petition = {
             "title": "请统一备案接口 One interface for filings",
             "text": "各省接口不一，重复开发。Each province has its own, so we build it many times.",

@@ -7,7 +7,10 @@ from deploy.demo.caller import Caller
 INVITATION = {
     "category": "self_discipline",
     "title": {"zh": "关于召开年会的通知", "en": "Invitation to the annual meeting"},
-    "body": {"zh": "年会定于下月举行，会期一天。", "en": "We meet next month, for one day."},
+    "body": {
+        "zh": "年会定于下月20日9时在协会三楼会议室举行，会期一天。",
+        "en": "We meet for one day at the association's office, at 9:00 on the 20th of next month.",
+    },
     "audience": {"kind": "all"},
     "reply_slip": "是否参加：参加/不参加\n用餐人数：数字\n盖章件：文件\n每人\n姓名\n住宿：单住/合住/不住",
 }

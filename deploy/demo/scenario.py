@@ -39,6 +39,9 @@ class Demo:
     - ``authority_key`` is the supervising authority's private key. Without it, the oversight report is not decrypted.
     """
 
+    imports_extras = False
+    """Whether the other columns of the member list, such as the contact person, are imported too."""
+
     def __init__(
         self,
         http: httpx.AsyncClient,
@@ -122,7 +125,7 @@ class Demo:
             expect=202,
             content=file,
             headers={"Content-Type": "text/csv"},
-            params={"dry_run": dry_run},
+            params={"dry_run": dry_run, "with_extras": self.imports_extras},
         )
         bar = self._progress.add_task(description, total=None)
         while job["status"] in ("queued", "checking"):

@@ -7,6 +7,7 @@ import re
 import pytest
 import yaml
 
+from services.portal import manual
 from services.portal.views.downloads.cells import SheetWriter
 from services.portal.views.downloads.columns import SHEETS
 from services.portal.web.released_addresses import form_path
@@ -25,6 +26,8 @@ def recorded(kind):
 
 def has_route(path):
     """A route counts only if it has no placeholder where ``path`` has a word: ``/members/{id}`` matches anything."""
+    if path in manual.chapters("en"):
+        return True
     route = address_of(re.sub(r"{\w+}", "PLACEHOLDER", path))
     return bool(route and "GET" in route.methods and route.path.count("{") <= path.count("{"))
 

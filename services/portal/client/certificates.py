@@ -1,5 +1,6 @@
 """Certificates of membership, and clearances (certificates that no violation has been published)."""
 
+import math
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
@@ -39,8 +40,13 @@ class LogKey(Model):
 
 
 class Log(Model):
+    signed_at: datetime
     next_checkpoint_at: datetime
     keys: list[LogKey]
+
+    @property
+    def minutes_between_checkpoints(self) -> int:
+        return math.ceil((self.next_checkpoint_at - self.signed_at).total_seconds() / 60)
 
 
 class CertificatesApi(Endpoints):

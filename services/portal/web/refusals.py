@@ -27,6 +27,10 @@ MESSAGES = {
         "Somebody changed this record while you had it open, so the form was not sent. "
         "Check what has changed, then send it again."
     ),
+    "outside_membership": _l(
+        "The convention does not cover these dates: it was not yet in force, or the organization was not a member. "
+        "Check the dates. If they are right, no case can be opened."
+    ),
     "precondition_required": _l("This page was out of date. Check it, then send the form again."),
     "role_missing": _l("Only staff with the required role can do this."),
     "sign_in_required": _l("Please sign in first."),

@@ -70,8 +70,8 @@ ACTIONS = {
         _l("Publish the result"),
         _l(
             "All members receive the result, even if no breach was found. It can be corrected afterwards, but not "
-            "recalled. If the decision is a colleague’s and you change its wording, a second case officer may have "
-            "to approve your text."
+            "recalled. If the decision is a colleague’s and you change or add to its wording, a second case officer "
+            "may have to approve your text. Until then, members see only the provisions and the sanction."
         ),
         _l("The result has been published to all members."),
     ),

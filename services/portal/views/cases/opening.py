@@ -44,7 +44,10 @@ class AllegationRow(Row):
         rows=4,
     )
     provision = SelectField(_l("Provision concerned"))
-    from_on = DateField(_l("Date on which it happened or began"))
+    from_on = DateField(
+        _l("Date on which it happened or began"),
+        _l("Days before the provision took effect, or before the member joined, are left out."),
+    )
     to_on = DateField(
         _l("Date on which it ended"),
         _l("Leave blank for a single day. If it continues, enter today’s date."),

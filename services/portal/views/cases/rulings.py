@@ -184,7 +184,8 @@ def _as_input(text: Text) -> ResultText:
 def _confirmation(case: Case, action: str) -> str:
     if case.words_wait:
         return _(
-            "Your text has been submitted. Members see it once a second case officer approves."
+            "Your text has been submitted. Members see it once a second case officer approves. "
+            "The provisions and the sanction have been published."
         )
     return ACTIONS[action].done
 

@@ -16,10 +16,10 @@ from services.portal.views.circulars.follow_up import contacts_of, read_follow_u
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
 from services.portal.web.forms import FORM, Action
-from services.portal.web.i18n import _l, pgettext
+from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.http.files import download_headers
-from shared.http.spreadsheet import XLSX
+from shared.http.spreadsheet import XLSX, as_xlsx
 
 router = APIRouter(prefix="/notices")
 
@@ -119,6 +119,24 @@ async def download_replies(page: CurrentPage, id: str) -> Response:
         members += part.items
     content = await asyncio.to_thread(replies_workbook, notice.questions, members, page.site.zone)
     name = " ".join(filter(None, [pgettext("reply sheet", "Reply slip"), notice.number]))
+    return page.download(content, f"{name}.xlsx", XLSX)
+
+
+@router.get("/{id}/outstanding.xlsx")
+async def download_outstanding(page: CurrentPage, id: str) -> Response:
+    """The members that have not answered, with whom to call."""
+    rows, cursor = [], None
+    while True:
+        record = await page.api.notices.record(id, cursor, status="outstanding")
+        ids = [one.member_id for one in record.items]
+        found = (await page.api.notices.phone_contacts(ids)).items if ids else []
+        contacts = {one.member_id: (one.contact_person, one.contact_phone) for one in found}
+        rows += [(localized(one.name), *contacts.get(one.member_id, ())) for one in record.items]
+        if not (cursor := record.next_cursor):
+            break
+    headings = [pgettext("reply", "Member"), _("Contact person"), pgettext("reply", "Phone")]
+    content = await asyncio.to_thread(as_xlsx, headings, rows, wide=len(headings))
+    name = " ".join(filter(None, [pgettext("circular", "Not replied"), record.number]))
     return page.download(content, f"{name}.xlsx", XLSX)
 
 

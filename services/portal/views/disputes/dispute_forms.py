@@ -89,7 +89,7 @@ ACTIONS: Mapping[str, Action] = {
         _l("Accept the offer"),
         _l(
             "Once all its addressees have accepted, the offer is a settlement that binds your organization. "
-            "You cannot take back your acceptance."
+            "It cannot be refused after that."
         ),
         _l("You have accepted the offer."),
     ),

@@ -226,7 +226,7 @@ async def _for_operators(page: Page) -> list[Task]:
         read_gauges(page), page.optional.items(page.api.dashboard.failing_receivers())
     )
     tasks = [Task("operator", _("System status"), one.title) for one in problems_of(gauges)]
-    if failing:
+    if failing and not (gauges["notifications"] or {}).get("receivers_disabled"):
         label = pgettext("task", "Check failing deliveries to members")
         tasks.append(Task("operator#receivers", label))
     return tasks

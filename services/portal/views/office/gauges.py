@@ -69,7 +69,10 @@ CHECKS = {
     ),
     "receivers_disabled": Check(
         _l("Members’ webhooks and e-mail addresses that were disabled after failures"),
-        _l("The members are listed below. Ask them to fix the address and enable it again."),
+        _l(
+            "The members listed below have been notified, and can fix this themselves. "
+            "If they do not, ask a registrar to contact them."
+        ),
     ),
     "receivers_failing_share": Check(
         _l("All webhooks are failing"),

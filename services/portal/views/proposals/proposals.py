@@ -56,8 +56,8 @@ ACTIONS = {
     "extension": Action(
         _l("Extend the ballot"),
         _l(
-            "The new deadline applies to all members, and they can read your reason. "
-            "Afterwards, you cannot vote in this ballot on behalf of a member."
+            "All members are notified of the new deadline, and can read your reason. "
+            "If you also represent a member, you can no longer cast its vote in this ballot."
         ),
         _l("The ballot has been extended."),
     ),
@@ -180,6 +180,8 @@ async def vote(page: CurrentPage, id: str) -> Response:
                 done = _(
                     "Your vote has been recorded. The result is published after %(date)s.", date=day
                 )
+            if proposal.own_vote not in (None, form.choice.value):
+                done = _("Your vote has been changed.")
             return page.redirect(f"proposals/{id}", done)
     return await _render_form(page, form, "vote", proposal)
 

@@ -246,6 +246,9 @@ async def test_members_that_have_not_replied_are_listed_with_their_phone(suite: 
         for page in (page_of(slip.circular), f"/notices/{slip.id}", f"/notices/{slip.id}/replies"):
             text = await office.text(f"{page}?status=outstanding")
             assert ("王1 010-5550101" in text, "010-5550100" in text) == (True, False)
+        export = await office.download(f"/zh/notices/{slip.id}/outstanding.xlsx")
+        _headings, (_name, *contact) = load_workbook(BytesIO(export)).active.values
+        assert contact == ["王1", "010-5550101"]
 
 
 async def test_draft_retains_its_reply_slip_until_it_is_explicitly_cleared(suite: Suite) -> None:
