@@ -1,6 +1,6 @@
 """The Help pages: ``help/en.md`` and ``help/zh.md``, with one chapter for each top-level heading.
 
-The files are ordinary Markdown. Bold text is reserved for labels of the pages, which a test checks against the catalogue.
+The files are plain Markdown. Bold text is reserved for the pages' labels, which a test checks against the catalogue.
 """
 
 import re
@@ -22,7 +22,9 @@ CHAPTERS = {
     "/help/members": "/members /imports /claim-codes",
     "/help/applications": "/applications /deletion-requests /my-data /join /endings /bulletins",
     "/help/circulars": "/circulars /notices",
-    "/help/cases": "/disputes /reports /complain /violation-cases /case-results /inspections /assessments /recusals /statistics",
+    "/help/cases": (
+        "/disputes /reports /complain /violation-cases /case-results /inspections /assessments /recusals /statistics"
+    ),
     "/help/amendments": "/convention /proposals /proposal-drafts /interpretations /rulebook",
     "/help/year": "/days-off /figures",
     "/help/trouble": "/operator",
@@ -43,12 +45,12 @@ class Chapter:
     body: str
 
     def html_for(self, roles: Set[str]) -> Markup:
-        """Return the body without links to pages that the menu hides from a signed-in reader with these roles.
+        """Return the body without links to pages that need a role which the signed-in reader lacks.
 
         The public keeps all links, because those pages ask to sign in.
         """
         hidden = {link.path for section in MENU for link in section.links}
-        hidden -= {link.path for section in menu_for(roles) for link in section.links}
+        hidden -= {link.path for section in menu_for({*roles, "public"}) for link in section.links}
 
         def shown(link: re.Match[str]) -> str:
             return link["text"] if "signed-in" in roles and link["page"] in hidden else link[0]

@@ -26,8 +26,7 @@ async def links_for(reader: PortalClient, language: str, paths=CHAPTERS) -> set[
 async def test_every_link_and_picture_for_staff_opens(suite: Suite, language: str) -> None:
     officer = PortalClient(suite, "dev:all", *ALL_ROLES)
     links = await links_for(officer, language, FOR_STAFF)
-    not_in_their_menu = {f"/{language}/join"}
-    assert links | not_in_their_menu == await links_for(PortalClient(suite), language, FOR_STAFF)
+    assert links == await links_for(PortalClient(suite), language, FOR_STAFF)
     assert {f"/{language}/imports", f"/pages/help/home.{language}.png"} <= links
     for link in links:
         await officer.get(link)
