@@ -112,5 +112,5 @@ async def test_people_keep_their_mandates_when_a_provider_replaces_sign_in_by_ma
         key_file = tmp_path / "keys" / "issuer.json"
         async with oidc_provider(port, f"{url}/signed-in", key_file):
             tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates", LI.upper())
-            await tab.get_by_text("You act for this unit now.").wait_for(timeout=20_000)
+            await tab.get_by_text("Current choice").wait_for(timeout=20_000)
             assert mandate["member_id"] in await tab.content()

@@ -2,11 +2,10 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import httpx
 from playwright.async_api import Browser, Page
@@ -27,14 +26,9 @@ from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.proposal_requests import proposal_with_open_ballot
 from tests.support.suite import SUITE
-from tests.support.world import World, fresh_services, running_world
+from tests.support.world import fresh_services, running_world
 
 HERE = Path(__file__).parent / "frontend"
-
-
-def documents_of(world: World) -> Callable[[], list[Any]]:
-    """Return a function that returns the OpenAPI document of amendments, the only service that the portal uses here."""
-    return lambda: [world.apps["amendments"].openapi()]
 
 
 @asynccontextmanager
@@ -71,10 +65,10 @@ async def signed_in_at(browser: Browser, url: str, name: str = "li.min") -> Page
 async def check_portal_sign_in(browser: Browser, url: str, issuer: DevelopmentIssuer) -> None:
     """Sign in to Gongyue's portal and check that it renews an old token."""
     tab = await signed_in_at(browser, f"{url}/sign-in?to=/en/mandates")
-    acts = tab.get_by_text("You act for this unit now.")
-    await acts.wait_for(timeout=20_000)
+    chosen = tab.get_by_text("Current choice")
+    await chosen.wait_for(timeout=20_000)
     await reload_with_expiring_token(tab, issuer, "li.min")
-    await acts.wait_for(timeout=20_000)
+    await chosen.wait_for(timeout=20_000)
 
 
 async def test_a_page_on_another_origin_signs_in_and_votes(

@@ -117,8 +117,8 @@ async def set_retention_period(
     question = await PortalClient(suite, "r", Role.REGISTRAR).text(
         f"/amendments-pending-acts/{act}"
     )
-    assert "for good" in question
-    assert "and still kept: " in question
+    assert "deleted permanently" in question
+    assert "and still stored: " in question
     await scenario.with_role(Role.REGISTRAR).post(f"/v1/amendments-pending-acts/{act}/agreement")
     await scenario.advance_days(1)
 
@@ -146,7 +146,7 @@ async def expire_retention_periods(
     form = await PortalClient(suite, "s", Role.SECRETARY).text(
         "/rulebook?rule=keeping.applications"
     )
-    assert "and still kept: 1" in form
+    assert "and still stored: 1" in form
     await set_retention_period(suite, scenario, "keeping.applications")
     await set_retention_period(suite, scenario, "keeping.contacts", months=0, days=1)
     await scenario.advance_days(7)
@@ -158,9 +158,9 @@ async def expire_retention_periods(
     notices = await wait_for_notices(scenario.unit(1), "amendments.rules.changed", 3)
     assert any("“not set” becomes “2 months" in one for one in notices)
     assert await stored_personal_values(postgres) == {NAME, INVITED, ADDRESS, PHONE}
-    assert "under this rule today: 0" in await PortalClient(suite, "s", Role.SECRETARY).text(
-        "/rulebook?rule=keeping.applications"
-    )
+    assert "No stored data falls under this rule" in await PortalClient(
+        suite, "s", Role.SECRETARY
+    ).text("/rulebook?rule=keeping.applications")
     await set_retention_period(suite, scenario, "keeping.representatives")
     await set_retention_period(suite, scenario, "keeping.contacts")
     await scenario.advance_days(10)

@@ -160,9 +160,9 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
                 "/v1/proposals", PROPOSAL, expect=201
             )
             await scenario.advance_days(NOTICE_DAYS)
-            tab = await browser.new_page()
+            tab = await browser.new_page(locale="en")
             await start_sign_in(tab, portal)
-            await tab.get_by_role("link", name="member A").click()
+            await tab.get_by_role("link", name="Member A").click()
             await check_automatic_renewal(tab)
             await tab.click("#vote")
             await expect_output(tab, "voted for")
@@ -172,7 +172,7 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
 
             own = await browser.new_page()
             await own.goto(f"{portal.api}/sign-in?login_hint=member-a&to=/en/mandates")
-            await own.get_by_role("link", name="Systems").click()
+            await own.get_by_role("link", name="Connected systems").click()
             await expect(own.get_by_role("button", name="Connect a system")).to_be_visible()
             await check_strict_library_sign_in(portal, unit)
             await check_renewal_drops_removed_mandate(portal, voter, unit)

@@ -3,6 +3,7 @@
 import re
 
 import httpx
+from lxml import html
 
 
 async def create_client_credentials(url: str, member: str) -> tuple[str, str]:
@@ -14,5 +15,7 @@ async def create_client_credentials(url: str, member: str) -> tuple[str, str]:
         form = await browser.get("/sign-in", params={"login_hint": member, "to": page})
         (key,) = re.findall('name="key" value="([^"]+)"', form.text)
         shown = await browser.post(page, data={"key": key, "name": "Office software"})
-    name, secret = re.findall("<dt>client_(?:id|secret)</dt><dd><code>([^<]+)", shown.text)
+    name, secret = html.fromstring(shown.text).xpath(
+        "//dt[. = 'client_id' or . = 'client_secret']/following-sibling::dd[1]/code/text()"
+    )
     return name, secret
