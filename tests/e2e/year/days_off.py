@@ -16,8 +16,8 @@ async def paste_the_notice(they: People, year: int) -> date:
         they.days_off |= {date(year, month, day) for day in range(first, last + 1)}
     after = date(year, 10, 8)
     saturday = after + timedelta(days=(5 - after.weekday()) % 7)
-    await they.reads(f"还不知道{year}年的放假调休安排")
+    await they.reads(f"{year}年的放假调休安排尚未录入")
     notice = "\n".join(lines) + f"10月{saturday.day}日（周六）上班。"
-    await they.do("保存日期", {"days_off": notice})
+    await they.do("录入节假日", {"days_off": notice})
     await they.reads(format_date(saturday))
     return saturday

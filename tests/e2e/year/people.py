@@ -32,6 +32,7 @@ others.
 """
 
 SENDER = "office@association.example"
+MENUS = ".masthead, .sidebar, .tab-bar, .directory"
 Sheets = dict[str, list[dict[str, str]]]
 
 
@@ -41,7 +42,11 @@ def address_of(who: str) -> str:
 
 def format_date(day: date) -> str:
     """Format a date as the Chinese pages do."""
-    return f"{day.year}年{day.month}月{day.day}日"
+    return f"{day.year}年{format_day(day)}"
+
+
+def format_day(day: date) -> str:
+    return f"{day.month}月{day.day}日"
 
 
 class People(Visitor):
@@ -79,17 +84,17 @@ class People(Visitor):
     async def sign_in(self, hint: str) -> None:
         await self.page.goto(self.url)
         await self.ask_for_code(hint)
-        await expect(self.page.get_by_label("验证码")).to_be_visible()
+        await expect(self.page.get_by_label("邮件验证码")).to_be_visible()
         titles = [str(one["Subject"]) for one in self.mails.to(address_of(hint))]
-        await self.enter("验证码", next(one[:9] for one in reversed(titles) if "验证码" in one))
+        await self.enter("邮件验证码", next(one[:9] for one in reversed(titles) if "验证码" in one))
         if hint in (LIN, WANG, ZHAO):
             if hint not in self.phones:
                 self.phones[hint] = AuthenticatorApp(await self.page.locator("code").inner_text())
-            await self.enter("六位数字", await self.phones[hint].next_code())
-        await expect(self.in_header("退出")).to_be_visible()
+            await self.enter("六位验证码", await self.phones[hint].next_code())
+        await expect(await self.in_menu("退出登录")).to_be_visible()
 
     async def ask_for_code(self, who: str) -> None:
-        await self.click(self.in_header("登录"))
+        await self.click(await self.in_menu("登录"))
         await self.enter("电子邮箱", address_of(who))
 
     async def enter(self, label: str, text: str) -> None:
@@ -99,35 +104,35 @@ class People(Visitor):
         async with self.page.expect_navigation():
             await field.press("Enter")
 
-    def in_header(self, name: str) -> Locator:
-        return self.page.locator("header").get_by_role("link", name=name, exact=True)
-
-    async def click(self, target: Locator) -> None:
-        async with self.page.expect_navigation():
-            await target.click()
+    async def in_menu(self, name: str) -> Locator:
+        """Return a link of the header or menu. If this screen does not show it, open the page "More" first."""
+        # The link to the inbox ends with the number of unread messages.
+        text = re.compile(rf"^{name}[ \d+]*$")
+        link = self.page.locator(MENUS).get_by_role("link", name=text).first
+        if not await link.count():
+            await self.click(self.page.locator(MENUS).get_by_role("link", name="更多"))
+        return link
 
     async def go(self, who: str, entry: str, *links: str) -> None:
         """Switch to the user ``who``, open the menu item ``entry``, and follow each of ``links`` once it appears."""
         await self.become(who)
         if not self.page.url.startswith(self.url):
             await self.page.goto(self.url)
-        item = self.page.get_by_role("navigation").get_by_role("link", name=entry, exact=True)
-        # Non-members have no menu item for the home page, so click the association's name.
-        await self.click(self.page.locator("header .home") if entry == "首页" else item.first)
+        await self.click(await self.in_menu(entry))
         for link in links:
             await self.sees(link)
             await self.follow(link)
 
     async def look_up(self, who: str, unit: str) -> None:
         """Switch to the user ``who``, search for a unit by name, and open its page."""
-        await self.go(who, "成员")
+        await self.go(who, "成员名录")
         await self.enter("名称", unit)
         await self.follow(unit)
 
     async def agrees(self, who: str, title: str) -> None:
         """Approve a pending request as the second officer ``who``, starting from the home page."""
         await self.go(who, "首页", title)
-        await self.do("同意")
+        await self.do("审批通过")
 
     async def reads(self, *texts: str, never: str = "") -> None:
         """Assert that the page shows all ``texts``, no internal ids, and not the text ``never``."""
