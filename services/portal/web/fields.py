@@ -61,6 +61,11 @@ class Field(wtforms.Field):
     def is_selected(self, option: str | bool) -> bool:
         return bool(self.data == option)
 
+    @property
+    def only_asks(self) -> bool:
+        """Whether the field's messages only ask the user to confirm what they have entered."""
+        return False
+
     def add_error(self, message: str) -> None:
         self.errors = [*self.errors, message]
 

@@ -46,6 +46,7 @@ class MemberField(TextAreaField):
         self.questions: list[Question] = []
         self.ids: list[str] = []
         self._answers: dict[str, str] = {}
+        self._unanswered = 0
 
     def process(self, formdata: Any, *args: Any, **kwargs: Any) -> None:
         super().process(formdata, *args, **kwargs)
@@ -57,6 +58,10 @@ class MemberField(TextAreaField):
     def member_id(self) -> str:
         """The id of the only member, or an empty string if the field is empty."""
         return self.ids[0] if self.ids else ""
+
+    @property
+    def only_asks(self) -> bool:
+        return 0 < len(self.errors) == self._unanswered
 
     async def prepare(self, api: Client) -> None:
         for typed in dict.fromkeys(self.lines):
@@ -79,8 +84,10 @@ class MemberField(TextAreaField):
             return None
         answer = next((m.id for m in candidates if m.id == self._answers.get(typed)), None)
         likely = next((m.id for m in candidates if m.identifier == normalize_code(typed)), "")
-        self.questions.append(Question(typed, candidates, answer or likely))
+        only = candidates[0].id if len(candidates) == 1 else ""
+        self.questions.append(Question(typed, candidates, answer or likely or only))
         if answer is None:
+            self._unanswered += 1
             error = _("Choose the member that you mean by “%(name)s”.", name=typed)
             self.process_errors = [*self.process_errors, error]
         return answer

@@ -262,6 +262,7 @@ async def test_a_doubtful_name_is_a_question(browser, api, typed, offered):
     assert re.findall(r'name="respondent:[^"]+" value="(\w+)"', page.text) == [
         m["id"] for m in offered
     ]
+    assert ("The form was not sent" in page.text) == (not offered)
     for one in offered:
         answer = {f"respondent:{typed}": one["id"]}
         await send(browser, answer, page)

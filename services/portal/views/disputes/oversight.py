@@ -156,7 +156,7 @@ async def answer_complaint(page: PublicPage, id: str) -> Response:
         with form.sending() as api, _replacing_errors("/sealed", message):
             await api.oversight.answer(id, "".join(form.sealed.value.split()))
             return page.redirect("oversight-reports", ANSWER.done)
-    back = Back("oversight-reports", _("Sealed complaints"))
+    back = Back("oversight-reports", _("Complaints about the association"))
     return await page.render_form(form, ANSWER, back, "oversight/answer.html", id=id)
 
 

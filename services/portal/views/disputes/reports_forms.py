@@ -156,7 +156,10 @@ class IncidentRow(Row):
 
 
 class ReportForm(Form):
-    respondent = MemberField(_l("Which member is it about?"), _l("Part of the name is enough."))
+    respondent = MemberField(
+        _l("Which member is it about?"),
+        _l("Part of the name is enough. You will be asked to confirm the member."),
+    )
     is_self_report = CheckboxField(
         _l("My organization is reporting itself"),
         _l("Its other representatives will be able to read this complaint."),

@@ -1,19 +1,23 @@
 """Reads the visitor's tasks. A service that is unavailable hides only its own."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable
 from dataclasses import replace
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.agenda import Agenda
 from services.portal.client.dashboard import ListedMatter
-from services.portal.client.endpoints import all_pages, path_of
+from services.portal.client.endpoints import path_of
 from services.portal.client.lookups import Convention, OwnMandate
-from services.portal.client.models import Listing, Record, Service, Text
+from services.portal.client.models import Listing, Service, Text
 from services.portal.client.root import Client
 from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in
 from services.portal.views.office.operations import problems_of, read_gauges
-from services.portal.web.i18n import _, localized, ngettext, pgettext
+from services.portal.views.office.register_approvals import (
+    RegisterApproval,
+    read_register_approvals,
+)
+from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.menu import APPROVERS
 from services.portal.web.page import Page
 
@@ -110,7 +114,7 @@ async def _own_complaints(page: Page) -> list[Task]:
     ):
         if one.next_action == "response":
             tasks.append(_matter_task(one, pgettext("task", "Answer the association’s question")))
-        elif one.status in ("received", "contested"):
+        elif one.status in ("open", "received", "contested"):
             task = _matter_task(one, _("The association is reviewing your complaint"))
             tasks.append(replace(task, is_waiting=True, received_at=None))
     return tasks
@@ -138,31 +142,12 @@ async def _for_secretaries(page: Page) -> list[Task]:
 
 async def _for_registrars(page: Page) -> list[Task]:
     api, optional = page.api.dashboard, page.optional
-    entries, batches, terminations, incomplete, unreachable = await asyncio.gather(
-        optional(api.members(MAX_TASKS, awaits_registrar=True)),
-        optional.items(api.access_codes()),
-        optional(all_pages(api.terminations)),
+    approvals, incomplete, unreachable = await asyncio.gather(
+        read_register_approvals(page, MAX_TASKS),
         optional(api.members(1, lacks="anything")),
         optional(api.members(1, lacks="reachability")),
     )
-    label = _("A change needs a second registrar’s approval")
-    tasks = [
-        Task(f"members/{one.id}", label, one.name) for one in (entries.items if entries else ())
-    ]
-    if entries and entries.next_cursor:
-        tasks.append(overflow("members?awaits_registrar=true"))
-    for batch in batches:
-        title = _("Legal representatives") if batch.addresses else _("Access codes")
-        tasks += _approval(
-            batch,
-            "release",
-            Task(f"claim-codes/{batch.id}", "", title, received_at=batch.issued_at),
-        )
-    for one in terminations or ():
-        title = _("Termination: %(name)s", name=localized(one.name))
-        tasks += _approval(
-            one, "confirmation", Task(f"endings/{one.id}", "", title, received_at=one.created_at)
-        )
+    tasks = [_approval_task(one) for one in approvals]
     if incomplete and (count := incomplete.total):
         title = ngettext("%(num)d member", "%(num)d members", count)
         label = pgettext("task", "Add a missing e-mail address, sector or legal representative")
@@ -174,13 +159,15 @@ async def _for_registrars(page: Page) -> list[Task]:
     return tasks
 
 
-def _approval(record: Record, action: str, task: Task) -> Iterator[Task]:
-    """The registrar who entered it sees it too, because nobody else may know that it is waiting."""
-    if action in record.allowed_actions:
-        yield replace(task, label=pgettext("task", "Approve or decline"))
-    elif any(one.action == action for one in record.withheld_actions):
-        label = _("Waiting for a second registrar’s approval")
-        yield replace(task, label=label, is_waiting=True, received_at=None)
+def _approval_task(approval: RegisterApproval) -> Task:
+    if approval.is_mine is None:
+        label = _("A change needs a second registrar’s approval")
+        return Task(approval.path, label, approval.title)
+    if approval.is_mine:
+        label = pgettext("task", "Approve or decline")
+        return Task(approval.path, label, approval.title, received_at=approval.entered_at)
+    label = _("Waiting for a second registrar’s approval")
+    return Task(approval.path, label, approval.title, is_waiting=True)
 
 
 async def _for_case_officers(page: Page) -> list[Task]:

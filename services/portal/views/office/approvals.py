@@ -11,6 +11,7 @@ from services.portal.client.models import Service, Text
 from services.portal.client.personal_data import DeletionRequest
 from services.portal.views.joining.places import PLACES, PlaceEntry, place_entries
 from services.portal.views.office import approval_changes as changes
+from services.portal.views.office.register_approvals import read_register_approvals
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField
 from services.portal.web.forms import FORM, Action, Form
@@ -18,6 +19,7 @@ from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.progress import Stage, progress_line
+from shared.http.paging import MAX_PAGE_SIZE
 
 router = APIRouter()
 
@@ -84,11 +86,14 @@ async def approval_list(page: CurrentPage) -> Response:
     api = page.api.approvals
     calls = (read(service) for service in get_args(Service) for read in (api.waiting, api.latest))
     lists = await asyncio.gather(*map(page.optional.items, calls))
+    is_registrar = page.has_role("registrar")
+    in_register = await read_register_approvals(page, MAX_PAGE_SIZE) if is_registrar else []
     found = {one.id: one for approvals in lists for one in approvals}
     newest = sorted(found.values(), key=lambda one: one.created_at, reverse=True)
     return await page.render(
         "approvals/list.html",
         waiting=[one for one in newest if one.status == "waiting"],
+        in_register=in_register,
         decided=[one for one in newest if one.status != "waiting"],
         officers=await page.officer_names(one.entered_by.sub for one in newest),
         changed_rules=changes.changed_rules,
