@@ -16,6 +16,9 @@ from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+DISPUTES = [disputes.disputes.router, disputes.recusals.router]
+INSPECTIONS = [disputes.inspections.router, disputes.assessments.router]
+COMPLAINTS = [disputes.reports.router, disputes.reports_letters.router, disputes.statistics.router]
 CLAIM = {
     "title": "未经许可抓取商品评价数据",
     "text": "对方自今年3月起抓取我平台的商品评价并在其应用中展示。我方两次去函未获答复，现要求停止抓取并赔偿损失。",
@@ -52,8 +55,7 @@ async def make_offer(they: CoveringVisitor, text: str) -> None:
 
 
 async def test_members_settle_disputes(browser, suite, office, screenshots):
-    routers = [disputes.disputes.router, disputes.recusals.router]
-    async with covering(browser, suite, routers, screenshots) as they:
+    async with covering(browser, suite, DISPUTES, screenshots) as they:
         await mediate(they, await consult(they, office))
         await switch(they, "member-a", page_of(ended := await office.dispute(0, 2)))
         await they.do("Ask for mediation")
@@ -123,8 +125,7 @@ async def mediate(they: CoveringVisitor, path: str) -> None:
 
 
 async def test_members_answer_an_inspection(browser, suite, office, screenshots):
-    routers = [disputes.inspections.router, disputes.assessments.router]
-    async with covering(browser, suite, routers, screenshots) as they:
+    async with covering(browser, suite, INSPECTIONS, screenshots) as they:
         await switch(they, "case_officer", "/inspections")
         request = {
             "title": "个人信息保护专项检查",
@@ -162,8 +163,7 @@ async def english_name_of(office: Scenario, place: int) -> str:
 
 
 async def test_complaints_about_members_are_screened(browser, suite, office, screenshots):
-    routers = [disputes.reports.router, disputes.reports_letters.router, disputes.statistics.router]
-    async with covering(browser, suite, routers, screenshots) as they:
+    async with covering(browser, suite, COMPLAINTS, screenshots) as they:
         await switch(they, "public", f"/complain?member={office.units[4]}")
         await they.open("/statistics")
         await switch(they, "customer", f"/complain?member={office.units[4]}")

@@ -32,6 +32,8 @@ from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+SETTINGS = [association.router, figures.router, public_log.router]
+ADMINISTRATION = [operations.router, receivers.router, wordings.router]
 SAME_VIEW = "one view serves all services; tests/e2e/scenarios/approvals covers them"
 OTHER_APPROVALS = {
     f"/{service}-pending-acts/{{id}}{action}": SAME_VIEW
@@ -198,8 +200,7 @@ async def test_a_member_connects_its_system(browser, suite, office, screenshots)
 async def test_the_secretary_sets_the_name_and_reads_the_statistics(
     browser, suite, office, screenshots
 ):
-    routers = [association.router, figures.router, public_log.router]
-    async with covering(browser, suite, routers, screenshots) as they:
+    async with covering(browser, suite, SETTINGS, screenshots) as they:
         await they.become("secretary")
         await they.open("/association")
         await they.do("Edit the name", {"office_address": "云川市示例路1号"})
@@ -235,8 +236,7 @@ async def test_the_administrator_fixes_problems(browser, suite, office, notifica
             """,
             id=office.units[0],
         )
-    routers = [operations.router, receivers.router, wordings.router]
-    async with covering(browser, suite, routers, screenshots, OTHER_EVENTS) as they:
+    async with covering(browser, suite, ADMINISTRATION, screenshots, OTHER_EVENTS) as they:
         await they.become("operator")
         await they.open("/operator")
         await they.sees("Events that failed repeatedly: 2")
