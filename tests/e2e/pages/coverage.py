@@ -183,7 +183,7 @@ async def audit(
                 found += await page.evaluate(RUN_AXE)
                 await page.set_viewport_size(PHONE_SCREEN)
             errors += [f"{snapshot.role} at {snapshot.url}: {error}" for error in found]
-            if screenshots and "/zh/" in snapshot.url:
+            if screenshots and not urlsplit(snapshot.url).path.startswith("/en/"):
                 await _take_screenshot(page, snapshot, screenshots)
     return errors
 

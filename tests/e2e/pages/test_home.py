@@ -17,7 +17,7 @@ HOMES = {
     "ballot_officer": "Voting is open",
     "case_officer": "Handle the case",
     "mediator": "Disputes",
-    "authority": "Violation cases",
+    "authority": "Published results",
     "operator": "System status",
 }
 EXEMPT = {

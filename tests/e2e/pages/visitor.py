@@ -62,8 +62,15 @@ class Visitor:
     async def sign_in(self, hint: str) -> None:
         """Sign in in this window. It also finds new mandates."""
         await self.page.goto(f"{self.url}/sign-in?login_hint={hint}&to=/en/")
+        await self.is_signed_in()
+
+    async def is_signed_in(self) -> None:
         sign_out = self.page.get_by_role("link", name="Sign out", include_hidden=True)
         await expect(sign_out.first).to_be_attached()  # a phone shows it only on the page "More"
+
+    async def sign_out(self) -> None:
+        await self.open("/menu")
+        await self.click(self.page.get_by_role("link", name="Sign out").first)
 
     def _note_violation(self, message: ConsoleMessage) -> None:
         if "Content Security Policy" in message.text:

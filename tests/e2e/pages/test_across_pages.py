@@ -1,0 +1,131 @@
+"""What many pages share: proofs, choosing a member by name, the keyboard and the optional script."""
+
+import re
+import shlex
+
+import pytest
+from playwright.async_api import expect
+from typer.testing import CliRunner
+
+from deploy.cli import app
+from shared.kernel.actor import Role
+from tests.e2e.pages.coverage import Snapshot, audit
+from tests.e2e.pages.test_certificates import sign_checkpoint
+from tests.e2e.pages.visitor import Visitor, visiting
+from tests.support.browser import reload_with_expiring_token
+from tests.support.portal_client import page_of
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def save(they, link, folder):
+    """Save the file behind a link under the name that the page gives it."""
+    async with they.page.expect_download() as saving:
+        await they.page.get_by_role("link", name=link).click()
+    file = await saving.value
+    await file.save_as(folder / file.suggested_filename)
+
+
+async def test_a_member_verifies_a_message_and_a_dispute_with_the_command_shown(
+    browser, suite, office, postgres, tmp_path
+):
+    dispute, secretary = await office.dispute(0, 1), office.with_role(Role.SECRETARY)
+    circular = a_circular(title={"zh": "关于日志的通知"})
+    await secretary.act(await secretary.post("/v1/circulars", circular, 201), "issue")
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-a")
+        await they.open("/inbox")
+        await they.sees("关于日志的通知")
+        await sign_checkpoint(suite, postgres)
+        await they.follow("关于日志的通知")
+        await they.sees("Download the proof")
+        await save(they, "Download the proof", tmp_path)
+        await save(they, "Download the original", tmp_path)
+        await they.follow("How to check")
+        command = await they.page.locator("code", has_text="gongyue verify").inner_text()
+        for name in ("proof.txt", "original.json"):
+            command = command.replace(name, str(tmp_path / name))
+        _, *arguments = shlex.split(command)
+        checked = CliRunner().invoke(app, arguments)
+        assert checked.exit_code == 0, checked.output
+        assert "The original is unchanged" in checked.output
+        with (tmp_path / "original.json").open("a") as original:
+            original.write(" ")
+        assert CliRunner().invoke(app, arguments).exit_code == 1
+
+        await they.open(page_of(dispute))
+        await save(they, "Download the proof", tmp_path)
+        keys = arguments[arguments.index("--key") :]
+        about = ["--name", f"docket/{dispute['id']}/1"]
+        checked = CliRunner().invoke(app, ["verify", str(tmp_path / "proof.txt"), *keys, *about])
+        assert checked.exit_code == 0, checked.output
+
+
+async def test_people_choose_among_members_with_similar_names(browser, suite, office):
+    name = (await office.public().get(f"/v1/members/{office.units[1]}"))["legal_name_en"]
+    shared = re.search(r"S\d+", name)[0]  # the seed of the invented list is in every name
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-a")
+        await they.open("/reports/new")
+        complaint = {
+            "respondent": shared,
+            "allegations-0-facts": "未经提示即自动续费。",
+            "allegations-0-from_on": "2026-03-02",
+            "text": "请协会调查。",
+        }
+        await they.choose("Send the complaint", complaint, shared, name)
+        await they.sees(name)
+        await they.become("registrar")
+        await they.open(f"/members/{office.units[2]}")
+        merger = {"successor": shared, "evidence": "登记机关公告"}
+        await they.choose("Record a merger", merger, shared, name)
+        await they.sees(name)
+
+
+async def test_a_token_is_renewed_before_it_expires(browser, suite, office):
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-a")
+        await reload_with_expiring_token(they.page, suite.issuer, "dev:somebody")
+
+
+async def test_the_first_tab_stop_skips_the_menus(browser, suite, office):
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("secretary")
+        await they.open("/circulars")
+        await they.page.keyboard.press("Tab")
+        await expect(they.page.get_by_role("link", name="Skip to content")).to_be_in_viewport()
+        await they.page.keyboard.press("Enter")
+        await they.page.keyboard.press("Tab")
+        await expect(they.page.locator("main :focus")).to_have_count(1)
+
+
+async def test_leaving_a_changed_form_asks_first_and_sending_it_does_not(browser, suite, office):
+    async with await browser.new_context() as context:
+        page, asked = await context.new_page(), []
+
+        async def stay(dialog):
+            asked.append(dialog.type)
+            await dialog.dismiss()
+
+        page.on("dialog", stay)
+        sign_in = suite.http.base_url.join("/sign-in")
+        await page.goto(f"{sign_in}?login_hint=member-a&to=/en/petitions/new")
+        await page.fill('[name="title"]', "建议举办培训")
+        await page.fill('[name="text"]', "请安排。")
+        async with page.expect_event("dialog"):
+            await page.locator("a.brand").click(no_wait_after=True)
+        await page.locator("main button.primary").click()
+        await expect(page.get_by_text("The secretariat will answer").first).to_be_visible()
+        assert asked == ["beforeunload"]
+
+
+async def test_the_audit_finds_a_wide_page_and_a_missing_label(browser, suite):
+    page = await suite.http.get("/en/menu")
+    broken = page.text.replace("</main>", '<input style="min-width: 400px"></main>')
+    snapshots = [
+        Snapshot("public", route, str(page.url), source)
+        for route, source in (("/menu", page.text), ("/broken", broken))
+    ]
+    errors = await audit(browser, snapshots, None)
+    assert [error.split(": ")[1] for error in errors] == ["scrolls sideways at 390 px", "label"]
