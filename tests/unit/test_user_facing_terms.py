@@ -1,11 +1,17 @@
-"""Texts of the API services, the shared code and the deployment tools use the terms of docs/reference/glossary.md."""
+"""Pages, messages and the deployment tools use the terms of docs/reference/glossary.md."""
 
 import ast
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from babel.messages.pofile import read_po
+from jinja2 import Environment, nodes
+
+from services.portal.web.i18n import CATALOGUE
+from shared.kernel.errors import Refusal
+from tests.support.openapi_checks import openapi_documents
 
 ROOT = Path(__file__).parents[2]
 PREFERRED = {
@@ -28,15 +34,23 @@ PREFERRED = {
 }
 """Each banned term, with the term to use instead."""
 
-SOURCES = [
-    *(f"services/{name}" for name in ("amendments", "cases", "membership", "notifications")),
-    "shared",
-    "deploy",
-]
-CONVENTION = ROOT / "services/amendments/convention/summary.json"
-"""The convention has its own vocabulary, and changes only by amendment."""
+JARGON = re.compile(
+    r"\b(organs?|claim codes?|scopes|addend(um|a)|errat(um|a)|petitions?|issuer|bearer token"
+    r"|(?<!instrument of )accession|promulgat(e|es|ed|ion)|recus(al|als|ed)|dockets?|moot|take it on)\b"
+    r"|执行机构|认领|签发方",
+    re.IGNORECASE,
+)
+"""Terms of the API and the convention. Code may use them, but pages, notices and error messages may not."""
 
-TEXT_FILES = {".md", ".html", ".json", ".conf", ".txt", ""}
+SOURCES = ["services", "shared", "deploy"]
+EXEMPT = {
+    # The convention has its own vocabulary, and changes only by amendment.
+    ROOT / "services/amendments/convention/summary.json",
+    # The sheet names and headings of the membership record are a released file format.
+    ROOT / "services/portal/views/members/record.py",
+}
+
+TEXT_FILES = {".md", ".html", ".json", ".conf", ".txt", ".po", ""}
 
 
 def texts_of(file: Path) -> Iterator[tuple[int, str]]:
@@ -59,7 +73,7 @@ def banned_terms_in(file: Path) -> list[str]:
 
 @pytest.mark.parametrize("source", SOURCES)
 def test_texts_contain_no_banned_term(source: str) -> None:
-    files = [file for file in (ROOT / source).rglob("*") if file.is_file() and file != CONVENTION]
+    files = [file for file in (ROOT / source).rglob("*") if file.is_file() and file not in EXEMPT]
     assert files
     found = {str(file.relative_to(ROOT)): banned_terms_in(file) for file in files}
     assert {file: terms for file, terms in found.items() if terms} == {}
@@ -77,3 +91,49 @@ def test_banned_term_is_reported_with_its_line_and_replacement(
 ) -> None:
     (tmp_path / name).write_text(content, "utf-8")
     assert banned_terms_in(tmp_path / name) == [f"{name}:2: write 工作人员 instead of 官员"]
+
+
+def page_texts() -> Iterator[str]:
+    with CATALOGUE.open("rb") as po:
+        messages = [message for message in read_po(po) if message.id]
+    for message in messages:
+        texts = (
+            (*message.id, *message.string) if message.pluralizable else (message.id, message.string)
+        )
+        yield from (re.sub(r"%\(\w+\)", "", text) for text in texts)
+
+
+def template_texts(source: str) -> Iterator[str]:
+    """Yield the text of a Jinja template, and its string literals except identifiers."""
+    tree = Environment(autoescape=True).parse(source)
+    written = " ".join(node.data for node in tree.find_all(nodes.TemplateData))
+    yield from re.sub(r"<[^>]*>", "", written).splitlines()
+    literals = (str(node.value) for node in tree.find_all(nodes.Const))
+    yield from (text for text in literals if not re.fullmatch(r"[a-z0-9_./-]*", text))
+
+
+def notice_texts() -> Iterator[str]:
+    for file in (ROOT / "services/notifications/templates").glob("*.md"):
+        yield from template_texts(re.sub(r"(?m)^category: .*", "", file.read_text("utf-8")))
+
+
+def error_texts(base: type[Refusal] = Refusal) -> Iterator[str]:
+    openapi_documents()  # imports the error classes of all services
+    for error in base.__subclasses__():
+        explanation = re.sub("``.+?``", "", (error.__doc__ or "").partition("\n\n")[0])
+        yield from (" ".join(explanation.split()), error.zh, *error.title, *(error.who_can or ()))
+        yield from (text for reason in error.reasons.values() for text in reason)
+        yield from error_texts(error)
+
+
+@pytest.mark.parametrize("texts", [page_texts, notice_texts, error_texts])
+def test_users_read_no_jargon(texts: Callable[[], Iterator[str]]) -> None:
+    found = list(texts())
+    assert found
+    assert [text for text in found if JARGON.search(text)] == []
+
+
+def test_jargon_is_found_in_the_texts_of_a_template_but_not_in_its_identifiers() -> None:
+    source = """<th id="docket">Docket {{ 'By the organ' if by == 'organ' else docket }}</th>"""
+    found = [text.strip() for text in template_texts(source) if JARGON.search(text)]
+    assert found == ["Docket", "By the organ"]

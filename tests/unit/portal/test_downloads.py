@@ -1,15 +1,20 @@
 """The names and columns of the files that people download."""
 
 import io
+import re
 from typing import Any
 from zipfile import ZipFile
 
 import pytest
-from services.portal.file_names import with_ending
-from services.portal.sheets import ADDRESSEES, BY_POST, LETTERS, SHEETS
-from services.portal.words import Words
 
-from tests.support.postgres import ZONE
+from services.portal.views.downloads.columns import (
+    ADDRESSEES,
+    BY_POST,
+    HEADINGS,
+    REGISTER_HEADINGS,
+    SHEETS,
+)
+from services.portal.views.downloads.file_names import with_extension
 
 
 def archive(part: str) -> bytes:
@@ -34,21 +39,20 @@ def archive(part: str) -> bytes:
     ],
     ids=lambda value: "content" if isinstance(value, bytes) else None,
 )
-def test_a_document_is_saved_with_its_ending(title: str, content: bytes, name: str) -> None:
-    assert with_ending(title, content) == name
+def test_a_document_is_saved_with_its_extension(title: str, content: bytes, name: str) -> None:
+    assert with_extension(title, content) == name
 
 
-def test_every_column_has_a_chinese_heading_of_its_own() -> None:
-    words = Words("zh", ZONE)
-    for sheet in (*SHEETS.values(), LETTERS):
-        names = [column.rpartition(".")[2] for column in sheet.columns.split()]
-        headings = [words.plain(name, sheet.path) for name in names]
-        assert [heading for heading in headings if heading.isascii()] == []
-        assert len(set(headings)) == len(headings), sheet.path
+@pytest.mark.parametrize("path", SHEETS)
+def test_every_column_has_a_distinct_chinese_heading(path: str) -> None:
+    known = REGISTER_HEADINGS if path == "members" else HEADINGS
+    headings = [known[field.rpartition(".")[2]].zh for field in SHEETS[path].fields.split()]
+    assert [heading for heading in headings if heading.isascii()] == []
+    assert len(set(headings)) == len(headings)
 
 
 def fields_of(schema: dict[str, Any], named: dict[str, Any]) -> dict[str, Any]:
-    """The fields of an object, also of one in a list or of one that can be null."""
+    """Return the properties of an object schema, which may be nullable or inside an array."""
     if "$ref" in schema:
         return fields_of(named[schema["$ref"].rpartition("/")[2]], named)
     inner = schema.get("items") or schema.get("anyOf", [None])[0]
@@ -56,21 +60,20 @@ def fields_of(schema: dict[str, Any], named: dict[str, Any]) -> dict[str, Any]:
 
 
 def test_every_column_is_a_field_of_its_list(documents: list[dict[str, Any]]) -> None:
-    """Else it would be empty, and nobody would notice."""
-    seen = set()
-    read_from = {BY_POST: "members"}
-    for document in documents:
-        named = document["components"]["schemas"]
-        for path, methods in document["paths"].items():
-            parts = ("*" if part.startswith("{") else part for part in path.split("/")[2:])
-            at = "/".join(parts)
-            for sheet in (s for s in SHEETS.values() if read_from.get(s.path, s.path) == at):
-                seen.add(sheet.path)
-                page = methods["get"]["responses"]["200"]["content"]["application/json"]["schema"]
-                item = fields_of(fields_of(page, named)["items"], named)
-                if sheet.path == ADDRESSEES:  # the sheet makes it from this field
-                    item = {**item, "status": item["acknowledged_at"]}
-                for above, _, name in (c.rpartition(".") for c in sheet.columns.split()):
-                    fields = fields_of(item[above], named) if above else item
-                    assert name in fields or f"{name}_zh" in fields, (sheet.path, name)
-    assert seen == SHEETS.keys()
+    """A misspelled column would be exported empty, without an error."""
+    lists = {
+        re.sub(r"{\w+}", "*", path.removeprefix("/v1/")): (methods["get"], document["components"])
+        for document in documents
+        for path, methods in document["paths"].items()
+        if "get" in methods
+    }
+    for path, sheet in SHEETS.items():
+        operation, components = lists["members" if path == BY_POST else path]
+        named = components["schemas"]
+        page = operation["responses"]["200"]["content"]["application/json"]["schema"]
+        item = fields_of(fields_of(page, named)["items"], named)
+        if path == ADDRESSEES:  # the export derives the status
+            item = {**item, "status": item["acknowledged_at"]}
+        for parent, _, name in (field.rpartition(".") for field in sheet.fields.split()):
+            fields = fields_of(item[parent], named) if parent else item
+            assert name in fields or f"{name}_zh" in fields, (path, name)

@@ -1,18 +1,14 @@
-"""An unavailable service keeps no member from leaving, and no record looks complete without it."""
+"""While a service is down, a member can still withdraw, and its record is marked as incomplete."""
 
 from collections.abc import AsyncIterator
 
 import httpx
 import pytest
 from lxml import html
-from starlette.applications import Starlette
 
-from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
-from services.portal.web.site import Site
-from tests.support.postgres import ZONE
+from services.portal.sign_in import MEMBER, TOKEN
+from tests.support.portal_app import portal_browser
 
-URL = "http://portal.test"
 MEMBERSHIP_SERVICE = {
     "/v1/members/mem_1": {
         "id": "mem_1",
@@ -37,18 +33,8 @@ def only_the_register(request: httpx.Request) -> httpx.Response:
 
 @pytest.fixture
 async def member() -> AsyncIterator[httpx.AsyncClient]:
-    transport = httpx.MockTransport(only_the_register)
-    async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as api:
-        sign_in = SignIn(
-            api, api, provider=URL, client_id="portal", audience="api", url=URL, roles_claim="roles"
-        )
-        app = Starlette(routes=portal_routes(Site(api, URL, ZONE, sign_in)))
-        async with httpx.AsyncClient(
-            transport=httpx.ASGITransport(app),
-            base_url=URL,
-            cookies={TOKEN: "token", MEMBER: "mem_1"},
-        ) as browser:
-            yield browser
+    async with portal_browser(only_the_register, {TOKEN: "token", MEMBER: "mem_1"}) as browser:
+        yield browser
 
 
 async def test_the_withdrawal_form_opens_and_says_what_is_missing(member: httpx.AsyncClient):

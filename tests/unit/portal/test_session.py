@@ -1,0 +1,74 @@
+"""A portal session: the member acted for, an unavailable identity provider, a damaged token, the return address."""
+
+import base64
+import time
+
+import httpx
+import pytest
+
+from deploy.issuer import DevelopmentIssuer
+from services.portal.api import NO_MEMBER, Visitor
+from services.portal.sign_in import MEMBER, TOKEN, own_path
+from services.signin.signer import LIFETIME_SECONDS
+from tests.support.portal_app import PROVIDER, not_found, portal_browser
+
+
+async def test_a_representative_acts_privately_until_somebody_else_signs_in() -> None:
+    """Otherwise a complaint about the member could be filed in its name, and its other representatives could read it."""
+    issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
+
+    def network(request: httpx.Request) -> httpx.Response:
+        if request.url.path == "/token":
+            person = httpx.QueryParams(request.content.decode())["code"]
+            return httpx.Response(200, json={"access_token": issuer.token(sub=person)})
+        if str(request.url).startswith(PROVIDER):
+            endpoints = {"authorization_endpoint": PROVIDER, "token_endpoint": f"{PROVIDER}/token"}
+            return httpx.Response(200, json=endpoints)
+        if request.url.path == "/v1/mandates":
+            return httpx.Response(200, json={"items": [{"member_id": "mem_1"}]})
+        return not_found(request)
+
+    async with portal_browser(network) as browser:
+
+        async def member_after_sign_in(person: str) -> str:
+            state = httpx.URL((await browser.get("/sign-in")).headers["location"]).params["state"]
+            await browser.get("/signed-in", params={"state": state, "code": person})
+            return browser.cookies[MEMBER]
+
+        assert await member_after_sign_in("a") == "mem_1"
+        await browser.post("/en/mandates", data={"act_for": NO_MEMBER})
+        assert await member_after_sign_in("a") == NO_MEMBER
+        assert await member_after_sign_in("b") == "mem_1"
+
+
+async def test_a_token_due_for_renewal_stays_in_use_while_the_provider_is_down() -> None:
+    def network(request: httpx.Request) -> httpx.Response:
+        if str(request.url).startswith(PROVIDER):
+            raise httpx.ConnectError("the provider is down")
+        return not_found(request)
+
+    issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
+    old = issuer.token(sub="a", now=lambda: time.time() - LIFETIME_SECONDS + 60)
+    async with portal_browser(network, {TOKEN: old}) as browser:
+        assert (await browser.get("/en/oversight")).status_code == 200, "it never renews a token"
+        page = await browser.get("/en/claims/new", follow_redirects=True)
+        assert [response.status_code for response in (*page.history, page)] == [303, 303, 200]
+        assert browser.cookies[TOKEN] == old
+        assert (await browser.get("/sign-in")).status_code == 503
+
+
+@pytest.mark.parametrize(
+    "claims", ["1", "[]", "null", "{", '{"roles": 1, "iat": "a", "exp": 2}', '{"roles": {"a": 1}}']
+)
+def test_a_damaged_token_gives_no_role_and_no_error(claims: str) -> None:
+    visitor = Visitor(f"a.{base64.urlsafe_b64encode(claims.encode()).decode()}.c")
+    assert visitor.roles == frozenset()
+    assert not visitor.is_half_over(time.time())
+
+
+@pytest.mark.parametrize(
+    "to", ["https://evil.example/", "//evil.example", "/\\evil.example", "evil"]
+)
+def test_sign_in_returns_only_to_the_portal(to: str) -> None:
+    assert own_path(to) == "/"
+    assert own_path("/en/inbox?unread=true") == "/en/inbox?unread=true"
