@@ -54,7 +54,7 @@ lint: $(INSTALLED) ## check style and formatting with ruff, and the templates wi
 	$(call step,lint)
 	@$(BIN)/ruff check --quiet .
 	@$(BIN)/ruff format --check --quiet .
-	@report=$$($(BIN)/djlint --lint services/portal/templates 2>&1) || { printf '%s\n' "$$report"; exit 1; }
+	@report=$$($(BIN)/djlint --lint services/portal/templates services/signin/templates 2>&1) || { printf '%s\n' "$$report"; exit 1; }
 
 .PHONY: types
 types: $(INSTALLED) ## check types with mypy --strict
