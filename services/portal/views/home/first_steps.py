@@ -93,7 +93,7 @@ async def _has_name(page: Page) -> bool:
 
 
 async def _has_staff(page: Page) -> bool:
-    known = page.site.officers.names or (page.me and page.me.name)
+    known = page.site.officers.names
     return bool(known or await page.optional.items(page.api.lookups.officer_names()))
 
 
