@@ -37,6 +37,10 @@ CHECKS = {
         _l("Check that a worker of the notifications service is running."),
         10 * MINUTE,
     ),
+    "history_unprotected": Check(
+        _l("History tables that are not protected against changes"),
+        _l("Run “gongyue migrate” as the PostgreSQL administrator."),
+    ),
     "incoming_dead": Check(
         _l("Events that failed repeatedly"),
         _l("Later events about the same record are blocked. Fix the error below, then retry."),
