@@ -12,10 +12,10 @@ Fields = Mapping[str, str | bool | File | list[str] | list[File]]
 
 
 class HtmlForm:
-    """A POST form in a page's ``<main>`` element. ``values`` holds what it would send unchanged, by field name."""
+    """The first POST form in a page's ``<main>``. ``values`` holds what it would send unchanged, by field name."""
 
-    def __init__(self, page: httpx.Response, index: int = 0) -> None:
-        form = html.fromstring(page.text).xpath("//main//form[@method='post']")[index]
+    def __init__(self, page: httpx.Response) -> None:
+        form = html.fromstring(page.text).xpath("//main//form[@method='post']")[0]
         self.action = (form.get("action") or page.request.url.raw_path.decode()).partition("#")[0]
         self.names = set(form.xpath(".//@name"))
         self.invalid = set(form.xpath(".//*[contains(@class, 'field invalid')]//@name"))

@@ -79,28 +79,6 @@ class PortalClient:
         """Submit the form at ``path``, which must be accepted, and return the text of the next page."""
         return text_of(await self.follow(await self.submit(path, fields, language)))
 
-    async def submit_form(self, path: str, act: str, **fields: Any) -> httpx.Response:
-        """Submit the form for the action ``act`` on the English page at ``path``."""
-        form = {"act": act, **fields}
-        return await self._http.post(f"/en{path}", data=form, headers=self._headers)
-
-    async def upload(
-        self, path: str, act: str, file: bytes, at: str = "file", **fields: Any
-    ) -> httpx.Response:
-        """Submit the form for the action ``act`` with a file. ``at`` is used as both the field name and the file
-        name.
-        """
-        form, files = {"act": act, **fields}, {at: (at, file)}
-        return await self._http.post(f"/en{path}", data=form, files=files, headers=self._headers)
-
-    async def submit_and_get_message(self, path: str, act: str, **fields: Any) -> str:
-        """Submit the form for the action ``act``, follow the redirect and return the confirmation message."""
-        sent = await self.submit_form(path, act, **fields)
-        assert sent.status_code == 303, sent.text
-        cookies = f"{self._headers['Cookie']}; {DONE}={sent.cookies[DONE]}"
-        page = await self._http.get(sent.headers["location"], headers={"Cookie": cookies})
-        return Markup(main_of(page).partition("</div>")[0]).striptags()
-
 
 def main_of(page: httpx.Response) -> str:
     """Return the HTML inside the page's ``<main>`` element, which excludes the menus."""

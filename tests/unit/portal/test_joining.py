@@ -3,6 +3,7 @@
 from typing import Any
 from zoneinfo import ZoneInfo
 
+import httpx
 import pytest
 
 from services.cases.docket.domain.lifecycle import Action
@@ -11,6 +12,7 @@ from services.membership.imports.domain.list_problems import REASONS
 from services.portal.client.applications import ProvisionToSign
 from services.portal.client.models import Text
 from services.portal.client.personal_data import Place
+from services.portal.sign_in import TOKEN
 from services.portal.views.joining.activity import value_label
 from services.portal.views.joining.application_forms import MAX_DOCUMENT_BYTES
 from services.portal.views.joining.imports import CONFLICTS, describe_left_out
@@ -18,6 +20,8 @@ from services.portal.views.joining.places import PLACES, place_entries
 from services.portal.views.joining.signed_text import passages_of
 from services.portal.web.formats import Formats
 from shared.kernel.personal import PlaceKind
+from tests.support.html_form import HtmlForm
+from tests.support.portal_app import not_found, portal_browser
 
 FORMATS = Formats("en", ZoneInfo("Asia/Shanghai"))
 
@@ -94,3 +98,22 @@ def test_ignored_parts_of_a_member_list_are_named() -> None:
 def test_the_portal_agrees_with_the_membership_service() -> None:
     assert MAX_DOCUMENT_BYTES == MAX_APPLICATION_DOCUMENT_BYTES
     assert set(CONFLICTS) <= REASONS.keys()
+
+
+@pytest.mark.parametrize(
+    ("by_mail", "account", "is_refused"),
+    [(True, "王青", True), (True, "Wang@unit.example", False), (False, "王青", False)],
+)
+async def test_a_signatory_needs_an_email_address_where_people_sign_in_by_email(
+    by_mail: bool, account: str, is_refused: bool
+) -> None:
+    def api(request: httpx.Request) -> httpx.Response:
+        if request.url.path == "/v1/rulebook":
+            return httpx.Response(200, json={"version": 1, "entries": [], "sectors": []})
+        return not_found(request)
+
+    async with portal_browser(api, {TOKEN: "a.b.c"}, signs_in_by_mail=by_mail) as browser:
+        form = HtmlForm(await browser.get("/en/applications/new"))
+        fields = {"is_legal_representative": "false", "account": account}
+        sent = await browser.post(**form.request(fields))
+    assert ("account" in HtmlForm(sent).invalid) == is_refused

@@ -14,7 +14,7 @@ from tests.support.portal_app import PROVIDER, not_found, portal_browser
 
 
 async def test_a_representative_acts_privately_until_somebody_else_signs_in() -> None:
-    """Otherwise a complaint about the member could be filed in its name, and its other representatives could read it."""
+    """Otherwise a complaint could be filed in the name of the member, whose other representatives could read it."""
     issuer = DevelopmentIssuer(None, issuer=PROVIDER, environment="development")
 
     def network(request: httpx.Request) -> httpx.Response:

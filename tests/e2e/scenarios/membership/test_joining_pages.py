@@ -70,6 +70,12 @@ async def test_a_refused_application_marks_only_the_wrong_field_and_keeps_the_in
     assert (await applicant.api.get("/v1/applications"))["items"] == []
 
 
+async def test_all_errors_of_an_application_are_marked_at_once(suite: Suite) -> None:
+    wrong = {"identifier": "123", "legal_name_zh": "=公司", "contact_email": "x"}
+    sent = await PortalClient(suite, "hasty-applicant").submit(NEW, application(1, **wrong))
+    assert HtmlForm(sent).invalid == wrong.keys()
+
+
 async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_file_once(
     suite: Suite, registrar: PortalClient
 ) -> None:
@@ -83,7 +89,10 @@ async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_f
     await registrar.complete(f"{page}/returning", {"missing": "营业执照\n\n公章"})
     assert "<li>营业执照</li><li>公章</li>" in await lawyer.html(page)
     assert "The applicant adds what is missing" in await PortalClient(suite, "boss").text(page)
-    form = await lawyer.open_form(f"{page}/resubmission")
+    assert "English name" not in await lawyer.text(page)
+    resubmission = await lawyer.get_page(f"{page}/resubmission")
+    assert "<li>营业执照</li>" in resubmission.text
+    form = HtmlForm(resubmission)
     assert (form.values["account"], form.values["legal_name_en"]) == (["boss"], [""])
     assert "identifier" not in form.names
     for _click in range(2):
@@ -92,6 +101,7 @@ async def test_a_resubmission_keeps_the_account_clears_blank_fields_and_adds_a_f
     stored = await lawyer.api.get(f"/v1{page}")
     assert stored["legal_representative_subject"]["sub"] == "boss"
     assert stored["particulars"]["contact_phone"] is None
+    assert stored["particulars"]["legal_name_en"] == stored["particulars"]["legal_name_zh"]
     documents = (await lawyer.api.get(f"/v1{page}/documents"))["items"]
     assert [one["title"] for one in documents] == ["执照.pdf"]
 

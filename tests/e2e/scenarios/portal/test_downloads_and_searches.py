@@ -16,7 +16,7 @@ import pytest_asyncio
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.postgres import ZONE
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
@@ -37,11 +37,11 @@ def rows_of(file: bytes) -> list[dict[str, str]]:
     return list(csv.DictReader(io.StringIO(file.decode("utf-8-sig"), newline="")))
 
 
-async def sheet_on(reader: PortalClient, page: str, language: str, ending: str = "csv") -> bytes:
-    """The spreadsheet to which a page links."""
+async def sheet_on(reader: PortalClient, page: str, language: str, extension: str = "csv") -> bytes:
+    """Download the export that a page links to, in the format ``extension``."""
     html = await reader.html(page, language)
-    (address,) = re.findall(rf'href="([^"]*/sheets/[^"]*\.{ending}[^"]*)"', html)
-    return await reader.download(unescape(address))
+    (address,) = re.findall(r'href="([^"]*/sheets/[^"]*\.xlsx[^"]*)"', html)
+    return await reader.download(unescape(address).replace(".xlsx", f".{extension}"))
 
 
 async def checked(registrar: PortalClient, file: bytes, query: str = "") -> list[dict[str, Any]]:
@@ -78,7 +78,7 @@ async def test_the_register_comes_back_with_a_change(
     assert changes == [("contact_phone", "+86 10 1234 5678")]
     (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
     page = await registrar.text(page_of(job), language)
-    assert ("去导入" if language == "zh" else "Go on to the import") in page
+    assert ("去正式导入" if language == "zh" else "Continue to the import") in page
     assert f"{heading} {heading}" not in page
     assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
     assert heading not in rows_of(await sheet_on(PortalClient(suite), "/members", language))[0]
@@ -114,10 +114,10 @@ async def test_a_spreadsheet_has_names_words_and_local_times(
         await sheet_on(PortalClient.of_unit(suite, scenario.units[A]), "/disputes", "zh")
     )
     assert unit["legal_name_zh"] in row["当事人"]
-    assert re.fullmatch(r"答复争议: [\d-]{10} \(进行中\)", row["期限"])
+    assert re.fullmatch(r"答复调解申请: [\d-]{10} \(进行中\)", row["期限"])
 
 
-async def test_a_document_gets_its_ending(suite: Suite) -> None:
+async def test_a_document_gets_its_extension(suite: Suite) -> None:
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
     draft = await secretary.api.post("/v1/circulars", circular("草稿"), expect=201)
     await secretary.api.post(
@@ -133,27 +133,23 @@ async def test_codes_are_shown_in_fours_and_typed_in_any_way(
     suite: Suite, scenario: Scenario
 ) -> None:
     anybody, unit = PortalClient(suite), scenario.units[B]
-    filed = await anybody.submit_form("/oversight", "POST oversight-reports", text="未回避。")
+    filed = await anybody.submit("/oversight", {"text": "未回避。"})
     (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", filed.text)
     assert code.replace(" ", "") not in filed.text
-    follow_up = "POST oversight-reports/follow-up"
+    follow_up = await anybody.open_form("/oversight/follow-up")
     for typed in (code.lower().replace(" ", "-"), code.translate(FULL_WIDTH)):
-        assert (
-            "no answer yet" in (await anybody.submit_form("/oversight", follow_up, code=typed)).text
-        )
-    assert (await anybody.submit_form("/oversight", follow_up, code=code[:-1])).status_code == 422
+        assert "no reply yet" in text_of(await anybody.send(follow_up, {"code": typed}))
+    assert (await anybody.send(follow_up, {"code": code[:-1]})).status_code == 422
 
-    fields = {"name": "王芳", "kind": "entrusted", "scopes": "vote"}
-    invited = await PortalClient.of_unit(suite, unit).submit_form(
-        f"/members/{unit}", f"POST members/{unit}/invitations", **fields
+    invited = await PortalClient.of_unit(suite, unit).submit(
+        f"/members/{unit}/invitations", {"name": "王芳", "scopes": "vote"}
     )
-    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", main_of(invited))
-    assert re.search(r"<code>http\S+/en/mandates</code>", invited.text)
+    (code,) = re.findall(r"<code>((?:\w{4} ){6}\w{4})</code>", invited.text)
+    assert re.search(r"<code>http\S+/en/claims/new</code>", invited.text)
     typed = code.lower().translate(FULL_WIDTH)
-    used = await PortalClient(suite, "wang").submit_form(
-        "/mandates", "POST claims", code=typed, name="王芳"
+    assert "was accepted" in await PortalClient(suite, "wang").complete(
+        "/claims/new", {"code": typed}
     )
-    assert used.status_code == 303, main_of(used)
 
 
 def circular(title: str) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from deploy.trial.provider import DemonstrationProvider
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.portal_client import PortalClient, main_of, page_of, text_of
 from tests.support.scenario import association
 from tests.support.suite import SUITE
 from tests.support.topologies import Suite
@@ -33,10 +33,13 @@ async def test_all_read_the_rules_in_words_and_only_secretaries_get_forms(suite:
         PortalClient(suite, "r", Role.REGISTRAR),
     )
     text = await PortalClient(suite).text("/rulebook")
-    assert text.count("· Article ") == len(REFERENCE_RULEBOOK.entries)
-    assert "Two-person approval on " in text
+    sources = re.findall(
+        "Stated in the convention|Changed only by a ballot|Set by the association", text
+    )
+    assert len(sources) == len(REFERENCE_RULEBOOK.entries)
+    assert "Two-person approval Which actions need approval? on " in text
     assert "public holidays (China) off " in text
-    assert "双人审批 已开启" in await PortalClient(suite).text("/rulebook", "zh")
+    assert re.search(r"双人审批 \S+ 已开启", await PortalClient(suite).text("/rulebook", "zh"))
     assert "Majority needed for an amendment at least 2/3 of all members" in text
     house = {e.key for e in REFERENCE_RULEBOOK.entries.values() if e.given_by == "house"}
     assert set(re.findall(r'\?rule=([^"]+)', await secretary.html("/rulebook"))) == house
@@ -95,10 +98,9 @@ async def test_a_refused_value_stays_in_the_short_form(suite: Suite) -> None:
 async def test_a_trial_says_why_roles_do_not_change(suite: Suite) -> None:
     secretary = PortalClient(suite, "s", Role.SECRETARY)
     named = await secretary.api.post("/v1/officers", {"name": "林晓", "account": "lin"}, 201)
-    for page in ("/officers", "/officers?do=new", f"{page_of(named)}?do=change"):
-        text = await secretary.text(page, "zh")
-        assert "试用时不能变更职务" in text
-        assert "唯一可见的案件" not in text
+    assert "试用时不能变更职务" in await secretary.text("/officers", "zh")
+    for page in ("/officers/new", f"{page_of(named)}/change"):
+        assert (await secretary.open_form(page)).names.isdisjoint({"roles", "only_case"})
     assert "departures" not in await secretary.text(page_of(named))
 
 
@@ -117,24 +119,26 @@ async def test_circulars_say_what_is_a_draft_corrected_or_blocked(suite: Suite) 
         wrong = await secretary.api.post("/v1/circulars", draft, 201)
         await secretary.api.act(wrong, "issue")
         page = page_of(wrong)
-        etag = (await secretary.api.request("GET", f"/v1{page}")).headers["etag"]
-        message = await secretary.submit_and_get_message(
-            page, f"POST {page[1:]}/correction", etag=etag, mistake="日期。"
-        )
-        assert "You must still change and issue it" in message
+        sent = await secretary.submit(f"{page}/correction", {"mistake": "日期。"})
+        assert "You must still edit and send it" in text_of(await secretary.follow(sent))
         copy = f"/circulars/{(await secretary.api.get(f'/v1{page}'))['correction_id']}"
-        for place in (copy, f"{copy}?do=issue"):
+        assert sent.headers["location"].startswith(f"/en{copy}")
+        for place in (copy, f"{copy}/issue"):
             assert "The third of June." in await secretary.text(place, "zh")
-        form = await secretary.html(f"{copy}?do=PUT {copy[1:]}/draft", "zh")
-        assert "请同样更正" in form.partition("<details open>")[2]
+        form = await secretary.html(f"{copy}/change")
+        assert "Correct it as well" in form
+        assert "The third of June." in form.partition('<details class="folded" open>')[2]
 
         await secretary.api.act(await secretary.api.get(f"/v1{copy}"), "issue")
         text = await secretary.text(page, "zh")
         assert [raw for raw in ("cir_", "dev:", "更正草稿", "谁尚未确认") if raw in text] == []
         waits = await secretary.api.act(wrong, "blocking", {"reasons": "误发。"}, 202)
         asked = await secretary.html(page_of(waits))
-        assert "erased for good" in asked
+        assert "deleted permanently" in asked
         assert f'href="/en{page}"' in asked
         await PortalClient(suite, "r", Role.REGISTRAR).api.approve(waits)
         listed = await secretary.text("/circulars")
-        assert all(mark in listed for mark in ("blocked part", "was corrected", "is a correction"))
+        assert all(
+            mark in listed
+            for mark in ("Partly withdrawn", "Replaced by a correction", "Correction")
+        )

@@ -1,24 +1,21 @@
-"""Lists say what belongs in them, searches find who has left, and the operator reads sentences."""
+"""Empty and filtered lists, the search for former members, and the system status page."""
 
 import re
+from html import unescape
 
-import httpx
 import pytest
 import pytest_asyncio
-from markupsafe import Markup
-from services.portal.pages import SECTIONS
-from services.portal.words import names
-from starlette.applications import Starlette
+from lxml import html
 
 from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
-from services.portal.app import portal_routes
-from services.portal.sign_in import TOKEN, SignIn
-from services.portal.web.site import Site
+from services.portal.sign_in import TOKEN
+from services.portal.views.office.gauges import CHECKS, QUEUES
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.support.events import add_dead_event
+from tests.support.portal_app import portal_browser
 from tests.support.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import association
@@ -33,10 +30,6 @@ READERS = {
     Role.MEDIATOR: "disputes statistics",
     Role.AUTHORITY: "oversight-reports",
 }
-WITH_A_BUTTON = {
-    *("members", "applications", "claim-codes", "interpretations", "circulars"),
-    *("reports", "violation-cases", "inspections", "recusals"),
-}
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module", autouse=True)
@@ -49,19 +42,22 @@ async def at_first(suite: Suite) -> dict[str, str]:
     }
 
 
-async def test_an_empty_list_says_what_belongs_there_and_has_at_most_one_button(
+async def test_an_empty_list_has_an_explanation_and_no_search_or_export(
     at_first: dict[str, str],
 ) -> None:
-    assert {s.path for s in SECTIONS if not names().get(f"empty.{s.path.replace('-', '_')}")} == {
-        "imports"  # its page is a form
+    explained = {
+        path
+        for path, page in at_first.items()
+        if html.fromstring(page).xpath("normalize-space(//*[@class='nothing'])")
     }
-    for path, page in at_first.items():
-        assert names()[f"empty.{path.replace('-', '_')}"][1] in Markup(page).striptags(), path
-        assert not re.search("<search|<table|Download", page), path
-        assert page.count('class="button') == (path in WITH_A_BUTTON), path
+    assert explained == at_first.keys()
+    assert [
+        path for path, page in at_first.items() if re.search('name="q"|<table|/sheets/', page)
+    ] == []
+    assert [path for path, page in at_first.items() if page.count("btn primary") > 1] == []
 
 
-async def test_filters_are_folded_until_one_is_set_and_say_when_nothing_is_left(
+async def test_a_filter_without_matches_says_so_and_can_be_changed(
     suite: Suite,
 ) -> None:
     secretary = PortalClient(suite, "secretary", Role.SECRETARY)
@@ -69,35 +65,33 @@ async def test_filters_are_folded_until_one_is_set_and_say_when_nothing_is_left(
     to_all = {"category": "self_discipline", "audience": {"kind": "all"}}
     await secretary.api.post("/v1/circulars", draft | to_all, expect=201)
     for query in ("", "?status=&q="):
-        page = await secretary.html(f"/circulars{query}")
-        assert '<details class="more">' in page
-        assert "年会" in page
+        assert "年会" in await secretary.text(f"/circulars{query}")
     page = await secretary.html("/circulars?status=issued")
-    assert '<details class="more" open>' in page
+    assert 'name="q"' in page
     assert "Nothing matches" in page
-    assert "Nothing here yet" not in page
+    assert "No circulars yet" not in page
 
 
-async def test_the_search_finds_a_unit_that_has_left(suite: Suite) -> None:
+async def test_the_search_finds_a_member_that_has_left(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         public, path = PortalClient(suite), f"/members/{scenario.units[0]}"
         unit = await public.api.get(f"/v1{path}")
         search = f"/members?q={unit['identifier']}"
-        assert "that has left" not in await public.text(search)
-        nobody = await public.text("/members?status=ceased")
-        assert re.match("Former members .* Nobody has left", nobody)
+        assert "a former member does" not in await public.text(search)
+        assert "No member has left" in await public.text("/members?status=ceased")
         await scenario.unit(0).post(f"/v1{path}/withdrawal", {})
         await scenario.advance_days(1)
         page = await public.html(search)
-        assert "No member matches, but a unit that has left does" in page
+        assert "No current member matches, but a former member does" in page
         assert path in page
         assert "Left on" in page
         assert path not in await public.html("/members")
         former = await public.html("/members?status=ceased")
         assert path in former
-        (sheet,) = re.findall(r'href="(\S+\.csv\S*)"', former)
-        assert unit["identifier"] in (await public.download(sheet)).decode()
-        assert "former members were searched, too" in await public.text("/members?q=nobody")
+        (sheet,) = re.findall(r'href="(\S+\.xlsx\S*)"', former)
+        exported = await public.download(unescape(sheet).replace(".xlsx", ".csv"))
+        assert unit["identifier"] in exported.decode()
+        assert "not even a former name or a former member" in await public.text("/members?q=nobody")
 
 
 async def test_the_operator_reads_what_is_wrong_and_what_to_do(
@@ -116,26 +110,24 @@ async def test_the_operator_reads_what_is_wrong_and_what_to_do(
         await add_dead_event(tx)
     await database.close()
     page = await operator.text("/operator")
-    assert "There was no backup for 3 days. Run “gongyue backup”" in page
-    assert "Events that failed too often: 1 Membership Later events" in page
-    assert "上次备份在3天前" in await operator.text("/operator", "zh")
+    assert "Time without a backup: 3 days Run “gongyue backup”" in page
+    assert re.search("Events that failed repeatedly: 1 Later events [^:]+ Membership service", page)
+    assert "未备份时长：3" in await operator.text("/operator", "zh")
 
 
 async def test_the_operator_is_told_to_ask_the_authority_for_a_missing_key(suite: Suite) -> None:
-    api = suite.http
-    sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
-    site = Site(api, "", ZONE, sign_in, takes_complaints=False)
-    pages = httpx.ASGITransport(Starlette(routes=portal_routes(site)))
     cookies = {TOKEN: suite.issuer.token(sub="operator", roles=[Role.OPERATOR])}
-    async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
+    async with portal_browser(
+        suite.http.send, cookies, api_url=suite.http.base_url, takes_complaints=False
+    ) as they:
         assert "set CASES_AUTHORITY_KEY" in (await they.get("/en/operator")).text
     operator = PortalClient(suite, "operator", Role.OPERATOR)
     assert "CASES_AUTHORITY_KEY" not in await operator.text("/operator")
 
 
-async def test_each_gauge_that_can_show_a_fault_has_advice(suite: Suite) -> None:
+async def test_each_gauge_that_can_show_a_problem_has_advice(suite: Suite) -> None:
     """The page would leave it out otherwise."""
     operator = PortalClient(suite, "operator", Role.OPERATOR)
     for service in SERVICES:
-        for name in (await operator.api.get(f"/operations/{service}/gauges"))["gauges"]:
-            assert f"{name}?" in names() or name.endswith(("_waiting", "_made")), name
+        gauges = (await operator.api.get(f"/operations/{service}/gauges"))["gauges"]
+        assert gauges.keys() - {*CHECKS, *QUEUES, "backups_made"} == set()

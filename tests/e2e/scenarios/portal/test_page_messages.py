@@ -5,6 +5,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from lxml import html
 
 from deploy import verify
 from deploy.demo.association import CONDUCT, finding
@@ -12,7 +13,8 @@ from deploy.demo.caller import if_match, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import association
 from tests.support.topologies import Suite
 from tests.support.webhook_receiver import echo_challenge, running_receiver
@@ -27,6 +29,12 @@ def withheld(resource: dict[str, Any]) -> dict[str, str]:
     found = {one["action"]: one["code"] for one in resource["withheld_actions"]}
     assert found.keys().isdisjoint(resource["allowed_actions"])
     return found
+
+
+async def unavailable(reader: PortalClient, page: str) -> dict[str, str]:
+    """Return the reasons in a page's collapsed sections, by the label of the action or the name of the person."""
+    lines = html.fromstring(await reader.html(page)).xpath("//details/p[b]")
+    return {line.findtext("b"): line.text_content() for line in lines}
 
 
 async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any]:
@@ -45,7 +53,7 @@ async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any
 
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
     """Before she submits it, on her home page, and on the proposal."""
-    who = "Who can: a secretary who neither proposed nor seconded it."
+    who = "a secretary who neither proposed nor seconded it"
     async with association(suite) as scenario:
         she, other = (PortalClient(suite, name, Role.SECRETARY) for name in ("she", "other"))
         base = (await she.api.get("/v1/convention"))["version"]["version"]
@@ -54,19 +62,18 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
         draft = {"base_version": base, "changes": [change], **words}
         for author in (she, PortalClient.of_unit(suite, scenario.units[A])):
             kept = await author.api.post("/v1/proposal-drafts", draft, expect=201)
-            assert (who in await author.text(page_of(kept))) == (author is she)
+            form = await author.text(f"{page_of(kept)}/submission")
+            assert ("another secretary publishes it" in form) == (author is she)
         proposal = await she.api.post("/v1/proposals", draft, expect=201)
         path, page = path_of(proposal), page_of(proposal)
         await scenario.advance_days(16)
-        assert "投票中" in await she.text(page, "zh")
+        assert "正在投票" in await she.text(page, "zh")
         for member in await she.api.list_all("/v1/members"):
             await PortalClient.of_unit(suite, member["id"]).api.put(
                 f"{path}/vote", {"choice": "for"}
             )
         unit = PortalClient.of_unit(suite, scenario.units[A])
-        text = await unit.submit_and_get_message(page, f"PUT {page[1:]}/vote", choice="for")
-        assert "Next: Close of the ballot" in text
-        assert re.search("vote was counted</summary>[^/]+--receipt", await unit.html(page))
+        assert "--receipt receipt.json" in await unit.text(page)
         voter = PortalClient(suite, f"dev:{scenario.units[A]}", Role.BALLOT_OFFICER)
         assert withheld(await voter.api.get(path)) == {"extension": "voter_extends"}
         async with association(suite, 1) as later:
@@ -75,11 +82,10 @@ async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -
 
         assert withheld(await she.api.get(path)) == {"promulgation": "proposer_promulgates"}
         for place in ("/", page):
-            assert "Not for you: Publish the amendment." in await she.text(place)
             assert who in await she.text(place)
-            assert "Not for you" not in await other.text(place)
-        assert "可以办理的人：未提出、未附议该提案的秘书处工作人员。" in await she.text(page, "zh")
-        assert "then it is published by itself" in await other.text("/")
+            assert who not in await other.text(place)
+        assert "未提出、未附议该提案的秘书处工作人员" in await she.text(page, "zh")
+        assert "it is published automatically" in await other.text(page)
         (link,) = re.findall('href="([^"]+receipt.json)"', await unit.html(page))
         assert verify.run(await unit.download(f"{path}/record"), [await unit.download(link)])[0]
         await other.api.post(f"{path}/promulgation", {})
@@ -91,13 +97,10 @@ async def test_a_registrar_reads_why_an_application_cannot_be_approved(suite: Su
         PortalClient(suite, "careless"),
         PortalClient(suite, "first", Role.REGISTRAR),
     )
-    form = await applicant.html("/applications?do=new")
-    assert 'name="accepts_rules" value="true" required' in form
     application = await apply(applicant, 1, accepts_rules=False)
-    for place in ("/", page_of(application)):
-        assert "Not for you: Approve. The application cannot be approved" in await registrar.text(
-            place
-        )
+    page = page_of(application)
+    assert "The application cannot be approved" in await registrar.text(page)
+    assert f"{page}/approval" not in await registrar.html(page)
     own = await PortalClient(suite, "careless", Role.REGISTRAR).api.get(path_of(application))
     assert withheld(own)["refusal"] == "handler_is_party"
 
@@ -110,7 +113,7 @@ async def test_a_returned_application_begins_with_what_is_missing(suite: Suite) 
     application = await apply(applicant, 21)
     await registrar.api.act(application, "returning", {"missing": ["营业执照"]})
     page = await applicant.html(page_of(application))
-    asked = ["营业执照", 'main" href="?do=resubmission', 'class="more"', application["identifier"]]
+    asked = ["营业执照", "/resubmission", application["identifier"]]
     assert sorted(asked, key=page.index) == asked
     assert f'{application["id"]}">Newcomer 21 Ltd.</a>' in await registrar.html("/applications")
 
@@ -129,23 +132,24 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
         await she.api.act(mandate, "revocation", evidence)
         ending, *_ = await she.api.list_all("/v1/endings")
         for place, acts in {
-            "/": ("Release", "Confirm"),
-            f"/claim-codes/{code['batch_id']}": ("Release",),
-            page_of(ending): ("Confirm",),
-            page_of(unit): ("Agree with the correction", "End the mandate of a person"),
+            f"/claim-codes/{code['batch_id']}": ("Approve the access codes",),
+            page_of(ending): ("Approve the termination",),
+            page_of(unit): ("Approve the correction", mandate["name"]),
         }.items():
-            text = await she.text(place)
-            assert all(f"Not for you: {act}" in text for act in acts), text
-            assert "Who can: another registrar." in text
-            assert "Who can: another registrar." not in await other.text(place)
+            reasons = await unavailable(she, place)
+            assert all("Who can do it: another registrar." in reasons[act] for act in acts)
+            assert await unavailable(other, place) == {}
+        assert (await she.text("/")).count("Waiting for a second registrar’s approval") == 2
+        assert "Waiting for a second registrar" not in await other.text("/")
         await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
         assert code["batch_id"] not in await other.html("/")
-        waits = f"Waits for a second registrar: {unit['legal_name_en']}"
+        waits = f"A change needs a second registrar’s approval {unit['legal_name_en']}"
         for resource, action, body in (
             (unit, "correction-confirmation", None),
             (mandate, "revocation", evidence),
         ):
             assert waits in await she.text("/")
+            assert unit["legal_name_en"] in await other.text("/pending-acts")
             await other.api.act(resource, action, body)
         assert waits not in await other.text("/")
         await scenario.public().get("/v1/members?awaits_registrar=true", expect=403)
@@ -154,9 +158,7 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
 async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         she, other = (PortalClient(suite, name, Role.CASE_OFFICER) for name in ("opens", "judges"))
-        assert "Before you do this: An officer who opened" in await she.text(
-            "/violation-cases?do=new"
-        )
+        assert "If you open the case, you cannot decide" in await she.text("/violation-cases/new")
         opening = {"respondent": scenario.units[B], "text": "抽查发现。", "allegations": [CONDUCT]}
         case = await she.api.post("/v1/violation-cases", opening, expect=201)
         assert withheld(case) == {"discontinuance": "took_part"}
@@ -166,9 +168,10 @@ async def test_case_officers_read_what_they_must_leave_to_a_colleague(suite: Sui
         await she.api.act(
             case, "findings", {"text": "调查结束。", "findings": [finding(1)], "intended": None}
         )
-        for place in ("/", page_of(case)):
-            assert "Not for you: Decide." in await she.text(place)
-            assert "Not for you" not in await other.text(place)
+        assert "Decide the case" in await unavailable(she, page_of(case))
+        assert await unavailable(other, page_of(case)) == {}
+        assert "must be done by" in await she.text("/")
+        assert "must be done by" not in await other.text("/")
         assert withheld(await scenario.unit(B).get(path_of(case))) == {}
 
         report = await scenario.report(A, B)
@@ -186,14 +189,11 @@ async def test_the_last_day_to_sign_stands_with_those_who_can_sign(suite: Suite)
     colleague, boss, agent = (PortalClient(suite, name) for name in ("colleague", "boss", "agent"))
     application = await apply(colleague, 3, legal_representative_subject={"sub": "boss"})
     await PortalClient(suite, "first", Role.REGISTRAR).api.act(application, "approval")
-    term, waits = (
-        "Signing to join: Newcomer 3 Ltd. by ",
-        "Not for you: Sign and join",
-    )
+    term, waits = "Sign to join Newcomer 3 Ltd. Due ", "must be done by"
     assert term in await boss.text("/")
     assert waits not in await boss.text("/")
-    for place in ("/", page_of(application)):
-        assert waits in await colleague.text(place)
+    assert waits in await colleague.text("/")
+    assert "张磊 must sign" in await colleague.text(page_of(application))
     assert term not in await agent.text("/")
     mandate = {"name": "李娜", "subject": {"sub": "agent"}, "valid_from": "2020-01-01T00:00:00Z"}
     await colleague.api.act(application, "mandate", mandate)
@@ -204,25 +204,19 @@ async def test_a_unit_reads_the_offers_among_which_it_accepts_one(suite: Suite) 
     """Not its own, which is the latest, and none that was replaced or refused."""
     async with association(suite, 3) as scenario:
         dispute = await scenario.dispute(A, B, C)
-        she, form = (
-            PortalClient.of_unit(suite, scenario.units[B]),
-            f"{page_of(dispute)}?do=acceptance",
-        )
+        member, page = PortalClient.of_unit(suite, scenario.units[B]), page_of(dispute)
 
-        async def choices() -> str:
-            return (await she.html(form)).partition("<form")[2].partition("</form>")[0]
+        async def acceptable() -> list[str]:
+            return re.findall(r"/acceptance\?offer=(\d+)", await member.html(page))
 
-        assert "No offer is open to your unit." in await she.text(form)
+        assert (await member.get_page(f"{page}/acceptance")).status_code == 403
         for place, text in ((A, "旧方案"), (A, "赔偿一万元"), (C, "各担费用"), (B, "我方方案")):
             await scenario.do(scenario.unit(place), dispute, "offer", text=text)
-        assert re.findall('class="text">(.*?)<', await choices()) == ["赔偿一万元", "各担费用"]
-        assert " checked" not in await choices()
+        assert await acceptable() == ["4", "3"]
         await scenario.do(scenario.unit(A), dispute, "offer-refusal", offer=4)
-        assert re.findall(r'value="(\d)" required( checked)?', await choices()) == [
-            ("3", " checked")
-        ]
-        done = await she.submit_form(form, f"POST {page_of(dispute)[1:]}/acceptance", offer="3")
-        assert done.status_code == 303
+        assert await acceptable() == ["3"]
+        assert "赔偿一万元" in await member.text(f"{page}/acceptance")
+        assert "You have accepted the offer" in await member.complete(f"{page}/acceptance")
 
 
 async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
@@ -233,7 +227,7 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     secretary = PortalClient(suite, "she", Role.SECRETARY)
 
     async def above_the_button(reader: PortalClient, resource: dict[str, Any], action: str) -> str:
-        page, button, _ = (await reader.html(f"{page_of(resource)}?do={action}")).partition("<form")
+        page, button, _ = (await reader.html(f"{page_of(resource)}/{action}")).partition("<form")
         assert button
         return page
 
@@ -266,13 +260,8 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
         "audience": {"kind": "all"},
     }
     circular = await secretary.api.post("/v1/circulars", content, expect=201)
-    assert "请于月底前自查。" in await above_the_button(secretary, circular, "issue")
-    await secretary.api.act(circular, "issue")
-    made = await secretary.submit_form(
-        page_of(circular), f"POST {page_of(circular)[1:]}/correction", etag="*"
-    )
-    correction = (await secretary.api.get(path_of(circular)))["correction_id"]
-    assert made.headers["location"] == f"/en/circulars/{correction}"
+    assert "关于自查的通知" in await above_the_button(secretary, circular, "issue")
+    assert "请于月底前自查。" in await secretary.text(f"{page_of(circular)}/issue")
 
 
 async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
@@ -291,17 +280,20 @@ async def test_only_ballots_are_voted_on_in_chinese(suite: Suite) -> None:
         report = await customer.api.post("/v1/reports", told, expect=201)
         asked = {"text": "请自查。", "provisions": ["art_13"], "audience": {"kind": "all"}}
         inspection = await officer.api.post("/v1/inspections", asked, expect=201)
-        for reader, matter in ((customer, report), (officer, inspection)):
+        for reader, matter, status in (
+            (customer, report, "办理中"),
+            (officer, inspection, "进行中"),
+        ):
             for place in (page_of(matter), page_of(matter).rpartition("/")[0]):
                 text = await reader.text(place, "zh")
-                assert "进行中" in text
+                assert status in text
                 assert not re.search("投票|tip", text)
         assert "立案" not in await officer.text(page_of(inspection), "zh")
 
 
 async def test_only_registrars_are_asked_whether_a_unit_can_be_reached(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
-        form = f"/members/{scenario.units[A]}?do=change"
+        form = f"/members/{scenario.units[A]}/change"
         assert 'name="unreachable"' in await PortalClient(suite, "first", Role.REGISTRAR).html(form)
         assert 'name="unreachable"' not in await PortalClient.of_unit(
             suite, scenario.units[A]
@@ -329,12 +321,11 @@ async def test_a_lawyer_of_both_sides_is_asked_who_has_agreed(suite: Suite) -> N
 
         await eventually(is_known)
         await scenario.do(for_a.api, dispute, "offer", text="赔偿一万元。")
-        form, act = f"{page_of(dispute)}?do=acceptance", f"POST {page_of(dispute)[1:]}/acceptance"
-        asked = await for_b.submit_form(form, act, offer="2")
+        asked = await for_b.submit(f"{page_of(dispute)}/acceptance")
         assert asked.status_code == 422
-        assert "You have also acted for another party" in asked.text
+        assert "You have also acted for another party" in text_of(asked)
         assert len(await scenario.docket(scenario.unit(B), dispute)) == 2
-        await for_b.submit_form(form, act, offer="2", text="王总已同意。")
+        await for_b.follow(await for_b.send(HtmlForm(asked), {"text": "王总已同意。"}))
         *_, accepted, settled = await scenario.docket(scenario.unit(B), dispute)
         assert (accepted["text"], settled["action"]) == ("王总已同意。", "settlement")
 
@@ -350,25 +341,25 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
         )
         counsel = PortalClient(suite, "counsel", member=unit)
         await counsel.api.post(f"{path}/invitations", {**mandate, "name": "律师助理"}, 201)
-        assert "Not for you: Remove the representative" in await counsel.text(page)
+        assert "Why can’t I remove somebody?" in await counsel.text(page)
         async with running_receiver(echo_challenge) as receiver:
             hook = await seller.api.post(
                 "/v1/webhook-endpoints", {"target_url": receiver.url("seller")}, 201
             )
         before = await seller.api.get(path)
-        assert "still has all powers" not in await seller.text(page)
+        assert "still has that access" not in await seller.text(page)
         change = {"legal_representative": "买方王总"}
         await seller.api.request("PATCH", path, change, headers=if_match(before), expect=200)
 
         old = before["contact"]["legal_representative"]
-        warning = f"names 买方王总 as the legal representative, but {old} still has all powers"
+        warning = f"names 买方王总 as the legal representative, but {old} still has that access"
         for reader, place in (
             (seller, "/"),
             (counsel, page),
             (PortalClient(suite, "first", Role.REGISTRAR), page),
         ):
             assert warning in await reader.text(place)
-            assert f"{old} can hand over" in await reader.text(place)
+            assert f"{old} can invite the successor" in await reader.text(place)
         assert "买方王总" not in await PortalClient(suite).text(page)
 
         successor = {"kind": "legal_representative", "name": "买方王总", "scopes": ["all"]}
@@ -379,17 +370,17 @@ async def test_a_buyer_keeps_or_ends_what_the_seller_has_left(suite: Suite) -> N
             return (await buyer.api.request("GET", "/v1/webhook-endpoints")).is_success
 
         await eventually(is_known)
-        assert "still has all powers" not in await buyer.text(page)
-        assert "You have taken over this unit" in await buyer.text("/")
-        assert "You have taken over this unit" not in await counsel.text("/")
+        assert "still has that access" not in await buyer.text(page)
+        assert "Review what you have taken over" in await buyer.text("/")
+        assert "Review what you have taken over" not in await counsel.text("/")
         await counsel.api.post(f"{path}/takeover", expect=403)
-        left = await buyer.text(f"{page}?do=takeover")
+        left = await buyer.text(f"{page}/takeover")
         for one in ("卖方律师", "律师助理", hook["target_url"], before["contact"]["contact_email"]):
             assert one in left
-        await buyer.submit_form(page, f"POST {page_of(lawyer)[1:]}/removal")
-        assert "卖方律师" not in await buyer.text(f"{page}?do=takeover")
-        await buyer.submit_form(page, f"POST members/{unit}/takeover")
-        assert "You have taken over this unit" not in await buyer.text("/")
+        await buyer.complete(f"{page_of(lawyer)}/removal")
+        assert "卖方律师" not in await buyer.text(f"{page}/takeover")
+        await buyer.complete(f"{page}/takeover")
+        assert "Review what you have taken over" not in await buyer.text("/")
         again = {**successor, "name": "王总", "subject": {"sub": "buyer"}}
         await buyer.api.post(f"{path}/representatives", again, 201)
         assert "takeover" not in (await buyer.api.get(path))["allowed_actions"]

@@ -9,19 +9,17 @@ import httpx
 import pytest
 import pytest_asyncio
 from lxml import html
-from starlette.applications import Starlette
 
 from deploy.demo.association import NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import path_of
-from services.portal.app import portal_routes
-from services.portal.sign_in import MEMBER, TOKEN, SignIn
+from services.portal.sign_in import MEMBER, TOKEN
 from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
-from services.portal.web.site import Site
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
 from tests.support.eventually import eventually
+from tests.support.portal_app import portal_browser
 from tests.support.portal_client import PortalClient, page_of
-from tests.support.postgres import ZONE, TestPostgres
+from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
 from tests.support.topologies import Suite, embedded
 
@@ -91,6 +89,27 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
         assert await done(member) == [True, False, False]
 
 
+async def served_case(scenario: Scenario, place: int) -> dict[str, Any]:
+    case = await scenario.case(place)
+    await scenario.assign(1, case, "investigator")
+    await scenario.do(scenario.officer(1), case, "service", text=TEXT)
+    return case
+
+
+async def decided_case(scenario: Scenario, colleague: PortalClient) -> dict[str, Any]:
+    """Take a case to its decision. An uninvolved ``colleague`` must get a task once the findings are recorded."""
+    case = await served_case(scenario, A)
+    await scenario.do(scenario.unit(A), case, "response", text=TEXT, complete=True)
+    assert await about(colleague, case) == []
+    found = {"text": TEXT, "findings": [finding(1)], "intended": None}
+    await scenario.do(scenario.officer(1), case, "findings", **found)
+    assert await about(colleague, case) != []  # the investigator cannot decide
+    await scenario.do(scenario.unit(A), case, "response", text=TEXT, complete=True)
+    await scenario.assign(2, case, "decider")
+    await scenario.do(scenario.officer(2), case, "decision", text=TEXT, measure=None)
+    return case
+
+
 async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
@@ -105,18 +124,7 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         )
         assert await lines(unit) == []  # the ballot is not open yet
 
-        decided, unanswered = await scenario.case(A), await scenario.case(B)
-        for case in (decided, unanswered):
-            await scenario.assign(1, case, "investigator")
-            await scenario.do(scenario.officer(1), case, "service", text=TEXT)
-        await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
-        assert await about(officer, decided) == []
-        found = {"text": TEXT, "findings": [finding(1)], "intended": None}
-        await scenario.do(scenario.officer(1), decided, "findings", **found)
-        assert await about(officer, decided) != []  # the investigator cannot decide
-        await scenario.do(scenario.unit(A), decided, "response", text=TEXT, complete=True)
-        await scenario.assign(2, decided, "decider")
-        await scenario.do(scenario.officer(2), decided, "decision", text=TEXT, measure=None)
+        decided, unanswered = await decided_case(scenario, officer), await served_case(scenario, B)
         await issue_circular(scenario, kind="all")
         await scenario.advance_days(16)
         for member in await scenario.public().list_all("/v1/members"):
@@ -232,18 +240,15 @@ async def home_without(suite: Suite, unit: str, paths: str) -> str:
 
     async def network(request: httpx.Request) -> httpx.Response:
         if re.match(f"/v1/({paths})", request.url.path):
-            raise httpx.ConnectError("away")
+            raise httpx.ConnectError("down")
         return await suite.http.send(request)
 
-    api = httpx.AsyncClient(transport=httpx.MockTransport(network), base_url=suite.http.base_url)
-    sign_in = SignIn(api, api, provider="", client_id="", audience="", url="", roles_claim="roles")
-    pages = httpx.ASGITransport(Starlette(routes=portal_routes(Site(api, "", ZONE, sign_in))))
     cookies = {TOKEN: suite.issuer.token(sub=f"dev:{unit}"), MEMBER: unit}
-    async with httpx.AsyncClient(transport=pages, base_url="http://x", cookies=cookies) as they:
+    async with portal_browser(network, cookies, api_url=suite.http.base_url) as they:
         return (await they.get("/en/")).raise_for_status().text
 
 
-async def test_a_service_that_is_away_hides_only_its_own_duties(suite: Suite) -> None:
+async def test_a_service_that_is_down_hides_only_its_own_duties(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 2) as scenario:
         dispute, unit = await scenario.dispute(A, B), scenario.units[B]
