@@ -13,6 +13,7 @@ from services.notifications.overview.usecases import list_petitioners
 from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
+from tests.support.endpoints import release_waiting_mail
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox
 from tests.support.portal_client import PortalClient
@@ -27,7 +28,7 @@ class DeletionOffice:
     """Two registrars who process deletion requests, with access to the service databases and the sent e-mail."""
 
     def __init__(self, suite: Suite, postgres: TestPostgres, mails: Mailbox) -> None:
-        self.suite, self.mails = suite, mails
+        self.suite, self.postgres, self.mails = suite, postgres, mails
         self.urls = {name: postgres.server.url(name, name) for name in SERVICES}
         self.first = PortalClient(suite, "li@association.example", Role.REGISTRAR, Role.SECRETARY)
         self.second = PortalClient(suite, "wang@association.example", Role.REGISTRAR)
@@ -86,7 +87,10 @@ class DeletionOffice:
         await self.suite.advance(1)
 
     async def wait_for_email(self, address: str, words: str) -> None:
+        """Wait for an e-mail with ``words`` in its subject, also outside office hours."""
+
         async def has_arrived() -> bool:
+            await release_waiting_mail(self.postgres)
             return any(words in str(email["Subject"]) for email in self.mails.to(address))
 
         await eventually(has_arrived)
