@@ -6,6 +6,7 @@ Also checks that a calendar feed is never empty.
 import pytest
 from icalendar import Calendar
 
+from deploy.demo.association import REASONS
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
@@ -47,7 +48,7 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
         home = await for_unit.html("/")
         assert 'name="act_for" value="none"' in home
         assert other["id"] not in home + await council.html("/violation-cases")
-        assert "By Art. 23." in await council.text(page)
+        assert REASONS in await council.text(page)
         await council.api.act(case, "assignment", {"capacity": "reviewer", "no_conflict": True})
         await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
         assert "The case for which you were appointed" in await council.text("/")

@@ -115,10 +115,10 @@ async def test_reporter_answers_question_and_sees_settled_case_is_not_cleared(
         report = await person.api.post("/v1/reports", complaint(scenario), expect=201)
         page, officer = page_of(report), scenario.officer(1)
         await scenario.do(officer, report, "question", text="有合同吗？")
-        assert "Answer a question" in await person.text("/")
+        assert "Answer the association’s question" in await person.text("/")
         assert "有合同吗？" in await person.text(f"{page}/response")
         await person.complete(f"{page}/response", {"text": "有。", "documents": PDF})
-        assert "Answer a question" not in await person.text("/")
+        assert "Answer the association’s question" not in await person.text("/")
         assert len((await scenario.docket(officer, report))[-1]["documents"]) == 1
 
         case = await open_case(scenario, report)
