@@ -335,9 +335,9 @@ async def test_one_tap_casts_a_vote_and_turnout_is_secret_until_the_close(
     unseconded = page_of(await submit_draft(author, await create_draft(author, "art_16", "乙。")))
     await scenario.advance_days(16)
     before = await secretary.html(ballot)
-    for choice in ("for", "abstain"):
-        shown = await author.complete(ballot, {"choice": choice})
-    assert "Your vote has been recorded" in shown
+    assert "Your vote has been recorded" in await author.complete(ballot, {"choice": "for"})
+    shown = await author.complete(ballot, {"choice": "abstain"})
+    assert "Your vote has been changed" in shown
     assert "Your organization voted “Abstain”" in shown
     assert await secretary.html(ballot) == before
     latest, _earlier = (await author.api.get(f"/v1{ballot}/vote"))["items"]

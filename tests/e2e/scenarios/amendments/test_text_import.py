@@ -69,8 +69,8 @@ async def test_rules_set_in_the_import_form_are_tied_to_their_articles(
     secretary: PortalClient,
 ) -> None:
     rules = await secretary.text("/rulebook")
-    assert "dispute 20 days Minimum: 7 days Stated in the convention · Rule 2" in rules
-    assert "at least 3/4 of all members Stated in the convention · Rule 3" in rules
+    assert "dispute 20 days Minimum: 7 days Stated in the convention Rule 2" in rules
+    assert "at least 3/4 of all members Stated in the convention Rule 3" in rules
     assert "at least 1/10 of all members Changed only by a ballot" in rules
     again = await check_import(secretary, TEXT)
     assert "dispute.answer_term" not in text_of(again)
