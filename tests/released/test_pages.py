@@ -7,9 +7,9 @@ import re
 import pytest
 import yaml
 
-from services.portal import manual
 from services.portal.views.downloads.cells import SheetWriter
 from services.portal.views.downloads.columns import SHEETS
+from services.portal.web import manual
 from services.portal.web.released_addresses import form_path
 from tests.released.surface import FOLDER
 from tests.support.portal_routes import address_of

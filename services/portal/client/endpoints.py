@@ -53,13 +53,14 @@ class Endpoints:
     ) -> httpx.Response:
         """Send a request whose response is empty, is not JSON, or is not needed."""
         params = {name: _json(value) for name, value in query.items() if value not in (None, "")}
-        options: dict[str, Any] = {"params": params}
+        url = f"{_url(path)}?{httpx.QueryParams(params)}" if params else _url(path)
+        options: dict[str, Any] = {}
         if isinstance(body, bytes):
             options |= {"content": body, "headers": {"Content-Type": BYTES}}
         elif body is not None:
             options["json"] = _json(body)
         try:
-            response = await self._api.raw(method, _url(path), **options)
+            response = await self._api.raw(method, url, **options)
         except Refused as refusal:
             if refusal.problem.get("code") == "awaits_second_officer":
                 raise AwaitsApproval(refusal.problem["url"]) from None

@@ -30,7 +30,9 @@ class Formats:
 
     def url(self, *path: object, **query: object) -> str:
         """The address of a page in this language. Query parameters that are None or empty are left out."""
-        address = "/".join(["", self._language, *(quote(str(part)) for part in path or [""])])
+        address = f"/{self._language}/{quote('/'.join(map(str, path)))}"
+        if not query:
+            return address
         params = {name: value for name, value in query.items() if value not in (None, "")}
         return f"{address}?{urlencode(params, doseq=True)}" if params else address
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from services.portal.manual import CHAPTERS, FOR_MEMBERS
 from services.portal.views.help import chapters
+from services.portal.web.manual import CHAPTERS, FOR_MEMBERS
 from tests.e2e.pages.coverage import covering
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

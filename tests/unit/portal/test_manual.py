@@ -8,8 +8,8 @@ import pytest
 from babel.messages.pofile import read_po
 from lxml import html
 
-from services.portal import manual
 from services.portal.languages import LANGUAGES
+from services.portal.web import manual
 from services.portal.web.i18n import CATALOGUE, using_language
 from services.portal.web.menu import MENU
 from services.portal.web.templating import PORTAL

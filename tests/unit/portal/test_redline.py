@@ -43,7 +43,7 @@ def test_a_redline_can_be_read_without_colours_and_lines() -> None:
 
 def test_an_item_is_shown_with_its_article() -> None:
     labels = {"art_27": Text(zh="第二十七条", en="Article 27")}
-    assert read("en", "redline", [item(ENGLISH)], labels).startswith("Article 27 (2) 须经")
+    assert read("en", "redline", [item(ENGLISH)], labels).startswith("Article 27 (2) at least")
 
 
 def test_a_chinese_page_includes_only_a_translation_that_changes() -> None:

@@ -4,7 +4,7 @@ from http import HTTPStatus
 
 from fastapi import APIRouter, HTTPException, Response
 
-from services.portal import manual
+from services.portal.web import manual
 from services.portal.web.page import PublicPage
 
 router = APIRouter()

@@ -22,7 +22,7 @@ class GrowthChart:
         self.line = f"M0 100{''.join(steps)}H{self.x(end)}"
 
     def x(self, day: date) -> float:
-        passed = day.year - self.years[0] + day.timetuple().tm_yday / 366
+        passed = day.year - self.years[0] + ((day - date(day.year, 1, 1)).days + 1) / 366
         return round(passed / len(self.years) * 1000, 1)
 
     @property

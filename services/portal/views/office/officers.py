@@ -39,7 +39,10 @@ ROLE_NAMES = {role: option.label for role, option in ROLES.items()} | {
 
 NEW = Action(
     _l("Add a staff member"),
-    _l("Another secretary or registrar must approve. The person can then sign in by e-mail."),
+    _l(
+        "Once the association has members, another secretary or registrar must approve. "
+        "The person can then sign in by e-mail."
+    ),
     _l("The staff member has been added."),
     button=_l("Submit for approval"),
 )

@@ -6,7 +6,7 @@ from html import unescape
 import pytest
 
 from services.portal.languages import LANGUAGES
-from services.portal.manual import CHAPTERS, FOR_MEMBERS
+from services.portal.web.manual import CHAPTERS, FOR_MEMBERS
 from shared.kernel.actor import Role
 from tests.support.portal_client import PortalClient
 from tests.support.topologies import Suite
