@@ -7,11 +7,11 @@ import re
 from collections.abc import Set
 from dataclasses import dataclass
 from functools import cache
-from pathlib import Path
 
 from markupsafe import Markup
 
 from services.portal.web.menu import MENU, menu_for
+from services.portal.web.templating import PORTAL
 
 FOR_MEMBERS = "/help/representatives"
 
@@ -68,7 +68,7 @@ def chapter_for(path: str, is_staff: bool) -> str:
 
 def source(language: str) -> str:
     """Return all chapters as Markdown."""
-    return (Path(__file__).with_name("help") / f"{language}.md").read_text(encoding="utf-8")
+    return (PORTAL / "help" / f"{language}.md").read_text(encoding="utf-8")
 
 
 @cache
