@@ -170,7 +170,8 @@ async def test_sign_in_page_does_not_reveal_whether_an_address_belongs_to_a_memb
 
     sign_in_site.network.open.clear()  # so the pages cannot depend on the API's response
     asked = (member, "liaison0002@unit0001.example", SECRETARY)
-    pages = [await sign_in_site.browser().post(FORM, data={"address": who}) for who in asked]
+    english = f"{FORM}&ui_locales=en"
+    pages = [await sign_in_site.browser().post(english, data={"address": who}) for who in asked]
     texts = {page.text.replace(who, "") for page, who in zip(pages, asked, strict=True)}
     assert len(texts) == 1
     assert "If the association knows" in texts.pop()
