@@ -135,11 +135,11 @@ async def test_a_colleague_is_offered_only_what_the_authorization_covers(suite: 
     id = path.rpartition("/")[2]
     voter = {"name": "王芳", "account": "voter", "scopes": ["vote"]}
     await own.complete(f"{path}/representatives", voter)
-    await own.complete(f"{path}/representatives", {"name": "李娜", "account": "all", "kind": "all"})
+    await own.complete(f"{path}/representatives", {"name": "韩雪", "account": "all", "kind": "all"})
 
     page = await PortalClient(suite, "voter", member=id).text(path)
     assert "Contact e-mail" in page
-    assert not any(text in page for text in ("Edit details", "李娜", "Get a", "Leave the"))
+    assert not any(text in page for text in ("Edit details", "韩雪", "Get a", "Leave the"))
     handover, form = "Take over as legal representative", f"{path}/invitations"
     assert handover in await own.text(form)
     assert handover not in await PortalClient(suite, "all", member=id).text(form)

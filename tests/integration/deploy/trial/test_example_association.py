@@ -4,6 +4,7 @@ import asyncio
 import json
 import re
 import subprocess
+import time
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from html import unescape
@@ -18,29 +19,27 @@ from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
 from tests.integration.deploy.trial.test_up import execute
 from tests.support.example import command, copy_example, remove_postgres_files, running
+from tests.support.html_form import HtmlForm
 from tests.support.portal_client import main_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 DOWNTIME = timedelta(days=31)
+COMPLAINT = "Complaints about the association that await your reply: 1"
 TASKS = {
-    "member-a": (
-        "Voting period: Tell users",
-        "Confirmation of receipt: ",
-        "copies our product data",
-    ),
-    "member-b": ("Confirmation of receipt: ", "copies our product data"),
-    "applicant": (": Hangzhou Example 1",),
-    "secretary": ("Answer a member: ",),
-    "secretary-2": ("Answer a member: ",),
+    "member-a": ("Cast your vote Tell users", "Confirm receipt", "copies our product data"),
+    "member-b": ("Confirm receipt", "copies our product data"),
+    "applicant": ("Sign to join Hangzhou Example 1",),
+    "secretary": ("Answer a member",),
+    "secretary-2": ("Answer a member",),
     "registrar": ("Hangzhou Example 2",),
-    "registrar-2": ("Waits for a second registrar",),
-    "ballot_officer": ("Open ballot",),
+    "registrar-2": ("needs a second registrar’s approval",),
+    "ballot_officer": ("Voting is open",),
     "case_officer": ("Their installer",),
-    "case_officer-2": ("Publication: ",),
+    "case_officer-2": ("Publish the result",),
     "mediator": ("copies our product data",),
-    "authority": ("Sealed reports without an answer: 1",),
-    "operator": ("receivers of members that fail",),
+    "authority": (COMPLAINT,),
+    "operator": ("disabled after failures: 1",),
 }
 
 
@@ -82,7 +81,8 @@ def assert_every_user_has_a_task(visitor: httpx.Client) -> None:
     for hint, _, name in PEOPLE:
         home = visitor.get("/sign-in", params={"login_hint": hint, "to": "/en/"}).text
         assert re.findall(r'aria-current="true">([^<]+)', home) == [name]
-        waiting = home.partition("Waiting for you")[2].partition("</section>")[0]
+        heading = "<h2>Ballots" if hint == "ballot_officer" else "<h2>To do"
+        waiting = home.partition(heading)[2].partition("</section>")[0]
         for task in TASKS[hint]:
             assert task in Markup(waiting).striptags(), (hint, waiting)
         for link in re.findall(r'href="([^"]+)"', waiting):
@@ -95,14 +95,13 @@ def assert_home_page_has_demo_links(visitor: httpx.Client) -> None:
         home = visitor.get(f"/{language}").text
         links = re.findall(r'href="(/\w+/try/\w+)"', home)
         assert links == [f"/{language}/try/{name}" for name in ("vote", "application", "recount")]
-        for link, task in zip(
-            links, ('value="for"', "?do=approval", "gongyue verify"), strict=True
-        ):
+        for link, task in zip(links, ('value="for"', "/approval", "gongyue verify"), strict=True):
             visitor.cookies.clear()
             page = visitor.get(link)
             assert page.url.path.startswith(f"/{language}/")
             assert task in main_of(page)
-    days = re.findall('joined on <time datetime="([^"]+)', home)
+    joined = re.findall(r"Joined (\d+ \w+ \d+)", home)
+    days = [time.strptime(day, "%d %B %Y") for day in joined]
     assert len(days) == 5
     assert days == sorted(days, reverse=True)
 
@@ -110,12 +109,12 @@ def assert_home_page_has_demo_links(visitor: httpx.Client) -> None:
 def assert_one_vote_decides_the_ballot(visitor: httpx.Client) -> None:
     ballot = visitor.get("/en/try/vote")
     assert "Member A" in text_of(visitor.get("/en/mandates"))
-    vote = {"act": f"PUT {ballot.url.path.removeprefix('/en/')}/vote", "choice": "for"}
-    assert 'action="/en/try/close"' in visitor.post(ballot.url.path, data=vote).text
+    vote = HtmlForm(ballot).request({"choice": "for"})
+    assert 'action="/en/try/close"' in visitor.post(**vote).text
     foreign = visitor.post("/en/try/close", headers={"Sec-Fetch-Site": "cross-site"})
     assert foreign.status_code == 403
     for _ in range(2):
-        assert "45 voted for it; 45 were needed" in text_of(visitor.post("/en/try/close"))
+        assert "45 of 60 in favour, 45 needed" in text_of(visitor.post("/en/try/close"))
 
 
 def assert_recount_succeeds(visitor: httpx.Client) -> None:
@@ -161,4 +160,4 @@ def test_real_data_without_members_is_untouched_by_demo_and_fresh(data: Path) ->
         assert visitor.get("/en/try/vote").url.path == "/en/"
         visitor.post("/en/try/close")
         home = visitor.get("/sign-in", params={"login_hint": "authority", "to": "/en/"})
-        assert "Sealed reports without an answer: 1" in text_of(home)
+        assert COMPLAINT in text_of(home)

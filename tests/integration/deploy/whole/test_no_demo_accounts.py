@@ -16,6 +16,7 @@ from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
 from shared.kernel.list_columns import column_for_header
 from tests.support.eventually import eventually
+from tests.support.html_form import HtmlForm
 from tests.support.mailbox import mailbox
 from tests.support.postgres import TestPostgres
 
@@ -48,10 +49,9 @@ async def test_import_without_email_addresses_creates_no_representatives(
         await eventually(is_done)
         codes = await li.request("POST", "/v1/claim-codes", {}, expect=201)
         assert len(list(csv.DictReader(io.StringIO(codes.text)))) == 3
-        form = {"act": "POST claim-codes", "also_again": "on"}
-        codes = await http.post(
-            "/en/claim-codes", data=form, headers={"Cookie": f"{TOKEN}={token}"}
-        )
+        cookie = {"Cookie": f"{TOKEN}={token}"}
+        form = HtmlForm(await http.get("/en/claim-codes/new", headers=cookie))
+        codes = await http.post(**form.request({"earlier_codes": "again"}), headers=cookie)
         assert codes.headers["content-disposition"].endswith("Access%20codes.csv")
         letter, _, _ = csv.DictReader(io.StringIO(codes.content.decode("utf-8-sig")))
         assert [len(group) for group in letter["Access code"].split()] == [4] * 7
