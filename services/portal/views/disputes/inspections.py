@@ -9,11 +9,11 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.inspections import Inspection, InspectionEntry
 from services.portal.client.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
+from services.portal.views.cases.provisions import Applied, cite
 from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
     Step,
-    cite_all,
     days_of_term,
     docket_proof,
     last_entry,
@@ -168,7 +168,7 @@ async def inspection_page(
         answers=answers,
         unanswered=unanswered,
         stages=progress_line(STAGES, inspection.status, dates),
-        citations=await cite_all(page, request.details.provisions if request else ()),
+        citations=await _provisions_of(page, request),
         sectors=await page.site.texts.sectors(),
         officers=await officers_in(page, inspection, docket),
         proof=await docket_proof(page, inspection),
@@ -207,6 +207,16 @@ async def _read(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]
     return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
 
 
+async def _provisions_of(page: Page, request: InspectionEntry | None) -> dict[str, Applied]:
+    """Cite the provisions as they read on the day on which the inspection was announced."""
+    if not (request and request.details.provisions):
+        return {}
+    day = page.formats.local_date(request.entered_at)
+    text = await page.optional(page.api.convention.text(on=day))
+    version = text.version.version if text else None
+    return {id: await cite(page, id, version) for id in request.details.provisions}
+
+
 async def _render_form(
     page: Page, form: Form, action: Action, inspection: Inspection, docket: list[InspectionEntry]
 ) -> Response:
@@ -218,5 +228,5 @@ async def _render_form(
         "inspections/form.html",
         inspection=inspection,
         request=request,
-        citations=await cite_all(page, request.details.provisions if request else ()),
+        citations=await _provisions_of(page, request),
     )

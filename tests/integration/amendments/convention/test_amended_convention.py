@@ -149,7 +149,7 @@ async def test_result_correction_form_is_prefilled_in_both_languages(
     """If the form were empty, a correction in Chinese would drop the English text and the summary."""
     result = {"text": {"zh": "其结果。", "en": "Its result."}, "summary": {"zh": "其摘要。"}}
     case = await do(officer(world, 1), await decided_case(world), "publication", result)
-    form = await read_page(f"{path_of(case)}?do=addendum", Who.CASE_OFFICER)
+    form = await read_page(f"{path_of(case)}/addendum", Who.CASE_OFFICER)
     assert all(words in form for words in ("其结果。", "Its result.", "其摘要。"))
 
 
@@ -295,7 +295,8 @@ async def test_records_link_to_the_convention_version_that_applied(
     world: World, read_page: Read
 ) -> None:
     case = await do(officer(world, 1), await decided_case(world), "publication", RESULT)
-    inspection, asked_on = await an_inspection(world), await today(world)
+    inspection = await an_inspection(world)
+    asked_under = (await world.as_(Who.FULL).get("/v1/convention"))["version"]["version"]
     result = (await world.as_(Who.FULL).get("/v1/case-results"))["items"][0]
     (applied,) = result["applied"]
     old, new = applied["convention_version"], "A new duty."
@@ -307,13 +308,13 @@ async def test_records_link_to_the_convention_version_that_applied(
         (path_of(case), f"version={old}"),
         (path_of(result), f"version={old}"),
         ("/case-results", f"version={old}"),
-        (path_of(inspection), f"on={asked_on}"),
+        (path_of(inspection), f"version={asked_under}"),
     ):
         page = await read_page(path, as_html=True)
         assert f'<a href="/en/convention?{query}#art_13">Article 13 (' in page
-        assert new not in page.rpartition("</search>")[2]
+        assert new not in page.rpartition("</select>")[2]  # a filter offers today's provisions
         assert new not in await read_page(f"/convention?{query}")
-    form = await read_page("/violation-cases?do=new", Who.CASE_OFFICER)
+    form = await read_page("/violation-cases/new", Who.CASE_OFFICER)
     assert f"Article 13 (since version {version}) {new}" in form
 
 
