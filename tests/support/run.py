@@ -34,12 +34,12 @@ def workers_for(cores: int, memory: int) -> int:
     return max(1, min(cores, memory // WORKER_BYTES))
 
 
-@pytest.hookimpl(optionalhook=True, tryfirst=True)
 def pytest_addoption(parser: pytest.Parser) -> None:
     help = "save a Chinese screenshot of every page that the browser tests open in this folder"
     parser.addoption("--screenshots", type=Path, help=help)
 
 
+@pytest.hookimpl(optionalhook=True, tryfirst=True)
 def pytest_xdist_auto_num_workers() -> int:
     """Return the number of workers for ``-n auto``, respecting the container's CPU and memory limits."""
     cores = len(os.sched_getaffinity(0))
