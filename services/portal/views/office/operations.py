@@ -49,6 +49,9 @@ class EventList:
 async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
     """Return the gauges of each service, or None if it does not answer."""
     states = await asyncio.gather(*(page.optional(page.api.operations.gauges(s)) for s in SERVICES))
+    if page.site.people:  # a trial's embedded database has no protection to turn on
+        for state in filter(None, states):
+            state.gauges.pop("history_unprotected", None)
     return {one: s.gauges if s else None for one, s in zip(SERVICES, states, strict=True)}
 
 
