@@ -21,6 +21,7 @@ from shared.contracts.catalog import CATALOG
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
+from tests.support.html_form import HtmlForm
 from tests.support.notice_events import example_event
 from tests.support.suite import SUITE
 from tests.support.world import Who, World
@@ -117,6 +118,8 @@ class Crawler:
             self.errors.append(f"{path}, on {self._found_on.get(path)}: {answer.status_code}")
         if "location" in answer.headers:
             return self._own([answer.headers["location"]])
+        if answer.headers.get("content-type", "").startswith("application/akn+xml"):
+            return []  # its references are identifiers, not links
         found = (unescape(one or other) for one, other in LINKS.findall(answer.text))
         return self._own([re.split('[?"]', url)[0] for url in found])
 
@@ -134,9 +137,8 @@ async def test_all_links_work_and_use_the_public_url(
     await reader.follow(["/", "/docs", "/sign-in", *DOCUMENTS, *SLASHES])
     assert reader.seen.issuperset({"/zh/members/*", "/en/convention", "/issuer/authorize"})
     if who is Who.FULL:
-        page = await deployment.post(
-            "/zh/agenda", data={"calendar": "new"}, headers={"Cookie": cookies}
-        )
+        form = HtmlForm(await deployment.get("/zh/agenda/calendar", headers={"Cookie": cookies}))
+        page = await deployment.post(**form.request({}), headers={"Cookie": cookies})
         await reader.follow(reader.read("the new calendar", page))
         assert any(re.fullmatch(r"/zh/calendar/[\w-]+\.ics", path) for path in reader.seen)
     assert not reader.errors, "\n".join(reader.errors)

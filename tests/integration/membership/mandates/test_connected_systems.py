@@ -60,7 +60,7 @@ def form_in(page: httpx.Response, name: str) -> dict[str, str]:
 
 def credential_in(page: httpx.Response) -> tuple[str, str]:
     """Return the client ID and secret shown on the page."""
-    id, secret = re.findall(r"<dt>client_\w+</dt><dd><code>([^<]+)", page.text)
+    id, secret = re.findall(r"<dt>client_\w+</dt>\s*<dd>\s*<code>([^<]+)", page.text)
     return id, secret
 
 
@@ -85,7 +85,7 @@ async def test_system_credential_works_until_the_system_is_disconnected(
         assert f"curl --user '{':'.join(credential)}'" in made.text
         assert f"{SUITE.public_url}/issuer/token" in made.text
         listed = await chair.get(page_of(unit))
-        assert listed.text.count("Not yet") == 2
+        assert listed.text.count("Not used yet") == 2
         assert credential[1] not in listed.text, "the secret is shown once"
 
         answer = await system.post("/issuer/token", data=GRANT, auth=credential)
@@ -97,7 +97,7 @@ async def test_system_credential_works_until_the_system_is_disconnected(
         assert page.headers["location"].startswith("/sign-in"), "a credential is no session"
         async with browser_of(make_provider(office, tmp_path), unit.chair) as later:
             used = (await later.get(page_of(unit, "zh"))).text
-        assert re.search(r"年\d+月\d+日</time> \d\d:\d\d", used), "also after a restart"
+        assert re.search(r"年\d+月\d+日 \d\d:\d\d", used), "also after a restart"
         assert used.count("尚未使用") == 1
 
         _, end = disconnect_values(listed)
@@ -156,7 +156,7 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
         await chair.post(page_of(unit), data={"end": disconnect_values(listed)[0]})
         again = await chair.post(page_of(unit), data=form)
         assert (again.status_code, "client_secret" in again.text) == (409, False)
-        assert "This system was ended" in again.text
+        assert "This system was disconnected" in again.text
         assert await count_systems(office) == 2
 
 
@@ -176,7 +176,7 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
                 await browser.post(page_of(unit), data=form),
             ):
                 assert page.status_code == status, person
-                assert 'role="alert"' in page.text
+                assert "This page is not available" in page.text
                 assert "client_secret" not in page.text
     async with browser_of(provider) as anonymous:
         answer = await anonymous.post(page_of(unit), data=form)
