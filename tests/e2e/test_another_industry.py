@@ -104,7 +104,8 @@ async def industry(
         operator = Caller(http, suite.issuer.token(sub=OPERATOR, roles=[Role.OPERATOR]))
         now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
         hours = (10 - now.astimezone(ZoneInfo("Asia/Shanghai")).hour) % 24
-        await operator.post("/v1/test-clock", {"seconds": hours * 3600})
+        if hours:  # the clock refuses a step of zero
+            await operator.post("/v1/test-clock", {"seconds": hours * 3600})
         yield Industry(suite, browser, mails, operator, set())
 
 
