@@ -108,6 +108,7 @@ async def test_a_change_that_is_entered_late_appears_in_the_next_edition(office:
 async def test_names_that_never_took_effect_are_not_published(office: Office) -> None:
     """One scheduled name had a typo that was corrected in time. Another scheduled rename was canceled."""
     unit, other = await office.member(office.unit("甲公司")), await office.member()
+    await advance_to_next_month(office)  # so that the planned day is in the same month
     planned = await office.today() + 2 * DAY
     for member, name in (
         (unit, "乙公可"),
@@ -120,7 +121,7 @@ async def test_names_that_never_took_effect_are_not_published(office: Office) ->
         await office.chair(member).request("PATCH", member.path, body, headers=headers, expect=200)
     assert "乙公" not in str(await office.public.get(f"{unit.path}/history"))
     await advance_to_next_month(office)
-    renamed = [m for m in (await edition(office, 1))["movements"] if m["kind"] == "renamed"]
+    renamed = [m for m in (await edition(office, 2))["movements"] if m["kind"] == "renamed"]
     assert [(m["legal_name_zh"], m["former_name_zh"]) for m in renamed] == [("乙公司", "甲公司")]
     shown = [
         await office.public.get(f"{unit.path}/history"),

@@ -239,14 +239,15 @@ async def test_a_former_representative_reads_only_notices_of_the_earlier_members
     exit.
     """
     unit = await office.add_member()
-    await office.issue()
+    earlier = await office.issue()
     await office.end_membership(unit)
     office.register.accede(unit)
     office.register.appoint(unit, Subject(ISSUER, "new rep"), Scope.CIRCULARS)
     await office.sync_roster()
     later = await office.issue()
     former, new = office.as_member(unit), office.app.as_("new rep", member=unit)
-    assert [one["number"] for one in (await former.get("/v1/inbox"))["items"]] == ["C-2026-001"]
+    (old,) = (await former.get("/v1/inbox"))["items"]
+    assert old["number"] == earlier["number"]
     assert (await former.get("/v1/inbox/counts"))["unread"] == 1
     assert len((await new.get("/v1/inbox"))["items"]) == 2
     (notice, _) = (await new.get("/v1/inbox"))["items"]
