@@ -2,10 +2,12 @@
 
 import csv
 import io
+import statistics
 
 import openpyxl
 import pytest
 
+from deploy.demo.member_list import SECTORS
 from shared.http.lists_as_sheets import BYTE_ORDER_MARK, RELEASED
 from shared.http.spreadsheet import CSV, XLSX
 from tests.released.surface import RELEASES
@@ -69,16 +71,19 @@ async def test_lists_exempt_from_export_are_not_paginated(world: World) -> None:
 
 
 async def test_export_applies_the_filter_and_ignores_the_page_limit(world: World) -> None:
-    for _ in range(3):
-        await world.imported_member()
     public = world.as_(Who.PUBLIC)
-    counted = await public.get("/v1/members?sector=product_maker&limit=1")
-    file = await public.request(
-        "GET", "/v1/members?sector=product_maker&limit=1", headers={"Accept": CSV}, expect=200
-    )
+    # The sectors of imported members depend on the tests that ran before. With more members than sectors, two share one.
+    members = [
+        await public.get(f"/v1/members/{await world.imported_member()}")
+        for _ in range(len(SECTORS) + 1)
+    ]
+    sector = statistics.mode(member["sectors"][0] for member in members)
+    path = f"/v1/members?sector={sector}&limit=1"
+    counted = await public.get(path)
+    file = await public.request("GET", path, headers={"Accept": CSV}, expect=200)
     rows = list(csv.DictReader(io.StringIO(file.text)))
     assert len(rows) == counted["total"] > 1
-    assert all("product_maker" in row["sectors"].split() for row in rows)
+    assert all(sector in row["sectors"].split() for row in rows)
 
 
 @pytest.mark.parametrize("path", ["/v1/members", "/v1/proposals", "/v1/membership-figures"])

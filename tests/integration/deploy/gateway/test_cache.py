@@ -1,6 +1,7 @@
 """The gateway caches public responses only."""
 
 import asyncio
+from collections import defaultdict
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
@@ -15,6 +16,8 @@ from tests.support.requests import READS, REQUESTS
 from tests.support.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
+
+ATTEMPTS = 5
 
 
 class RequestCounter:
@@ -51,17 +54,23 @@ def without_rules_for_tokens(configuration: str) -> str:
 
 
 async def wrongly_cached_paths(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
-    """Yield the paths for which the gateway returns a different response than the services do."""
+    """Yield the paths for which the gateway returns a response that the services did not give to this caller.
+
+    Background workers change some resources between two requests, and change gauges back again. So an earlier response
+    to the same caller is correct too, and only a difference that repeats counts, as a cached one does.
+    """
+    correct = defaultdict(list)
     for operation in READS:
         read = await REQUESTS[operation](world)
         if read.method != "GET":
             continue
         for who in (Who.PUBLIC, read.by, Who.PUBLIC):
-            before, cached, after = None, None, comparable(await world.send(read, by=who))
-            while before != after:  # retry, because background workers change some resources
-                before, cached = after, comparable(await get_via_gateway(http, world, read, who))
-                after = comparable(await world.send(read, by=who))
-            if cached != before:
+            for _ in range(ATTEMPTS):
+                correct[read.path, who].append(comparable(await world.send(read, by=who)))
+                received = comparable(await get_via_gateway(http, world, read, who))
+                if received in correct[read.path, who]:
+                    break
+            else:
                 yield read.path
 
 
