@@ -38,7 +38,7 @@ from services.notifications.endpoints.errors import (
 )
 from services.notifications.notices.domain.event_types import EventType
 from services.notifications.notices.domain.lifecycle import DeliveryStatus
-from services.notifications.notices.domain.message import Message
+from services.notifications.notices.domain.message import Message, with_absolute_link
 from services.notifications.notices.domain.notice import CIRCULAR_ISSUED
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.db.rows import from_row
@@ -458,7 +458,8 @@ _HEADERS: list[dict[str, Any]] = [
 
 def _webhook(event_type: EventType) -> dict[str, Any]:
     schema = {name: part for name, part in event_type.schema.items() if name != "$schema"}
-    data = {**event_type.example, "url": "https://gongyue.example/v1/inbox/ntc_1"}
+    host = "https://gongyue.example"
+    data = {**with_absolute_link(event_type.example, host), "url": f"{host}/v1/inbox/ntc_1"}
     example = {"type": event_type.type, "timestamp": _SENT_AT, "data": data, "member_id": MEMBER_ID}
     return {
         "post": {

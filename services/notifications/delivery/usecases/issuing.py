@@ -34,7 +34,7 @@ async def give_notice_of_announcement(
         roster=await notices.roster_at_issue(tx),
         now=tx.now,
     )
-    await issue_notice(tx, notice, announcement.last_day)
+    await issue_notice(tx, notice, announcement.last_day, announcement.edition)
 
 
 async def _next_number(tx: Transaction, number_class: str) -> str:
@@ -43,10 +43,12 @@ async def _next_number(tx: Transaction, number_class: str) -> str:
     return str(number)
 
 
-async def issue_notice(tx: Transaction, notice: Notice, last_day: date | None = None) -> None:
+async def issue_notice(
+    tx: Transaction, notice: Notice, last_day: date | None = None, edition: int | None = None
+) -> None:
     """Save a new notice to its addressees' inboxes, add it to the public log, and queue its webhooks."""
     await notices.add_notice(tx, notice)
     await log_entries.add_log_entries(tx, entry_of_notice(notice))
     if notice.audience.kind is AudienceKind.ROLE:
         return
-    await messages.add_messages(tx, message_of_notice(new_id("whm"), notice, last_day))
+    await messages.add_messages(tx, message_of_notice(new_id("whm"), notice, last_day, edition))

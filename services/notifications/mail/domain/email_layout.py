@@ -21,6 +21,7 @@ from shared.kernel.association import (
 from shared.kernel.text import Text
 from shared.kernel.time_limits import civil_day
 
+RESULT_PUBLISHED = "cases.matter.result_published.v1"
 ISSUED = "发布日期 Issued on: {day}"
 UNSUBSCRIBE_LABEL = "退订此类邮件 Unsubscribe from these e-mails"
 _HTML = """<!doctype html>
@@ -53,7 +54,7 @@ def render_notice_email(
 ) -> bytes:
     """Render the e-mail for a notice, without the recipient-specific headers.
 
-    An e-mail about a case contains only the title, number, date and link, because other people may read it. The issue
+    A confidential body (see ``has_confidential_body``) is omitted, because other people may read the e-mail. The issue
     date is part of the text, because the e-mail may be sent up to a week later.
 
     ``link`` is the URL of the notice. ``unit`` names the member, for an address that several members share.
@@ -144,13 +145,22 @@ def _signature_in_html(sender: Sender) -> str:
 
 def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
     """Yield the notice's title and body in each language."""
-    body = Wording("", "") if notice.category is NoticeCategory.CASE else notice.body
+    body = Wording("", "") if has_confidential_body(notice) else notice.body
     due = deadline_sentence(notice)
     if not notice.title.en:
         yield notice.title.zh, "\n\n".join(filter(None, (body.zh, *due)))
     else:
         yield notice.title.zh, "\n\n".join(filter(None, (body.zh, due.zh)))
         yield notice.title.en, "\n\n".join(filter(None, (body.en, due.en)))
+
+
+def has_confidential_body(notice: Notice) -> bool:
+    """Check whether a notice's body must stay out of e-mails and group chats because it is about a case.
+
+    The notice of a published result is an exception: it has neither the company nor the facts, and tells members to
+    sign in.
+    """
+    return notice.category is NoticeCategory.CASE and notice.kind != RESULT_PUBLISHED
 
 
 def deadline_sentence(notice: Notice) -> Text:

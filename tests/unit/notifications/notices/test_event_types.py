@@ -64,9 +64,10 @@ def test_ownership_check_matches_its_schema() -> None:
 
 
 @each_type
-def test_schema_requires_every_data_field_except_last_day(event_type: EventType) -> None:
+def test_schema_requires_every_data_field_except_later_additions(event_type: EventType) -> None:
     sent = message.test_event("whm_1", "whe_1", event_type.type, event_type.example, NOW)
     body = json.loads(sent.body(HOST, MEMBER))
     for name in list(body["data"]):
         lacking = {**body, "data": {k: v for k, v in body["data"].items() if k != name}}
-        assert validator(event_type).is_valid(lacking) == (name == "last_day"), name
+        is_optional = name in ("last_day", "edition", "link")
+        assert validator(event_type).is_valid(lacking) == is_optional, name

@@ -1,0 +1,55 @@
+"""The notice of a published case result tells members to sign in, and names the company in no channel."""
+
+import json
+
+from services.notifications.endpoints.domain.target import WECOM
+from services.notifications.notices.store.notices import read_notice
+from services.notifications.optional.group_robots.domain import build_robot_request, parts_for_group
+from shared.contracts.cases import ResultPublished
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import service
+from tests.integration.notifications.delivery.owners import webhook_body
+from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
+from tests.support.notice_events import example_event
+from tests.support.suite import SUITE
+
+__all__ = ["service"]
+
+SIGN_IN = "成员单位须登录后查阅", "Members must sign in to read it"
+REPLACES = "本通报取代此前印发的版本", "This notice replaces the earlier edition"
+RESULT = f"{SUITE.public_url}/v1/case-results/14"
+
+
+async def test_each_edition_is_announced_without_the_company_or_its_breach(office: Office) -> None:
+    """The event has no facts. Of the breach, it has only the provisions."""
+    async with mailing(office) as (owners, box):
+        company, unit = await office.add_member(), await set_contact_address(owners, "a@x.example")
+        secrets = company, f"示例{company[-4:]}公司", "art_13", "第13条", "Art. 13"
+        await owners.endpoint(unit)
+        first = example_event(ResultPublished, company, number=14, provisions=["art_13"])
+        for edition in (1, 2):
+            await owners.announce(first.model_copy(update={"edition": edition}))
+            await owners.idle()
+            webhook = webhook_body(owners.requests()[edition - 1])
+            assert (webhook["data"]["edition"], webhook["data"]["link"]) == (edition, RESULT)
+            events = await owners.of(unit).get("/v1/events")
+            assert webhook["data"] in [event["body"]["data"] for event in events["items"]]
+
+            id = webhook["data"]["notice_id"]
+            shown = await owners.of(unit).get(f"/v1/inbox/{id}")
+            assert shown["link"] == RESULT
+            async with office.database.read() as db:
+                stored = await read_notice(db, id)
+            post = json.loads(build_robot_request(WECOM, parts_for_group(stored), ""))
+            email = box.to("a@x.example")[edition - 1]
+            parts = [part.get_content() for part in email.iter_parts()]
+            assert [f"{SUITE.public_url}/zh/inbox/{id}" in part for part in parts] == [True, True]
+
+            texts = *map(str, (stored, shown, post)), *parts
+            for text in texts:
+                assert [sentence in text for sentence in SIGN_IN] == [True, True]
+                assert [sentence in text for sentence in REPLACES] == [edition > 1] * 2
+            everything = " ".join((*texts, str(email.items()), str(webhook), str(events)))
+            assert [secret for secret in secrets if secret in everything] == []
+    feed = await office.app.public.request("GET", "/v1/feed.atom", expect=200)
+    assert "V-000014" not in feed.text
