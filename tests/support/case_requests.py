@@ -272,6 +272,11 @@ async def read_clearance(world: World) -> Request:
     return Request("GET", path_of(issued.json()), Who.LEFT)
 
 
+async def verify_clearance(world: World) -> Request:
+    issued = (await world.send(await issue_clearance(world))).json()
+    return Request("GET", f"/v1/clearance-certificates/{issued['id']}", Who.PUBLIC)
+
+
 async def read_case_result(world: World) -> Request:
     return Request("GET", await _a_result(world), Who.FULL)
 
@@ -343,5 +348,6 @@ CASE_REQUESTS = (
     issue_clearance,
     list_clearances,
     read_clearance,
+    verify_clearance,
     read_supervision_pack,
 )

@@ -4,7 +4,7 @@ import math
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.models import Listing, Model, Named
+from services.portal.client.models import Listing, Model, Named, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 
@@ -32,6 +32,11 @@ class Certificate(Issued):
     ended_on: date | None = None
     register_version: int
     signed_text: SignedText | None
+
+
+class ConventionTitle(Model):
+    is_summary: bool
+    titles: Text
 
 
 class LogKey(Model):
@@ -72,6 +77,15 @@ class CertificatesApi(Endpoints):
 
     async def issue_clearance(self, member_id: str) -> Issued:
         return await self._send("POST", Issued, "clearances", member_id)
+
+    async def verify(self, id: str) -> Certificate:
+        return await self._get(Certificate, "certificates", id)
+
+    async def verify_clearance(self, id: str) -> Issued:
+        return await self._get(Issued, "clearance-certificates", id)
+
+    async def convention_title(self, on: date | None = None) -> ConventionTitle:
+        return await self._get(ConventionTitle, "convention", on=on)
 
     async def log(self) -> Log:
         return await self._get(Log, "log")

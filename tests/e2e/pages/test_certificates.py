@@ -1,4 +1,4 @@
-"""A member prints a certificate, and a third party verifies it offline."""
+"""A member prints a certificate, and a third party verifies it online and offline."""
 
 import base64
 import zlib
@@ -14,6 +14,18 @@ from tests.support.browser import chromium
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.topologies import Suite, embedded
+
+OLD_CODE = (
+    "/pages/certificate.html#"
+    "NWHLXDWTKAIIM6Z7IXSDMZDTRYXXDAVUQVX3T6ESVRRSOTVWWHWOHY6ELHD7P5OGIZEDIVAUGQ6AEJIPQAUHQGGERLL6AEAKQRQKJEKG6P67H7"
+    "7TRL3CWL4L5CLTIAYYGAAOYAAC7ICR3B3EQPFNUA3Q4IB4IR3MEBQAC4PB3BTWABBQD6HJAEEMPV6NLYVUR2RRRF7EMYBCCBFEI2SFTAPFUBAR"
+    "ICJ67CEZP6TH5TQZJCGURN744E64GPVPBZTP3QOQT7XR6HF7PL7PT3PX46T676M6AMZ6A64PJLRPSHMYG73WKWOCE7H5DVZAGMA6GC7VRCIPOF"
+    "KRHWXAWKFDGEQIQXLZI74DP6TQ4GZYJSZMGEHWTGIGPOAR435KEUYXTLIK32WCVL34KKQDOLPCRO3FMIPLP3A4NNFH4KSFLOPRS3UY4VKJZBXY"
+    "2IBZJMKTLWVUJZ2KWWSH3WXG7XIVGO2BI5DRCZWWTXUQIYXMZ2T7ZQVXC7VC35M7PCFKCOX533S4DXIUQFR2NI5VDNU53CK3W7VP3SWWF7TEEH"
+    "A5OZW3MMKDPG5CAFW73Z6OR7LL2MZ3NWUMS52QSA6VN6LWHTK6STNGMIZ7XBFSHSTRKIHSKFVRN2PMOCNPZL3BGE3MTLVKI24H73BTULDXPRQV"
+    "JFVTO45W5XR45YOUSNNFLSY4VLKSJRCXIS75AQ"
+)
+"""The content of a QR code as release 0.2.0 encodes it, without the host."""
 
 
 async def enter_members(suite: Suite) -> None:
@@ -38,9 +50,9 @@ async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:
     await operator.post("/v1/test-clock", {"seconds": 1})  # runs all timers
 
 
-async def code_on(they: Visitor, postgres: TestPostgres) -> str:
-    """Return the content of the certificate's QR code, as soon as the log has a checkpoint with it."""
-    code = they.page.get_by_role("link", name="Scan the code")
+async def offline_link_on(they: Visitor, postgres: TestPostgres) -> str:
+    """Return the link that holds the certificate's proof, as soon as the log has a checkpoint with it."""
+    code = they.page.get_by_role("link", name="Verify offline")
 
     async def is_in_log() -> bool:
         await sign_checkpoint(they.suite, postgres)
@@ -48,7 +60,7 @@ async def code_on(they: Visitor, postgres: TestPostgres) -> str:
         return await code.count() == 1
 
     await eventually(is_in_log)
-    return await code.get_attribute("href") or ""
+    return f"{they.url}{await code.get_attribute('href')}"
 
 
 def altered(url: str, old: str, new: str) -> str:
@@ -74,20 +86,28 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
         await they.become("member-a")
         await they.open(unit)
         await they.do("Get a certificate of membership")
-        await they.sees("Reload this page")
-        url = await code_on(they, postgres)
+        await expect(they.page.get_by_role("img", name="QR code")).to_be_visible()
+        address = await they.page.get_by_role("link", name="/verify/").inner_text()
         paper = await they.page.pdf(prefer_css_page_size=True)
         assert paper.count(b"/MediaBox") == 1, "it fits on one page"
 
         stranger = await browser.new_page()
-        await stranger.goto(url)
+        url = await offline_link_on(they, postgres)
+        await stranger.goto(address)
+        await expect(stranger.get_by_role("main")).to_contain_text(name)
+        await stranger.get_by_role("link", name="Verify offline").click()
         found, problem = stranger.get_by_role("status"), stranger.get_by_role("alert")
         await expect(found).to_contain_text(name)
         await expect(found).to_contain_text("The log was signed with this key")
         await expect(found).to_contain_text("The organization may have left since")
 
+        await stranger.goto(f"{they.url}{OLD_CODE}")
+        await expect(found).to_contain_text("On 2020-03-10, Example Ltd.")
+
         await stranger.context.set_offline(True)
-        field = stranger.get_by_label("Content of the QR code")
+        field = stranger.get_by_label("Offline verification link")
+        await field.fill(address)
+        await expect(problem).to_contain_text("This is the address for online verification")
         await field.fill(altered(url, name, f"{name[:-1]}!"))
         await expect(problem).to_contain_text("Verification failed")
         await expect(found).to_be_empty()
@@ -104,6 +124,6 @@ async def test_anybody_can_check_a_printed_certificate(postgres: TestPostgres) -
             await they.open(unit)
             await they.follow("Membership record")
             await they.do(button)
-            await field.fill(await code_on(they, postgres))
+            await field.fill(await offline_link_on(they, postgres))
             await expect(found).to_contain_text(proved)
             await expect(found).to_contain_text(name)

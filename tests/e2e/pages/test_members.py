@@ -51,7 +51,9 @@ async def keep_own_details(they: CoveringVisitor, member: str) -> None:
     await they.do("Save", {"contact_phone": "0000-7654321", "legal_name_en": "Yunchuan Star Ltd."})
     await they.sees("0000-7654321")
     await they.do("Get a certificate of membership")
-    await they.sees("This organization joined the convention on")
+    await they.sees("This is to certify that Yunchuan Star Ltd.")
+    await they.follow("/verify/")
+    await they.sees("The association issued this certificate.")
     await they.open(member)
     await they.do("Get a no-violation certificate")
 

@@ -1,4 +1,4 @@
 """Clearances: certificates that no published case result finds a breach by a unit.
 
-Anyone can verify a certificate against the public log, without contacting the association.
+Anyone who holds a certificate can verify it: online by its secret id, or offline against the public log.
 """

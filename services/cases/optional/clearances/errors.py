@@ -1,6 +1,6 @@
 """API errors about clearances."""
 
-from shared.kernel.errors import Conflict
+from shared.kernel.errors import Conflict, NotFound
 from shared.kernel.text import Text
 
 
@@ -11,3 +11,10 @@ class HasResult(Conflict):
 
     zh = "已有案件通报认定该单位违反公约，不能出具无违反公约记录证明。"
     title = Text("该单位有违反公约的记录", "This organization has a violation on record")
+
+
+class ClearanceUnknown(NotFound):
+    """There is no no-violation certificate with this id."""
+
+    zh = "没有此标识的无违反公约记录证明。"
+    title = Text("查无此证明", "No such certificate")

@@ -5,6 +5,7 @@ from typing import Any
 from sqlalchemy import Row, bindparam, select
 
 from services.cases.optional.clearances.domain import Conduct
+from services.cases.optional.clearances.errors import ClearanceUnknown
 from services.cases.optional.clearances.tables import clearances
 from shared.db.pagination import paginated
 from shared.db.transaction import Reader, Transaction
@@ -53,4 +54,12 @@ async def get_clearance(db: Reader, member_id: str, clearance_id: str) -> Row[An
     )
     if row is None:
         raise NotFound
+    return row
+
+
+async def get_clearance_by_id(db: Reader, clearance_id: str) -> Row[Any]:
+    """Return the row of any unit's clearance certificate, or raise ``ClearanceUnknown``."""
+    row = await db.row("SELECT original, issued_at FROM clearances WHERE id = :id", id=clearance_id)
+    if row is None:
+        raise ClearanceUnknown
     return row

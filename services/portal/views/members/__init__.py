@@ -12,6 +12,7 @@ from services.portal.views.members import (
     record,
     register,
     representatives,
+    verification,
 )
 
 ROUTERS: list[APIRouter] = [
@@ -20,6 +21,7 @@ ROUTERS: list[APIRouter] = [
     details.router,
     representatives.router,
     certificates.router,
+    verification.router,
     record.router,
     leaving.router,  # its last route takes any other path below a member
     endings.router,

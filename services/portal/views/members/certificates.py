@@ -4,9 +4,10 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.certificates import Certificate, Issued
+from services.portal.client.certificates import Issued
 from services.portal.client.endpoints import path_of
 from services.portal.client.members import History, Member
+from services.portal.views.members.certificate_context import certificate_context
 from services.portal.views.members.member_context import manages, render_member_form
 from services.portal.views.members.qr_code import qr_code
 from services.portal.web.forms import FORM, Action, Form
@@ -127,17 +128,10 @@ def _to_certificate(page: Page, issued: Issued) -> Response:
 
 
 async def _render(page: Page, issued: Issued) -> Response:
-    kind = "certificate" if isinstance(issued, Certificate) else "clearance"
-    log, proof, issuer = await asyncio.gather(
-        page.optional(page.api.certificates.log()),
-        page.optional(page.api.lookups.proof(f"{kind}/{issued.id}")),
-        page.optional(page.api.public.association(issued.issued_at)),
-    )
+    address = page.site.url + page.formats.url("verify", issued.id)
     return await page.render(
         "members/certificate.html",
-        certificate=issued,
-        is_clearance=kind == "clearance",
-        issuer=issuer,
-        log=log,
-        code=qr_code(issued.url, issued.original, log.keys, proof) if log and proof else None,
+        **await certificate_context(page, issued),
+        address=address,
+        code=qr_code(address),
     )

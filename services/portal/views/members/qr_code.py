@@ -1,43 +1,38 @@
-"""The QR code on a certificate. It holds everything that ``static/certificate.html`` needs to verify it offline."""
+"""The two ways to verify a certificate: the QR code of its public page, and the link that holds its offline proof."""
 
 import base64
 import zlib
 from collections.abc import Sequence
-from typing import Any, NamedTuple
 
 import segno
 from markupsafe import Markup
 
 from services.portal.client.certificates import LogKey
 
-PAGE = "/pages/certificate.html"
+OFFLINE_PAGE = "/pages/certificate.html"
+MAX_FRAGMENT_LENGTH = 8000
+"""The limit of the offline page, which also applies to the copies that people have saved."""
+
 RAW_DEFLATE = -15
 
 
-class QrCode(NamedTuple):
-    url: str
-    svg: Markup
+def qr_code(url: str) -> Markup:
+    """Draw a QR code as SVG. The page must leave a blank margin around it."""
+    svg = segno.make_qr(url, error="m").svg_inline(omitsize=True, border=0)
+    return Markup(svg)  # noqa: S704 - the picture contains no text
 
 
-def qr_code(url: str, original: str, keys: Sequence[LogKey], proof: str) -> QrCode:
-    """Encode the address of the verification page for the certificate at the API address ``url``.
+def offline_link(original: str, keys: Sequence[LogKey], proof: str) -> str:
+    """Return the address at which ``static/certificate.html`` verifies the certificate ``original``.
 
     The certificate, the log's keys and the proof are in the fragment, which browsers do not send to the server.
+    Certificates printed by earlier releases have such an address in their QR code, so its format must not change.
     """
-    page = f"{url.partition('/v1/')[0]}{PAGE}#"
-    try:
-        return _encode(page, _pack(original, keys, proof))
-    except segno.DataOverflowError:
-        # With long names and many witnesses, only the log's own signature fits. It is sufficient.
-        own = [key for key in keys if not key.is_witness]
-        return _encode(page, _pack(original, own, proof))
-
-
-def _encode(page: str, fragment: str) -> QrCode:
-    """The fragment is a separate segment, because capitals and digits take less space than other text."""
-    segments: Any = [page, fragment]  # segno accepts a list, but its annotations do not say so
-    svg = segno.make_qr(segments, error="l").svg_inline(omitsize=True, light="#fff")
-    return QrCode(page + fragment, Markup(svg))  # noqa: S704 - the picture contains no text
+    fragment = _pack(original, keys, proof)
+    if len(fragment) > MAX_FRAGMENT_LENGTH:
+        # With very many witnesses, only the log's own signature fits. It is sufficient.
+        fragment = _pack(original, [key for key in keys if not key.is_witness], proof)
+    return f"{OFFLINE_PAGE}#{fragment}"
 
 
 def _pack(original: str, keys: Sequence[LogKey], proof: str) -> str:

@@ -15,6 +15,9 @@ from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+PUBLIC_CLEARANCE_FIELDS = (
+    "id object url member_id identifier legal_name_zh legal_name_en as_of issued_at original"
+)
 MAY_BE_MORE = "There may be more"
 
 
@@ -116,6 +119,9 @@ async def assert_record_links_after_leaving(own: PortalClient, unit: str) -> Non
     path = f"/members/{unit}"
     made = await own.submit(f"{path}/past-certificates")
     assert "That membership has ended" in (await own.get(made.headers["location"])).text
+    verified = await own.text(f"/verify/{made.headers['location'].rpartition('/')[2]}")
+    assert "That membership has ended" in verified
+    assert "The register now shows" not in verified
     record = await own.html(f"{path}/record", "en")
     assert made.headers["location"] in record
     assert MAY_BE_MORE not in record
@@ -149,6 +155,12 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     assert before in await officer.html(record, "en")
     assert "Get a no-violation certificate" in await own.text(f"/members/{unit}")
     assert "no published result" in (await own.get(before)).text
+    public, id = PortalClient(suite), before.rpartition("/")[2]
+    verified = await public.text(f"/verify/{id}")
+    found = await public.api.request("GET", f"/v1/clearance-certificates/{id}", expect=200)
+    assert "no published result" in verified
+    assert found.headers["cache-control"] == "no-store"
+    assert found.json().keys() == set(PUBLIC_CLEARANCE_FIELDS.split())
 
     await scenario.do(scenario.officer(2), case, "publication", text={"zh": "经查，违反第十三条。"})
     assert "经查" in await own.text(record)
@@ -158,6 +170,9 @@ async def test_record_and_clearance_ignore_matters_not_disclosed_to_the_unit(
     await scenario.with_role(Role.REGISTRAR).post(clearances, expect=404)
     await scenario.unit(1).post(clearances, expect=404)
     assert "no published result" in (await own.get(before)).text
+    assert await public.text(f"/verify/{id}") == verified, "results are not public"
+    assert await public.api.get(found.url.path) == found.json()
+    assert "No such certificate" in (await public.get_page(f"/verify/clr_{'0' * 32}")).text
     assert "经查" not in await officer.text(f"/members/{other}/record")
     await officer.api.post(f"/v1/clearances/{other}", expect=201)
     await officer.api.post(f"/v1/clearances/mem_{'0' * 32}", expect=404)

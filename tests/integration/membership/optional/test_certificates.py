@@ -4,6 +4,7 @@ import hashlib
 
 from deploy.demo.caller import path_of
 from shared.contracts.membership import CertificateIssued
+from shared.kernel.ids import new_id
 from tests.integration.membership.office import Office
 
 
@@ -46,6 +47,34 @@ async def test_other_members_and_the_public_cannot_request_or_read_a_certificate
     elsewhere = f"{other.path}/certificates/{made['id']}"
     await office.chair(other).get(elsewhere, expect=404)
     await office.registrar.get(elsewhere, expect=404)
+
+
+async def test_anybody_who_knows_the_id_reads_what_is_printed(office: Office) -> None:
+    unit = await office.member()
+    made = await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
+    await office.withdraw(unit)
+    found = await office.public.request("GET", f"/v1/certificates/{made['id']}", expect=200)
+    assert found.headers["cache-control"] == "no-store"
+    assert found.json() == made
+    public = """id object url member_id identifier legal_name_zh legal_name_en member_since as_of ended_on
+        register_version signed_text issued_at original"""
+    assert set(made) == set(public.split()), "a new field of a certificate becomes public"
+    same_number = f"crt_{'0' * 26}{made['id'][-6:]}"
+    problem = await office.public.get(f"/v1/certificates/{same_number}", expect=404)
+    assert problem["code"] == "certificate_unknown"
+
+
+async def test_a_certificate_stored_by_release_0_2_can_be_verified(office: Office) -> None:
+    unit, id = await office.member(), new_id("crt")
+    made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
+    original = made["original"].replace(made["id"], id)
+    await office.execute(
+        "INSERT INTO certificates (id, member_id, original, issued_at) VALUES (:id, :member, :original, now())",
+        id=id,
+        member=unit.member_id,
+        original=original,
+    )
+    assert (await office.public.get(f"/v1/certificates/{id}"))["original"] == original
 
 
 async def test_former_member_cannot_get_a_certificate(office: Office) -> None:

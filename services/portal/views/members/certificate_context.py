@@ -1,0 +1,54 @@
+"""What a certificate's printed form and its public page both show."""
+
+import asyncio
+import re
+from typing import Any
+
+from services.portal.client.certificates import Certificate, CertificatesApi, Issued
+from services.portal.client.endpoints import Optionals
+from services.portal.views.members.qr_code import offline_link
+from services.portal.web.page import Page
+from shared.kernel.ids import short_id
+
+
+async def certificate_context(page: Page, issued: Issued) -> dict[str, Any]:
+    """Load the template variables. The issuer and the convention have the names that applied on the day of issue."""
+    kind = "certificate" if isinstance(issued, Certificate) else "clearance"
+    api = CertificatesApi(page.connection.as_public())
+    # The certificate is complete without the offline proof, so a failure here must not put a warning on the paper.
+    for_proof = Optionals()
+    log, proof, issuer, convention = await asyncio.gather(
+        for_proof(api.log()),
+        for_proof(page.api.public.proof(f"{kind}/{issued.id}")),
+        page.optional(page.api.public.association(issued.issued_at)),
+        _convention_name(page, api, issued),
+    )
+    return {
+        "certificate": issued,
+        "is_clearance": kind == "clearance",
+        "number": _number(page, issued),
+        "issuer": issuer,
+        "convention": convention,
+        "log": log,
+        "is_log_unavailable": for_proof.failed,
+        "offline_link": offline_link(issued.original, log.keys, proof) if log and proof else None,
+    }
+
+
+def _number(page: Page, issued: Issued) -> str:
+    """Return the number that people quote, such as ``20270310-C7B8AE``: the day of issue and the id's reference."""
+    day = page.formats.local_date(issued.issued_at)
+    return f"{day:%Y%m%d}-{short_id(issued.id).removeprefix('#')}"
+
+
+async def _convention_name(page: Page, api: CertificatesApi, issued: Issued) -> str:
+    """Return the title for use in a sentence, or an empty string if it cannot be read."""
+    found = await page.optional(api.convention_title(page.formats.local_date(issued.issued_at)))
+    if found is None and not page.optional.failed:  # no version was in force yet
+        found = await page.optional(api.convention_title())
+    if found is None:
+        return ""
+    title = page.formats.plain(found.titles)
+    if found.is_summary:  # its title ends with a remark that it is not the text
+        title = re.sub(r"\s*[(（].*", "", title)
+    return re.sub(r"^《(.*)》$", r"\1", title).removeprefix("The ")
