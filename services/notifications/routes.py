@@ -17,6 +17,7 @@ from shared.kernel.actor import Role, Scope
 READERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS, former=True)
 
 ROUTERS = (
+    circulars.numbers_router,
     circulars.router,
     circulars.documents_router,
     circulars.blocking_router,

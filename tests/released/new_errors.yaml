@@ -42,7 +42,7 @@ reasons:
   - reason: >-
       These operations had no body. Only malformed JSON, or a wrong value for a new field, is refused.
     codes:
-      body_unreadable: [approve_application, correct_circular, sign_convention]
+      body_unreadable: [approve_application, correct_circular, issue_circular, sign_convention]
       invalid_request: [sign_convention]
 
   - reason: >-
@@ -137,3 +137,11 @@ reasons:
       A size limit for spreadsheets, which 1e62f0d has too. JSON is not affected.
     codes:
       table_too_long: all
+
+  - reason: >-
+      Only for a request with `document_number`, which no release had.
+    codes:
+      document_number_incomplete: [decide_case, issue_circular, promulgate_proposal, publish_result, reconsider_case,
+        schedule_circular, serve_allegations]
+      document_number_taken: [decide_case, issue_circular, promulgate_proposal, publish_result, reconsider_case,
+        schedule_circular, serve_allegations]

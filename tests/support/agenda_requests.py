@@ -1,15 +1,25 @@
-"""Factories of valid requests for the agenda, calendar, statistics and personal data operations of every service."""
+"""Factories of valid requests for the operations that several services offer, such as the agenda and statistics."""
 
 import secrets
 from collections.abc import Awaitable, Callable, Iterator
+from functools import partial
 
 from tests.support.world import Request, Who, World
 
 Factory = Callable[[World], Awaitable[Request]]
 
+NUMBER_SERIES = {
+    "notifications": [("circulars", "circulars", Who.SECRETARY)],
+    "cases": [
+        ("cases", "violation-cases", Who.CASE_OFFICER),
+        ("results", "case-results", Who.CASE_OFFICER),
+    ],
+    "amendments": [("promulgations", "proposals", Who.SECRETARY)],
+}
+
 
 def agenda_requests(service: str) -> Iterator[tuple[str, Factory]]:
-    """Yield the operation id and request factory of each agenda, calendar, statistics and personal data operation."""
+    """Yield the operation id and request factory of each such operation of ``service``."""
     agenda = f"/v1/{service}-agenda"
 
     async def read(_: World) -> Request:
@@ -39,3 +49,9 @@ def agenda_requests(service: str) -> Iterator[tuple[str, Factory]]:
     yield f"open_{service}_calendar", open_calendar
     yield f"end_{service}_calendar", end_calendar
     yield f"read_{service}_calendar", read_calendar
+    for series, path, who in NUMBER_SERIES.get(service, ()):
+        yield f"suggest_number_for_{series}", partial(_suggest_number, path, who)
+
+
+async def _suggest_number(path: str, who: Who, _: World) -> Request:
+    return Request("GET", f"/v1/{path}/next-document-number", who)

@@ -72,9 +72,15 @@ from shared.http.etags import IfMatch, RequiredIfMatch
 from shared.http.group_commit import BatchAccess, GroupCommits, mandates_in_batch
 from shared.http.paging import CurrentPager, Page, Pager
 from shared.http.route import ServiceRoute
+from shared.http.routes.document_numbers import (
+    NUMBER_ERRORS,
+    DocumentNumberQuery,
+    next_number_router,
+)
 from shared.http.views import LONG_AGO, URL, SubjectOut, View, response_example
 from shared.http.withheld_actions import WithheldOut, bars_later_action
 from shared.kernel.actor import READS_ALL, Former, Role, Scope, subject_of
+from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 
@@ -161,6 +167,9 @@ OFFICER = role(Role.BALLOT_OFFICER, seen_by=READERS)
 router = APIRouter(
     prefix="/v1/proposals", dependencies=[Depends(LARGE_JSON)], route_class=ServiceRoute
 )
+numbers_router = next_number_router(
+    router.prefix, Series.PROMULGATIONS, role(Role.SECRETARY), PROPOSING
+)
 votes_router = APIRouter(prefix="/v1/proposals", route_class=ServiceRoute)
 
 ProposalId = Annotated[str, id_path("prp")]
@@ -215,6 +224,7 @@ async def list_proposals(
         bool,
         Query(description="Only proposals that your organization can still support or vote on."),
     ] = False,
+    document_number: DocumentNumberQuery = None,
 ) -> Page[ProposalOut]:
     """Lists amendment proposals, newest first. Members, the association's office and the supervising authority see all
     proposals. Everyone else sees only proposals whose ballot has been counted.
@@ -222,10 +232,14 @@ async def list_proposals(
     if open_to_me and ctx.actor.must_choose:
         raise MemberNotNamed
     given: dict[str, Any] = {"status": status.value} if status else {}
+    given |= {"typed_number": document_number} if document_number else {}
     rows = await pager.page(
         ctx.db,
         views.proposals_query(
-            decided=not ctx.sees_all, status=status is not None, open_to_me=open_to_me
+            decided=not ctx.sees_all,
+            status=status is not None,
+            open_to_me=open_to_me,
+            numbered=bool(document_number),
         ),
         lambda row: row,
         **views.caller_params(ctx.actor),
@@ -469,6 +483,7 @@ async def read_record(
     tags=[PROPOSING],
 )
 @declares(
+    *NUMBER_ERRORS,
     BackDated,
     ChangesNotApplicable,
     ConventionNotImported,
@@ -496,8 +511,10 @@ async def promulgate_proposal(
     gets the next number. Versions with a later effective date are republished with this amendment included. A secretary
     who proposed or supported the amendment cannot publish it.
     """
-    day = body.in_force_on if body else None
-    await promulgate(ctx.tx, proposal_id, ctx.actor, day, expected)
+    body = body or Promulgate()
+    await promulgate(
+        ctx.tx, proposal_id, ctx.actor, body.in_force_on, expected, body.document_number
+    )
     return await ctx.proposal(proposal_id)
 
 

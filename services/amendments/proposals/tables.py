@@ -12,6 +12,7 @@ from sqlalchemy import (
     LargeBinary,
     String,
     Table,
+    Text,
 )
 
 from services.amendments.convention.domain.changes import Draft
@@ -45,6 +46,7 @@ proposals = Table(
     Column("seal", String(64)),
     Column("promulgate_by", Date),
     Column("convention_version", Integer, ForeignKey("versions.number")),
+    Column("document_number", Text),
     Column("entry", ValueJson(Entry)),
     Column("roll_requested_at", Instant, comment="Real time, not procedure time"),
     Column("created_at", Instant, nullable=False),

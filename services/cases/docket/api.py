@@ -16,7 +16,13 @@ from starlette.responses import Response
 from services.cases.docket.domain.acts import INPUT_TYPES, ActionInput
 from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from services.cases.docket.domain.expulsion import proposed_effective_date
-from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure, procedure_of
+from services.cases.docket.domain.lifecycle import (
+    VIOLATION_CASE,
+    Action,
+    Capacity,
+    Procedure,
+    procedure_of,
+)
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
@@ -47,6 +53,7 @@ from shared.http.dependencies import CurrentReader, id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
+from shared.http.routes.document_numbers import DocumentNumberQuery
 from shared.kernel.actor import Actor, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -227,12 +234,22 @@ MatterOrder = Annotated[
 ]
 
 
+async def _number_filter(document_number: DocumentNumberQuery = None) -> str | None:
+    return document_number
+
+
+async def _no_number_filter() -> None:
+    """Only violation cases have documents with numbers."""
+
+
 def _list(procedure: Procedure) -> Callable[..., Any]:
     states: Any = procedure.states
+    number_filter = _number_filter if procedure is VIOLATION_CASE else _no_number_filter
 
     async def list_matters(
         ctx: CurrentContext,
         pager: CurrentPager,
+        typed_number: Annotated[str | None, Depends(number_filter)],
         status: Annotated[
             states | None, Query(description="Only matters with this status.")
         ] = None,
@@ -266,6 +283,7 @@ def _list(procedure: Procedure) -> Callable[..., Any]:
             "mine": mine,
             "unassigned": unassigned,
             "changed_since": changed_since,
+            "typed_number": typed_number,
         }
         given: dict[str, Any] = {name: value for name, value in filters.items() if value}
         page = await pager.page(

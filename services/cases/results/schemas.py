@@ -9,6 +9,7 @@ from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.schemas.views import DIGEST, LONG_AGO, UNIT, URL, DeadlineOut
 from shared.contracts.cases import Measure
+from shared.http.routes.document_numbers import DocumentNumberOut
 from shared.http.strict import Body, Prose, Whole
 from shared.http.views import View, request_example, response_example
 from shared.kernel.provisions import PROVISION_ID_PATTERN
@@ -66,6 +67,7 @@ class ResultOut(View):
             "left_before_cancellation": False,
             "already_expelled": False,
             "blocked_at": None,
+            "document_number": None,
             "allowed_actions": [],
             "redactions": [],
             "days": 61,
@@ -144,6 +146,7 @@ class ResultOut(View):
         ),
     ]
     allowed_actions: list[Literal["blocking"]]
+    document_number: DocumentNumberOut
 
 
 class BlockResult(Body):

@@ -29,6 +29,7 @@ from services.notifications.circulars.schemas.circulars import (
     CircularOut,
     CorrectCircular,
     DraftCircular,
+    IssueCircular,
     ListedCircularOut,
     PreviewOut,
     ScheduleCircular,
@@ -50,9 +51,11 @@ from shared.http.etags import RequiredIfMatch
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
+from shared.http.routes.document_numbers import NUMBER_ERRORS, next_number_router
 from shared.http.strict import Body, Line, Prose
 from shared.http.views import View, request_example, response_example
 from shared.kernel.actor import Role, Scope
+from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.lifecycle import NotAllowedNow
 from shared.kernel.rulebook import SectorUnknown
@@ -101,6 +104,8 @@ router = APIRouter(
     route_class=ServiceRoute,
 )
 
+numbers_router = next_number_router(router.prefix, Series.CIRCULARS, WRITERS, SENDING)
+
 CircularId = Annotated[str, id_path("cir")]
 
 
@@ -134,7 +139,7 @@ async def list_circulars(
     q: Annotated[
         Line | None,
         Query(
-            description="Search for words in the title, or for the circular's number in any common format."
+            description="Search for words in the title, or for the circular's number or document number in any common format."
         ),
     ] = None,
     unit: Annotated[
@@ -255,7 +260,7 @@ async def discard_circular(
     summary="Schedule a circular to be issued later",
     tags=[SENDING],
 )
-@declares(AcknowledgeByTooEarly, IssueTimeNotAhead, NotAllowedNow, etag=True)
+@declares(*NUMBER_ERRORS, AcknowledgeByTooEarly, IssueTimeNotAhead, NotAllowedNow, etag=True)
 async def schedule_circular(
     circular_id: CircularId,
     body: ScheduleCircular,
@@ -268,7 +273,7 @@ async def schedule_circular(
     remains, the circular becomes a draft again, and `scheduling_refused` holds the error code.
     """
     scheduled = await circulars.schedule_circular(
-        ctx.tx, circular_id, body.issue_at, ctx.actor, expected
+        ctx.tx, circular_id, body.issue_at, ctx.actor, expected, body.new_number
     )
     return await ctx.circular(scheduled)
 
@@ -283,7 +288,7 @@ async def schedule_circular(
 async def unschedule_circular(
     circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
 ) -> CircularOut:
-    """Cancels the scheduled issue of a circular and turns it back into a draft."""
+    """Cancels the scheduled issue of a circular and turns it back into a draft. Its document number becomes free."""
     return await ctx.circular(await circulars.unschedule_circular(ctx.tx, circular_id, expected))
 
 
@@ -293,9 +298,19 @@ async def unschedule_circular(
     summary="Issue a circular now",
     tags=[SENDING],
 )
-@declares(AcknowledgeByTooEarly, NamedUnitsNotMembers, NotAllowedNow, RosterNotReady, etag=True)
+@declares(
+    *NUMBER_ERRORS,
+    AcknowledgeByTooEarly,
+    NamedUnitsNotMembers,
+    NotAllowedNow,
+    RosterNotReady,
+    etag=True,
+)
 async def issue_circular(
-    circular_id: CircularId, expected: RequiredIfMatch, ctx: CurrentCircularsContext
+    circular_id: CircularId,
+    expected: RequiredIfMatch,
+    ctx: CurrentCircularsContext,
+    body: IssueCircular | None = None,
 ) -> CircularOut:
     """Issues the circular to the units in its audience that are currently on the member register. A circular to all
     members gets the next serial number.
@@ -303,7 +318,9 @@ async def issue_circular(
     An issued circular cannot be edited or recalled, only corrected (Art. 19).
     """
     return await ctx.circular(
-        await circulars.issue_circular(ctx.tx, circular_id, ctx.actor, expected)
+        await circulars.issue_circular(
+            ctx.tx, circular_id, ctx.actor, expected, body.new_number if body else None
+        )
     )
 
 

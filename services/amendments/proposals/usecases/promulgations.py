@@ -31,15 +31,22 @@ from shared.contracts.amendments import (
     ProposalPromulgationDue,
     ProposalPromulgationOverdue,
 )
+from shared.db.document_numbers import claim_number
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
+from shared.kernel.document_numbers import Series
 from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import Expected
 
 
 async def promulgate(
-    tx: Transaction, proposal_id: str, actor: Actor, in_force_on: date | None, expected: Expected
+    tx: Transaction,
+    proposal_id: str,
+    actor: Actor,
+    in_force_on: date | None,
+    expected: Expected,
+    document_number: str | None = None,
 ) -> Proposal:
     """Publish an adopted amendment at a secretary's request, before it would take effect automatically.
 
@@ -57,6 +64,10 @@ async def promulgate(
     first, last = effective_date_range(proposal, tx.today, await rulebook_in_force(tx))
     day = in_force_on or first
     check_in_force_on(day, promulgation.first_day(first), promulgation.first_day(last))
+    if document_number:
+        proposal.document_number = await claim_number(
+            tx, Series.PROMULGATIONS, proposal.id, document_number
+        )
     await _publish(tx, proposal, promulgation, day)
     return proposal
 

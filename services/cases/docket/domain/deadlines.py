@@ -80,6 +80,27 @@ def deadlines_after(
     return list(changed.values())
 
 
+def respondent_due_date(
+    matter: Matter, number: int, rulebook: Rulebook, zone: ZoneInfo
+) -> date | None:
+    """Return the due date that docket entry ``number`` set for the respondent, or None if it set none.
+
+    A matter stores only the latest state of its deadlines, so this replays the docket up to that entry.
+    """
+    earlier = replace(matter, entries=[], deadlines={})
+    for entry in matter.entries[:number]:
+        action, party = entry.action, entry.member_id
+        changed = deadlines_after(
+            earlier, action, entry.payload, rulebook, entry.entered_at, zone, party
+        )
+        if entry.number == number:
+            started = (d for d in changed if d.is_running and d.rule not in ORGAN_DEADLINES)
+            return max((d.due_on for d in started), default=None)
+        deadlines = {**earlier.deadlines, **{d.rule: d for d in changed}}
+        earlier = replace(earlier, entries=[*earlier.entries, entry], deadlines=deadlines)
+    return None
+
+
 def _met_by(
     matter: Matter, action: Action, payload: ActionInput, running: Collection[str]
 ) -> set[str]:

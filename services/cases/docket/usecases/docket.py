@@ -48,10 +48,12 @@ from shared.contracts.cases import (
     Recipient,
     ReporterAddressed,
 )
+from shared.db.document_numbers import claim_number
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
+from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
@@ -65,18 +67,21 @@ class Content(Generic[S_co]):
     """The content of a new docket entry: text, payload and attached documents.
 
     ``more`` holds extra details that are shown to readers but not used by any business rule.
+    ``document_number`` is the office's own number for the document that the entry issues.
     """
 
     text: str | None = None
     payload: S_co = NOTHING  # type: ignore[assignment] # an action without request fields has an empty payload
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
+    document_number: str | None = None
 
     def as_sent(self) -> dict[str, Any]:
         """Return the entry's payload, text and document titles, structured like the request body."""
         documents = [{"title": exhibit.title} for exhibit in self.exhibits]
         text = {} if self.text is None else {"text": self.text}
-        return {**as_json(self.payload), **text, "documents": documents}
+        number = {"document_number": self.document_number} if self.document_number else {}
+        return {**as_json(self.payload), **text, **number, "documents": documents}
 
 
 EMPTY: Content[ActionInput] = Content()
@@ -200,7 +205,7 @@ async def record_action(
         await check_secrecy(tx, matter, action, readers, content.as_sent())
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
     salt = secrets.token_hex(16)
-    details = {**as_json(content.payload), **content.more}
+    details = await _details_of(tx, matter, action, content)
     digest = content_digest(salt, content.text, details, subject, member_id, checksums)
     entry = Entry(number, action, tx.now, content.payload, subject, member_id)
     stored = replace(entry, action=STORED_AS.get(action, action))
@@ -234,6 +239,17 @@ async def record_action(
         await matters.delete_participant(tx, matter.id, matters.POOL)
     await _publish(tx, matter, readers, changed)
     return matter
+
+
+async def _details_of(
+    tx: Transaction, matter: Matter, action: Action, content: Content[ActionInput]
+) -> dict[str, Any]:
+    """Return the details to store in an entry, and claim its document number."""
+    details = {**as_json(content.payload), **content.more}
+    if typed := content.document_number:
+        series = Series.RESULTS if action is Action.PUBLICATION else Series.CASES
+        details["document_number"] = await claim_number(tx, series, matter.id, typed)
+    return details
 
 
 async def _publish(
@@ -299,9 +315,9 @@ async def notify_units(
     )
 
 
-async def rulebook_of(tx: Transaction, matter: Matter) -> Rulebook:
+async def rulebook_of(db: Reader, matter: Matter) -> Rulebook:
     """Return the rulebook that was in force when the matter was opened."""
-    return await find_rulebook(tx, matter.rulebook_version) or REFERENCE_RULEBOOK
+    return await find_rulebook(db, matter.rulebook_version) or REFERENCE_RULEBOOK
 
 
 async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity) -> Matter:

@@ -12,6 +12,7 @@ from services.notifications.circulars.domain.circular import (
     next_reminder,
     with_documents,
 )
+from services.notifications.circulars.domain.lifecycle import CIRCULAR, CircularAction
 from services.notifications.circulars.errors import (
     AcknowledgeByTooEarly,
     NamedUnitsNotMembers,
@@ -33,11 +34,13 @@ from services.notifications.notices.domain.numbering import CIRCULARS
 from services.notifications.notices.store import notices
 from shared.contracts.base import batch_units
 from shared.contracts.notifications import AcknowledgementDue, CircularNotSentToAll, FormerUnit
+from shared.db.document_numbers import claim_number, release_number
 from shared.db.files import StoredFile, Upload
 from shared.db.roster import watermark
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject, subject_of
+from shared.kernel.document_numbers import Series
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day, end_of
 from shared.kernel.versions import Expected
@@ -99,20 +102,30 @@ async def preview_circular(db: Reader, circular_id: str) -> Preview:
 
 
 async def schedule_circular(
-    tx: Transaction, circular_id: str, issue_at: datetime, actor: Actor, expected: Expected
+    tx: Transaction,
+    circular_id: str,
+    issue_at: datetime,
+    actor: Actor,
+    expected: Expected,
+    document_number: str | None = None,
 ) -> Circular:
-    """Schedule a circular to be issued at ``issue_at``, to the units that are members at that time."""
+    """Schedule a circular to be issued at ``issue_at``, to the units that are members at that time.
+
+    An empty ``document_number`` removes the circular's number, and None leaves it unchanged.
+    """
     circular = await _lock_expected(tx, circular_id, expected)
     circular.check_deadline(civil_day(issue_at, tx.zone))
     circular.schedule(issue_at, subject_of(actor), tx.now)
+    await _set_document_number(tx, circular, document_number)
     await circulars.save_circular(tx, circular)
     return circular
 
 
 async def unschedule_circular(tx: Transaction, circular_id: str, expected: Expected) -> Circular:
-    """Turn a scheduled circular back into a draft."""
+    """Turn a scheduled circular back into a draft, and free its document number."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.unschedule(tx.now)
+    await _set_document_number(tx, circular, "")
     await circulars.save_circular(tx, circular)
     return circular
 
@@ -121,6 +134,7 @@ async def discard_circular(tx: Transaction, circular_id: str, expected: Expected
     """Discard a draft circular. If it was a correction, the original circular can then be corrected again."""
     circular = await _lock_expected(tx, circular_id, expected)
     circular.discard(tx.now)
+    await _set_document_number(tx, circular, "")
     await circulars.save_circular(tx, circular)
     if circular.corrects is not None:
         corrected = await circulars.lock_circular(tx, circular.corrects)
@@ -155,10 +169,19 @@ async def delete_document(tx: Transaction, circular_id: str, document_id: str) -
 
 
 async def issue_circular(
-    tx: Transaction, circular_id: str, actor: Actor, expected: Expected
+    tx: Transaction,
+    circular_id: str,
+    actor: Actor,
+    expected: Expected,
+    document_number: str | None = None,
 ) -> Circular:
-    """Issue a circular immediately. The latest version of the local member register determines the addressees."""
+    """Issue a circular immediately. The latest version of the local member register determines the addressees.
+
+    See ``schedule_circular`` for ``document_number``.
+    """
     circular = await _lock_expected(tx, circular_id, expected)
+    CIRCULAR.after(circular.status, CircularAction.ISSUE)
+    await _set_document_number(tx, circular, document_number)
     await _issue(tx, circular, subject_of(actor))
     return circular
 
@@ -183,6 +206,7 @@ async def issue_due_circular(tx: Transaction) -> int:
     except (NamedUnitsNotMembers, AcknowledgeByTooEarly) as error:
         circular.content = content  # restore the full list of named units
         circular.unschedule(tx.now, refused=error.code)
+        await _set_document_number(tx, circular, "")
         await circulars.save_circular(tx, circular)
     return 1
 
@@ -277,6 +301,17 @@ async def _lock_expected(tx: Transaction, circular_id: str, expected: Expected) 
     circular = await circulars.lock_circular(tx, circular_id)
     expected.check(circular.version)
     return circular
+
+
+async def _set_document_number(tx: Transaction, circular: Circular, typed: str | None) -> None:
+    """Replace the number of a circular that has not been issued."""
+    if typed is None:
+        return
+    if circular.document_number:
+        await release_number(tx, circular.id)
+    circular.document_number = (
+        await claim_number(tx, Series.CIRCULARS, circular.id, typed) if typed else None
+    )
 
 
 async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> None:

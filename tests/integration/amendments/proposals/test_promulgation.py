@@ -177,3 +177,19 @@ async def test_amendment_left_unpublished_by_an_earlier_release_gets_a_new_deadl
     assert len(await office.announced("amendments.proposal.promulgation_due.v1")) == 1
     await advance_to(office, renewed["due_at"])
     assert await provision_text(office) == "新的条文。"
+
+
+async def test_only_an_officer_gives_a_promulgation_a_document_number(office: Office) -> None:
+    await office.members(3)
+    first = await office.adopt()
+    body = {"document_number": "No. 7"}
+    numbered = await office.second_secretary.post(f"{path_of(first)}/promulgation", body)
+    assert numbered["document_number"] == "No. 7"
+    second = await office.adopt(a_draft(zh="再改。", base_version=numbered["convention_version"]))
+    refused = await office.second_secretary.post(f"{path_of(second)}/promulgation", body, 409)
+    assert (refused["code"], refused["next_number"]) == ("document_number_taken", "No. 8")
+    await advance_to(office, second["due_at"])
+    automatic = await office.read(second)
+    assert (automatic["status"], automatic["document_number"]) == ("promulgated", None)
+    found = await office.public.list_all("/v1/proposals?document_number=no7")
+    assert [one["id"] for one in found] == [first["id"]]

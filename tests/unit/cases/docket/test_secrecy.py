@@ -112,6 +112,7 @@ def test_every_text_that_members_read_comes_from_a_checked_action() -> None:
     assert texts == {
         *("url", "member_id", "provisions", "head"),
         *("text_zh", "text_en", "summary_zh", "summary_en", "redactions", "rejected_challenges"),
+        "document_number",
     }
     assert {Action.PUBLICATION, Action.ADDENDUM, Action.REJECTION} == READ_BY_ALL_MEMBERS
 

@@ -1,0 +1,102 @@
+"""The office's own document numbers (文号), such as 云互协〔2027〕3号 or YIA/2027/003.
+
+A number is free text with a serial number and, optionally, a year. The rest of the text is its prefix.
+"""
+
+import re
+from dataclasses import dataclass
+from enum import StrEnum
+from unicodedata import normalize
+
+from shared.kernel.errors import Conflict, Invalid
+from shared.kernel.text import Text
+
+MAX_DOCUMENT_NUMBER_LENGTH = 60
+POINTER = "/document_number"
+
+_DIGITS = re.compile(r"[0-9]+")
+_YEAR = re.compile(r"(?:19|20|21)[0-9]{2}")
+_MAX_SERIAL_DIGITS = 9
+_CHINESE_FORM = re.compile(
+    r"([^\x00-\x7f]+?) ?[\[(【〔] ?([0-9]{4}) ?[\])】〕] ?(第?) ?([0-9]+) ?号"
+)
+
+
+class Series(StrEnum):
+    """A sequence of numbers with its own prefix.
+
+    Published results do not share the series of cases, because members would see gaps for the confidential documents.
+    """
+
+    CIRCULARS = "circulars"
+    CASES = "cases"
+    RESULTS = "results"
+    PROMULGATIONS = "promulgations"
+
+
+class DocumentNumberIncomplete(Invalid):
+    """The document number needs a serial number in digits, such as the 3 in YIA/2027/3."""
+
+    zh = "文号须有用阿拉伯数字书写的顺序号，如“云互协〔2027〕3号”中的3。"
+    title = Text("文号缺少顺序号", "The document number has no serial number")
+    places = (POINTER,)
+
+
+class DocumentNumberTaken(Conflict):
+    """Another document already has this number. The next free number is ``next_number``."""
+
+    zh = "该文号已被其他文件使用。下一个可用的文号是 ``next_number``。"
+    title = Text("文号已被使用", "The document number is already in use")
+
+
+@dataclass(frozen=True, slots=True)
+class DocumentNumber:
+    """A parsed number. Two numbers are the same if their ``prefix``, ``year`` and ``serial`` are.
+
+    ``prefix`` has only letters and digits. ``year`` is 0 if the number has none.
+    """
+
+    text: str
+    prefix: str
+    year: int
+    serial: int
+
+    @classmethod
+    def parse(cls, typed: str) -> "DocumentNumber":
+        """Parse a number as an officer typed it. Raise ``DocumentNumberIncomplete`` if it has no serial number."""
+        text = _standard_form(typed)
+        year, serial = _parts(text)
+        rest = _replace(text, [(serial, ""), (year, "")])
+        prefix = "".join(c for c in rest.casefold() if c.isalnum() and c not in "年第号")
+        return cls(text, prefix, int(year[0]) if year else 0, int(serial[0]))
+
+    def renumbered(self, year: int, serial: int) -> str:
+        """Return a number of the same form with another year and serial number. Leading zeros are preserved."""
+        old_year, old_serial = _parts(self.text)
+        width = len(old_serial[0]) if old_serial[0].startswith("0") else 0
+        return _replace(self.text, [(old_serial, f"{serial:0{width}}"), (old_year, str(year))])
+
+
+def _standard_form(typed: str) -> str:
+    """Use plain digits and, in the usual Chinese form, the brackets 〔〕, which most keyboards lack."""
+    text = " ".join(typed.split())
+    if found := _CHINESE_FORM.fullmatch(normalize("NFKC", text)):
+        return found.expand(r"\1〔\2〕\3\4号")
+    return re.sub("[０-９]", lambda digit: normalize("NFKC", digit[0]), text)
+
+
+def _parts(text: str) -> tuple[re.Match[str] | None, re.Match[str]]:
+    """Find the year and the serial number, which is the last other group of digits."""
+    groups = list(_DIGITS.finditer(text))
+    year = next((one for one in groups if _YEAR.fullmatch(one[0])), None)
+    others = [one for one in groups if one is not year]
+    if not others or len(others[-1][0]) > _MAX_SERIAL_DIGITS:
+        raise DocumentNumberIncomplete
+    return year, others[-1]
+
+
+def _replace(text: str, changes: list[tuple[re.Match[str] | None, str]]) -> str:
+    spans = [(*found.span(), new) for found, new in changes if found]
+    for start, end, new in sorted(spans, reverse=True):
+        text = text[:start] + new + text[end:]
+    return text

@@ -1,0 +1,107 @@
+"""The office's own numbers (文号) on circulars."""
+
+import asyncio
+from datetime import timedelta
+
+from deploy.demo.caller import path_of
+from tests.integration.notifications.conftest import to_members
+
+NEXT = "/v1/circulars/next-document-number"
+
+
+async def issue(office, number, expect=200, **changes):
+    return await office.act(
+        await office.draft(**changes), "/issue", {"document_number": number}, expect=expect
+    )
+
+
+async def suggestion(office):
+    return (await office.secretary.get(NEXT))["document_number"]
+
+
+async def clock(office):
+    async with office.database.begin() as tx:
+        return tx.now, tx.today.year
+
+
+async def test_the_next_number_follows_the_highest_one_and_restarts_each_year(office):
+    await office.add_member()
+    _, year = await clock(office)
+    assert await suggestion(office) is None
+    assert (await office.issue())["document_number"] is None
+    await issue(office, f"云互协〔{year - 1}〕40号")
+    assert await suggestion(office) == f"云互协〔{year}〕1号"
+    issued = await issue(office, f"云互协[{year}]9号")
+    assert (issued["document_number"], issued["number"]) == (
+        f"云互协〔{year}〕9号",
+        f"C-{year}-003",
+    )
+    await issue(office, f"云互协〔{year}〕2号")
+    assert await suggestion(office) == f"云互协〔{year}〕10号"
+
+
+async def test_a_number_is_used_once_and_never_changes(office):
+    await office.add_member()
+    drafts = [await office.draft(), await office.draft()]
+    headers = {"If-Match": "*"}
+    answers = await asyncio.gather(
+        *(
+            office.secretary.request(
+                "POST", f"{path_of(draft)}/issue", {"document_number": number}, headers=headers
+            )
+            for draft, number in zip(
+                drafts, ["云互协〔2027〕3号", "云互协(2027)第03号"], strict=True
+            )
+        )
+    )
+    issued, refused = (one.json() for one in sorted(answers, key=lambda one: one.status_code))
+    assert (refused["code"], refused["errors"][0]["pointer"]) == (
+        "document_number_taken",
+        "/document_number",
+    )
+    assert refused["next_number"].endswith("4号")
+    statuses = [(await office.secretary.get(path_of(one)))["status"] for one in drafts]
+    assert sorted(statuses) == ["draft", "issued"]
+    again = await office.act(issued, "/issue", {"document_number": "云互协〔2027〕5号"}, expect=409)
+    assert again["code"] == "not_allowed_now"
+    assert (await issue(office, "云互协", expect=422))["code"] == "document_number_incomplete"
+    correction = await office.act(issued, "/correction", expect=201)
+    assert correction["document_number"] is None
+    assert (await office.secretary.get(path_of(issued)))["document_number"] == issued[
+        "document_number"
+    ]
+
+
+async def test_a_scheduled_circular_holds_its_number_until_it_is_unscheduled(office):
+    unit = await office.add_member()
+    at = {"issue_at": ((await clock(office))[0] + timedelta(hours=1)).isoformat()}
+    first = await office.act(await office.draft(), "/scheduling", at | {"document_number": "A/1"})
+    first = await office.act(first, "/scheduling", at)
+    assert (first["document_number"], await suggestion(office)) == ("A/1", "A/2")
+    await issue(office, "A/1", expect=409)
+    assert (await office.act(first, "/unscheduling"))["document_number"] is None
+    second = await office.act(await office.draft(), "/scheduling", at | {"document_number": "A/1"})
+    await office.set_clock_offset(timedelta(hours=2))
+    await office.run_timer("issue_due_circulars")
+    assert (await office.as_member(unit).get(path_of(second)))["document_number"] == "A/1"
+    (heading,) = await office.inbox(unit)
+    assert (await office.as_member(unit).get(path_of(heading)))["body"]["zh"].startswith("A/1\n")
+
+
+async def test_search_finds_a_number_only_for_those_who_can_read_the_circular(office):
+    addressee, other = await office.add_member(), await office.add_member()
+    await issue(office, "云互协〔2027〕4号")
+    named = await issue(office, "云互协〔2027〕3号", audience=to_members(addressee))
+
+    async def found(caller, path, q):
+        return [
+            one["link"] if "link" in one else one["url"]
+            for one in await caller.list_all(f"{path}?q={q}")
+        ]
+
+    for q in ("云互协〔2027〕3号", "云互协[2027]第3号", "2027 3号"):
+        assert await found(office.secretary, "/v1/circulars", q) == [named["url"]]
+        for path in ("/v1/circulars", "/v1/inbox"):
+            assert await found(office.as_member(addressee), path, q) == [named["url"]]
+            assert await found(office.as_member(other), path, q) == []
+    assert await found(office.secretary, "/v1/circulars", "〔〕") == []
