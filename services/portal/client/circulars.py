@@ -6,7 +6,7 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import MemberName
-from services.portal.client.models import Input, Items, Listing, Model, Record, Text
+from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 
@@ -45,6 +45,7 @@ class Circular(Record):
     version: int
     status: str
     number: str | None
+    document_number: str | None
     category: str
     subcategory: str | None
     title: Text
@@ -156,13 +157,20 @@ class CircularsApi(Endpoints):
     async def change(self, id: str, draft: DraftInput) -> Circular:
         return await self._send("PUT", Circular, "circulars", id, "draft", body=draft)
 
-    async def act(
-        self, id: str, action: Literal["issue", "unscheduling", "discarding", "reminder"]
-    ) -> None:
+    async def act(self, id: str, action: Literal["unscheduling", "discarding", "reminder"]) -> None:
         await self._request("POST", "circulars", id, action)
 
-    async def schedule(self, id: str, at: datetime) -> None:
-        await self._request("POST", "circulars", id, "scheduling", body={"issue_at": at})
+    async def next_number(self) -> NextNumber:
+        return await self._get(NextNumber, "circulars", "next-document-number")
+
+    async def issue(self, id: str, number: str) -> None:
+        await self._request(
+            "POST", "circulars", id, "issue", body={"document_number": number or None}
+        )
+
+    async def schedule(self, id: str, at: datetime, number: str) -> None:
+        body = {"issue_at": at, "document_number": number or None}
+        await self._request("POST", "circulars", id, "scheduling", body=body)
 
     async def correct(self, id: str, mistake: str) -> Circular:
         body = given(mistake=mistake)

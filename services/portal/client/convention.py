@@ -1,6 +1,6 @@
 """The text of the convention: its versions, its import and its translation."""
 
-from datetime import date
+from datetime import date, datetime
 from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, given
@@ -29,8 +29,12 @@ class AnnotatedProvision(Provision):
 
 
 class DatedVersion(Version):
-    """``replaced_by`` is set if the version never takes effect."""
+    """``replaced_by`` is set if the version never takes effect. ``source`` is a proposal's id, or says how the
+    text was loaded.
+    """
 
+    source: str
+    promulgated_at: datetime | None
     valid_on: date | None
     rulebook_version: int
     previous: int | None = None
@@ -116,8 +120,10 @@ class ConventionApi(Endpoints):
         )
         return found.content
 
-    async def versions(self) -> Listing[DatedVersion]:
-        return await self._get(Listing[DatedVersion], "convention", "versions", limit=MAX_PAGE_SIZE)
+    async def versions(self, cursor: str | None = None) -> Listing[DatedVersion]:
+        return await self._get(
+            Listing[DatedVersion], "convention", "versions", cursor=cursor, limit=MAX_PAGE_SIZE
+        )
 
     async def redline(self, old: int, new: int) -> Redline:
         return await self._get(Redline, "convention", "redline", **{"from": old, "to": new})

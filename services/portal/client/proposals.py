@@ -5,7 +5,7 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import Ratio, Term
-from services.portal.client.models import Listing, Model, Named, Record, Text
+from services.portal.client.models import Listing, Model, Named, NextNumber, Record, Text
 from services.portal.client.redlines import Redline
 
 Choice = Literal["for", "against", "abstain"]
@@ -98,6 +98,7 @@ class Proposal(Content):
     record_url: str | None
     promulgate_by: date | None
     convention_version: int | None
+    document_number: str | None = None
     created_at: datetime
     updated_at: datetime
     without_ballot: WithoutBallot | None = None
@@ -130,6 +131,12 @@ class Effect(Model):
 class ProposalsApi(Endpoints):
     async def listing(self, cursor: str | None = None, *, status: str = "") -> Listing[Proposal]:
         return await self._get(Listing[Proposal], "proposals", status=status, cursor=cursor)
+
+    async def with_document(self, number: str, limit: int) -> Listing[Proposal]:
+        return await self._get(Listing[Proposal], "proposals", document_number=number, limit=limit)
+
+    async def next_number(self) -> NextNumber:
+        return await self._get(NextNumber, "proposals", "next-document-number")
 
     async def get(self, id: str) -> Proposal:
         return await self._get(Proposal, "proposals", id)
@@ -174,6 +181,6 @@ class ProposalsApi(Endpoints):
         body = {"last_day": last_day, "reason": reason}
         await self._request("POST", "proposals", id, "extension", body=body)
 
-    async def publish(self, id: str, in_force_on: date | None) -> None:
-        body = given(in_force_on=in_force_on)
+    async def publish(self, id: str, in_force_on: date | None, number: str) -> None:
+        body = given(in_force_on=in_force_on, document_number=number)
         await self._request("POST", "proposals", id, "promulgation", body=body)

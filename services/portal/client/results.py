@@ -4,7 +4,7 @@ from datetime import datetime
 
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.matters import Deadline
-from services.portal.client.models import Listing, Model, Text
+from services.portal.client.models import Listing, Model, NextNumber, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 
@@ -40,6 +40,7 @@ class Result(Model):
     published_at: datetime
     blocked_at: datetime | None
     allowed_actions: list[str]
+    document_number: str | None
 
     @property
     def reference(self) -> str:
@@ -97,6 +98,9 @@ class ResultsApi(Endpoints):
         return await self._get(
             Listing[Result], "case-results", number, "editions", cursor=cursor, limit=MAX_PAGE_SIZE
         )
+
+    async def next_number(self) -> NextNumber:
+        return await self._get(NextNumber, "case-results", "next-document-number")
 
     async def handling(self, number: int) -> Handling:
         return await self._get(Handling, "case-results", number, "supervision-pack")

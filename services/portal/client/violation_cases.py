@@ -14,7 +14,7 @@ from services.portal.client.matters import (
     Matter,
     Participant,
 )
-from services.portal.client.models import Input, Listing, Model, Subject, Text
+from services.portal.client.models import Input, Listing, Model, NextNumber, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 CASES = "violation-cases"
@@ -78,10 +78,14 @@ class Finding(Model):
 
 
 class Standing(Model):
-    """The findings and the sanction that are in force after all rulings so far."""
+    """The findings and the sanction that are in force after all rulings so far, or after one docket entry.
+
+    ``due_on`` is the deadline that this entry set for the member.
+    """
 
     findings: list[Finding]
     measure: str | None
+    due_on: date | None
 
 
 class Redaction(Model):
@@ -117,6 +121,7 @@ class Details(Model):
     watched_day: str | None = None
     words: str | None = None
     is_done: bool = False
+    document_number: str | None = None
 
 
 CaseEntry = Entry[Details]
@@ -169,6 +174,7 @@ class AppealDecision(Input):
     effective_on: date | None
     cancellation: str | None
     readmitted_from: date | None
+    document_number: str | None
 
 
 class ResultText(Input):
@@ -207,8 +213,14 @@ class ViolationCasesApi(Endpoints):
             Listing[CaseEntry], CASES, id, "docket", cursor=cursor, limit=MAX_PAGE_SIZE
         )
 
-    async def standing(self, id: str) -> Standing:
-        return await self._get(Standing, CASES, id, "standing")
+    async def standing(self, id: str, entry: int | None = None) -> Standing:
+        return await self._get(Standing, CASES, id, "standing", entry=entry)
+
+    async def with_document(self, number: str, limit: int) -> Listing[Case]:
+        return await self._get(Listing[Case], CASES, document_number=number, limit=limit)
+
+    async def next_number(self) -> NextNumber:
+        return await self._get(NextNumber, CASES, "next-document-number")
 
     async def assessments(self) -> Listing[Source]:
         return await self._get(Listing[Source], "assessments", limit=MAX_PAGE_SIZE)
@@ -231,10 +243,12 @@ class ViolationCasesApi(Endpoints):
         await self._post(id, action, statement)
 
     async def serve(
-        self, id: str, statement: Statement, allegations: Sequence[Conduct] | None
+        self, id: str, statement: Statement, allegations: Sequence[Conduct] | None, number: str
     ) -> None:
         """Serve new ``allegations``, or the current ones if there are none."""
-        await self._post(id, "service", statement, allegations=allegations)
+        await self._post(
+            id, "service", statement, allegations=allegations, **given(document_number=number)
+        )
 
     async def respond(
         self,
@@ -258,9 +272,10 @@ class ViolationCasesApi(Endpoints):
         measure: str | None,
         effective_on: date | None,
         findings: Sequence[NewFinding],
+        number: str,
     ) -> None:
         fields = {"measure": measure, "effective_on": effective_on, "findings": findings}
-        await self._post(id, "decision", statement, **fields)
+        await self._post(id, "decision", statement, **fields | given(document_number=number))
 
     async def decide_appeal(self, id: str, statement: Statement, decision: AppealDecision) -> None:
         await self._post(id, "reconsideration", statement, **dict(decision))
@@ -271,8 +286,11 @@ class ViolationCasesApi(Endpoints):
         text: ResultText,
         summary: ResultText | None,
         redactions: Sequence[NewRedaction],
+        number: str,
     ) -> Case:
-        body = {"text": text, "summary": summary, "redactions": redactions}
+        body = {"text": text, "summary": summary, "redactions": redactions} | given(
+            document_number=number
+        )
         return await self._send("POST", Case, CASES, id, "publication", body=body)
 
     async def correct_result(self, id: str, text: ResultText, summary: ResultText | None) -> Case:

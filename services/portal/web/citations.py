@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from services.portal.client.lookups import Convention, Provision
 from services.portal.client.models import Text
+from services.portal.client.violation_cases import Allegation, Finding
 from services.portal.web.i18n import _, localized
 from shared.kernel.text import shortened
 
@@ -18,6 +19,23 @@ class Citation:
     version: int
     label: Text
     text: Text
+
+
+@dataclass(frozen=True)
+class Applied:
+    """A provision in the version that applied. ``is_amended`` is true if it reads differently today."""
+
+    citation: Citation
+    is_amended: bool
+
+
+@dataclass(frozen=True)
+class Charge:
+    """An allegation with the provision and the finding that apply to it."""
+
+    allegation: Allegation
+    provision: Applied
+    finding: Finding | None
 
 
 def citations_of(convention: Convention) -> dict[str, Citation]:

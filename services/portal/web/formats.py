@@ -1,7 +1,5 @@
 """Dates, numbers and bilingual texts as a page shows them. Templates use these methods as filters."""
 
-import re
-from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 from functools import lru_cache
 from urllib.parse import quote, urlencode
@@ -75,14 +73,3 @@ class Formats:
     def plain(self, text: Text) -> str:
         """Like ``localized``, for attributes and options, which cannot contain markup."""
         return choose(text, self._language)[1]
-
-    def paragraphs(self, text: Text) -> Iterator[tuple[str, str, str]]:
-        """Split a letter into paragraphs: each with its language tag, its style and its words."""
-        language, words = choose(text, self._language)
-        for number, line in enumerate(filter(None, map(str.strip, words.splitlines()))):
-            if number == 0 and line.endswith(("：", ":", ",")) and len(line) < 40:
-                yield LANGUAGES[language], "salutation", line
-            elif re.fullmatch("[一二三四五六七八九十]+、[^。]{1,24}", line):
-                yield LANGUAGES[language], "heading", line
-            else:
-                yield LANGUAGES[language], "text", line

@@ -13,9 +13,10 @@ from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, KnownAssociation
 from services.portal.client.lookups import Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
+from services.portal.client.violation_cases import Allegation, Standing
 from services.portal.officers import KnownOfficers
 from services.portal.sign_in import SignIn
-from services.portal.web.citations import Citation, citations_of
+from services.portal.web.citations import Applied, Charge, Citation, citations_of
 
 T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]
@@ -64,6 +65,24 @@ class PublicTexts:
             return (await self._conventions.get(version))[1][provision]
         except (Refused, KeyError):
             return Citation(provision, version or 1, Text(zh=provision, en=provision), Text())
+
+    async def applied(self, provision: str, version: int | None) -> Applied:
+        citation, today = await self.cite(provision, version), await self.cite(provision)
+        return Applied(citation, citation.text != today.text)
+
+    async def charges(
+        self, allegations: Sequence[Allegation], standing: Standing | None
+    ) -> tuple[Charge, ...]:
+        """Join each allegation with its finding, and with its provision as that read at the time of the conduct."""
+        findings = {one.allegation: one for one in standing.findings} if standing else {}
+        charges = []
+        for one in allegations:
+            finding = findings.get(one.number)
+            provision = (finding.provision if finding else None) or one.provision
+            charges.append(
+                Charge(one, await self.applied(provision, one.convention_version), finding)
+            )
+        return tuple(charges)
 
     async def sectors(self) -> dict[str, Text]:
         """Return the names of the sectors by key, or nothing if they cannot be read."""

@@ -63,6 +63,12 @@ class CoveringVisitor(Visitor):
     async def on_submit(self, url: str) -> None:
         self.sent.add((await self._role(), _route_of(url)))
 
+    async def follow_download(self, name: str) -> None:
+        """Fetch the file behind a link."""
+        link = await self.page.get_by_role("link", name=name, exact=True).get_attribute("href")
+        await self._fetch(await self._role(), f"{self.url}{link}", self.page.url)
+        self.opened.add((await self._role(), _route_of(link or "")))
+
     async def keep_snapshot(self, name: str) -> None:
         """Also check this state of a page that has been seen before, and include it in the screenshots."""
         role, url = await self._role(), self.page.url

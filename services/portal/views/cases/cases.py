@@ -10,6 +10,7 @@ from pydantic import BeforeValidator
 
 from services.portal.client.models import Subject
 from services.portal.client.violation_cases import Case, CaseFilter
+from services.portal.documents.case_letters import TITLES
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS, APPROVAL
 from services.portal.views.cases.case_file import CaseFile
@@ -90,6 +91,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         actions=ACTIONS,
         approval=APPROVAL,
         labels=labels,
+        letter_titles=TITLES,
     )
 
 

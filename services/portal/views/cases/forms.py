@@ -11,6 +11,7 @@ from services.portal.client.violation_cases import (
 )
 from services.portal.views.cases.labels import MEASURES, VERDICTS
 from services.portal.views.cases.opening import allegations_field, files_field
+from services.portal.views.documents.numbers import case_number_field, result_number_field
 from services.portal.web.fields import (
     CheckboxField,
     DateField,
@@ -98,6 +99,7 @@ class ServiceForm(EntryForm):
         _l("Message to the member"), _l("Say what it should explain or submit."), rows=4
     )
     documents = files_field()
+    document_number = case_number_field()
     allegations = allegations_field()
     shown = HiddenField()
 
@@ -162,6 +164,7 @@ class DecisionForm(EntryForm):
         rows=8,
     )
     documents = files_field()
+    document_number = case_number_field()
     findings = findings_field()
 
 
@@ -191,6 +194,7 @@ class AppealDecisionForm(EntryForm):
     readmitted_from = DateField(_l("Member again from"), when=("cancellation", "readmitted"))
     text = TextAreaField(_l("Decision and reasons"), rows=8)
     documents = files_field()
+    document_number = case_number_field()
     findings = findings_field()
 
 
@@ -242,6 +246,7 @@ class PublicationForm(CorrectionForm):
         add_label=_l("Declare something that you left out"),
         required=False,
     )
+    document_number = result_number_field()
 
     @property
     def omissions(self) -> list[NewRedaction]:

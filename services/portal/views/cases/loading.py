@@ -9,30 +9,19 @@ from fastapi import Response
 
 from services.portal.client.endpoints import all_pages
 from services.portal.client.violation_cases import (
-    Allegation,
     Case,
     CaseFilter,
-    Finding,
     Standing,
 )
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS
 from services.portal.views.cases.case_file import CaseFile
-from services.portal.views.cases.provisions import Applied, cite
+from services.portal.web.citations import Charge
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, Page
 from shared.http.paging import MAX_PAGE_SIZE
 from shared.kernel.ids import short_id
-
-
-@dataclass(frozen=True)
-class Charge:
-    """An allegation with the provision and the finding that are in force."""
-
-    allegation: Allegation
-    provision: Applied
-    finding: Finding | None
 
 
 @dataclass(frozen=True)
@@ -52,13 +41,8 @@ async def load_case(page: Page, id: str) -> LoadedCase:
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
     file = CaseFile(case, docket, page.visitor.sub or "")
     standing = await api.standing(id) if file.last("findings") else None
-    findings = {one.allegation: one for one in standing.findings} if standing else {}
-    charges = []
-    for one in file.allegations:
-        finding = findings.get(one.number)
-        provision = (finding.provision if finding else None) or one.provision
-        charges.append(Charge(one, await cite(page, provision, one.convention_version), finding))
-    return LoadedCase(case, docket, file.account, standing, tuple(charges))
+    charges = await page.site.texts.charges(file.allegations, standing)
+    return LoadedCase(case, docket, file.account, standing, charges)
 
 
 async def other_cases(page: Page, case: Case) -> list[Case]:

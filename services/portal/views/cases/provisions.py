@@ -1,24 +1,8 @@
-"""The provisions that cases and results cite. They apply as they read at the time of the conduct."""
+"""The provisions that the forms of cases and results offer."""
 
-from dataclasses import dataclass
-
-from services.portal.web.citations import Citation, full_labels, provision_choices
+from services.portal.web.citations import full_labels, provision_choices
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Page
-
-
-@dataclass(frozen=True)
-class Applied:
-    """A provision in the version that applied. ``is_amended`` is true if it reads differently today."""
-
-    citation: Citation
-    is_amended: bool
-
-
-async def cite(page: Page, provision: str, version: int | None) -> Applied:
-    citation = await page.site.texts.cite(provision, version)
-    today = await page.site.texts.cite(provision)
-    return Applied(citation, citation.text != today.text)
 
 
 async def citable_provisions(page: Page) -> dict[str, str]:

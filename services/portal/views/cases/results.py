@@ -4,17 +4,14 @@ The message in the inbox carries no content. Its page shows the current edition,
 """
 
 import asyncio
-from functools import partial
-from http import HTTPStatus
 
 from fastapi import APIRouter, Response
 
-from services.portal.api import Refused
-from services.portal.client.endpoints import all_pages
-from services.portal.client.models import Text
 from services.portal.client.results import Result
 from services.portal.views.cases import labels
-from services.portal.views.cases.provisions import Applied, citable_provisions, cite
+from services.portal.views.cases.provisions import citable_provisions
+from services.portal.views.documents.cases import choose_edition, read_editions, sanction_notice
+from services.portal.web.citations import Applied
 from services.portal.web.fields import RadioField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
@@ -76,7 +73,7 @@ async def result_page(
     if view != "handling":
         return await render_result(page, number, edition=edition)
     editions, handling = await asyncio.gather(
-        _editions(page, number), page.api.results.handling(number)
+        read_editions(page, number), page.api.results.handling(number)
     )
     return await page.render(
         "results/handling.html", result=editions[0], handling=handling, labels=labels
@@ -85,7 +82,7 @@ async def result_page(
 
 @router.api_route("/{number}/blocking", methods=FORM)
 async def withdraw_text(page: CurrentPage, number: int) -> Response:
-    editions = await _editions(page, number)
+    editions = await read_editions(page, number)
     offered = [one for one in editions if "blocking" in one.allowed_actions]
     form = await page.form(BlockingForm)
     if not (offered or form.is_posted):
@@ -113,27 +110,14 @@ async def render_result(
 ) -> Response:
     """Render a result, by default in its current edition. ``notice_id`` is the inbox message that announced it."""
     editions, _pending = await asyncio.gather(
-        _editions(page, int(number)), page.load_pending("cases", f"case-results/{number}")
+        read_editions(page, int(number)), page.load_pending("cases", f"case-results/{number}")
     )
-    result = next((one for one in editions if edition in (None, one.edition)), None)
-    if result is None:
-        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
-    version = max((one.convention_version for one in result.applied), default=None)
-    issuer, convention, company = await asyncio.gather(
-        page.optional(page.api.public.association(at=result.published_at)),
-        page.optional(page.site.texts.convention(version)),
-        _name_when_published(page, result),
-    )
-    cleared = {one.provision for one in result.findings} - {one.provision for one in result.applied}
+    result = choose_edition(editions, edition)
     return await page.render(
         "results/result.html",
         result=result,
         editions=editions,
-        issuer=issuer or page.association,
-        convention=convention,
-        company=company,
-        applied=await _applied(page, result),
-        cleared=[await page.site.texts.cite(one, version) for one in sorted(cleared)],
+        document=await sanction_notice(page, editions, result),
         notice_id=notice_id,
         is_unread=is_unread,
         proof=await page.proof_link(f"notice/{notice_id}") if notice_id else None,
@@ -141,24 +125,8 @@ async def render_result(
     )
 
 
-async def _editions(page: Page, number: int) -> list[Result]:
-    """Return the editions of a result, newest first."""
-    editions = await all_pages(partial(page.api.results.editions, number))
-    if not editions:
-        raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
-    return editions
-
-
 async def _applied(page: Page, result: Result) -> list[Applied]:
-    return [await cite(page, one.provision, one.convention_version) for one in result.applied]
-
-
-async def _name_when_published(page: Page, result: Result) -> Text | None:
-    """A notice keeps the name of its date after the member is renamed. A former member has its last name."""
-    if not result.member_id:
-        return None
-    day = page.formats.local_date(result.published_at)
-    then = await page.optional.items(page.api.public.members(ids=[result.member_id], as_of=day))
-    if then:
-        return then[0].name
-    return (await page.member_names([result.member_id])).get(result.member_id)
+    return [
+        await page.site.texts.applied(one.provision, one.convention_version)
+        for one in result.applied
+    ]

@@ -28,6 +28,7 @@ from services.portal.views.cases.forms import (
 )
 from services.portal.views.cases.loading import LoadedCase, load_case, render_form
 from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
+from services.portal.views.documents.numbers import suggested
 from services.portal.web.fields import Option
 from services.portal.web.forms import FORM, RowsField
 from services.portal.web.i18n import _
@@ -42,14 +43,17 @@ async def serve_allegations(page: CurrentPage, id: str) -> Response:
     fields = Conduct.model_fields
     current = [one.model_dump(include={*fields}) for one in file.allegations]
     shown = fingerprint(*(one[name] for one in current for name in fields))
-    form = await page.form(ServiceForm, file.case, "service", allegations=current, shown=shown)
+    initial = {"allegations": current, "shown": shown} | await _next_number(page)
+    form = await page.form(ServiceForm, file.case, "service", **initial)
     await offer_provisions(page, form.allegations)
     if await form.is_valid():
         conduct = [row.conduct for row in form.allegations.rows]
         entered = fingerprint(*(getattr(one, name) for one in conduct for name in fields))
         is_amended = entered != form.shown.value
         with form.sending() as api:
-            await api.violation_cases.serve(id, form.statement, conduct if is_amended else None)
+            await api.violation_cases.serve(
+                id, form.statement, conduct if is_amended else None, form.document_number.value
+            )
             return page.redirect(file.path, ACTIONS["service"].done)
     return await render_form(page, file, form, "service", "service")
 
@@ -74,7 +78,9 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     rows = _finding_rows(file, with_provisions=False)
     initial = {"findings": rows, "effective_on": file.case.proposed_effective_on}
-    form = await page.form(DecisionForm, file.case, "decision", **initial)
+    form = await page.form(
+        DecisionForm, file.case, "decision", **initial, **await _next_number(page)
+    )
     form.measure.choices = _sanctions_for_decision(page, file)
     form.omit(*(row.provision for row in form.findings.all_rows))
     if await form.is_valid():
@@ -85,6 +91,7 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
                 _measure(form.measure.value),
                 form.effective_on.optional,
                 _changes(form.findings),
+                form.document_number.value,
             )
             return page.redirect(file.path, ACTIONS["decision"].done)
     return await render_form(page, file, form, "decision", "ruling")
@@ -95,7 +102,9 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
     """``each`` opens the form for changing individual findings."""
     file = await load_case(page, id)
     initial = {"findings": _finding_rows(file), "outcome": "replaced" if each else None}
-    form = await page.form(AppealDecisionForm, file.case, "reconsideration", **initial)
+    form = await page.form(
+        AppealDecisionForm, file.case, "reconsideration", **initial, **await _next_number(page)
+    )
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
     is_lifted = form.outcome.value == "annulled" or form.measure.value in ("circular", "none")
     form.measure.choices = SANCTIONS
@@ -110,6 +119,7 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
             effective_on=form.effective_on.optional,
             cancellation=(form.cancellation.value or None) if is_lifted else None,
             readmitted_from=form.readmitted_from.optional if is_lifted else None,
+            document_number=form.document_number.value or None,
         )
         with form.sending() as api:
             await api.violation_cases.decide_appeal(id, form.statement, decision)
@@ -130,11 +140,18 @@ def _restrict_outcomes(form: AppealDecisionForm, file: LoadedCase, *, is_lifted:
 async def publish_result(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     initial = file.proposed_text(file.standing)
-    form = await page.form(PublicationForm, file.case, "publication", **initial)
+    number = await suggested(page, page.api.results.next_number)
+    form = await page.form(
+        PublicationForm, file.case, "publication", **initial, document_number=number
+    )
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.publish(
-                id, form.result_text, form.result_summary, form.omissions
+                id,
+                form.result_text,
+                form.result_summary,
+                form.omissions,
+                form.document_number.value,
             )
             return page.redirect(file.path, _confirmation(case, "publication"))
     return await render_form(page, file, form, "publication", "publication")
@@ -175,6 +192,10 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
             form.entry.data = number
             form.add_error(_("The text was changed while you had this page open. Read it again."))
     return await render_form(page, file, form, APPROVAL, "approval", entry=latest)
+
+
+async def _next_number(page: Page) -> dict[str, Any]:
+    return {"document_number": await suggested(page, page.api.violation_cases.next_number)}
 
 
 def _as_input(text: Text) -> ResultText:

@@ -5,22 +5,22 @@ from typing import Any, Literal
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.circulars import Circular
+from services.portal.client.circulars import Circular, Preview
 from services.portal.client.inbox import Message
-from services.portal.client.lookups import Association
 from services.portal.client.notices import CIRCULAR_ISSUED
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.recipients import members_with
+from services.portal.views.documents.circulars import papers_of, read_request
+from services.portal.views.documents.numbers import circular_number_field, suggested
 from services.portal.web.fields import DateTimeField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalBool
 from services.portal.web.progress import Stage, progress_line
-from shared.http.paging import MAX_PAGE_SIZE
 
 router = APIRouter(prefix="/circulars")
 
@@ -88,8 +88,13 @@ BLOCK_FILE = Action(
 )
 
 
+class IssueForm(Form):
+    document_number = circular_number_field()
+
+
 class ScheduleForm(Form):
     issue_at = DateTimeField(_l("Send at"))
+    document_number = circular_number_field()
 
 
 class CorrectionForm(Form):
@@ -138,13 +143,10 @@ async def circular_page(
     circular, _pending = await asyncio.gather(
         page.api.circulars.get(id), page.load_pending("notifications", f"circulars/{id}")
     )
-    if not page.has_role("secretary"):
-        context, message = await asyncio.gather(
-            _read_letter(page, circular), _own_message(page, circular)
-        )
-        form = await first_reply_form(page, message)
-        return await page.render("circulars/received.html", message=message, form=form, **context)
     context = await _read_letter(page, circular)
+    if not page.has_role("secretary"):
+        form = await first_reply_form(page, context["message"])
+        return await page.render("circulars/received.html", form=form, **context)
     officers = await page.officer_names(filter(None, [circular.ordered_by]))
     context |= {"actions": ACTIONS, "sender": officers.get(circular.ordered_by or "")}
     if circular.status != "issued":
@@ -158,40 +160,22 @@ async def circular_page(
 
 async def _read_letter(page: Page, circular: Circular) -> dict[str, Any]:
     """Read what the templates need to show a circular and its recipients."""
-    api = page.api.circulars
-
-    async def issuer() -> Association:
-        at = circular.issued_at
-        then = await page.optional(page.api.public.association(at)) if at else None
-        await page.site.association.refresh()
-        return then or page.association
-
-    association, documents, recipients, sectors = await asyncio.gather(
-        issuer(),
-        api.documents(circular.id),
+    request, recipients, sectors = await asyncio.gather(
+        read_request(page, circular),
         page.optional(members_with(page.api, circular.audience.members or [])),
         page.site.texts.sectors(),
     )
+    papers = await papers_of(page, circular, request)
     return {
         "circular": circular,
-        "issuer": association,
-        "documents": documents.items,
+        "papers": papers,
+        "documents": papers.attachments,
         "recipients": recipients or {},
         "sectors": sectors,
         "categories": CATEGORIES,
-        "preview": await api.preview(circular.id) if "issue" in circular.allowed_actions else None,
+        "preview": request if isinstance(request, Preview) else None,
+        "message": request if isinstance(request, Message) else None,
     }
-
-
-async def _own_message(page: Page, circular: Circular) -> Message | None:
-    """Find the message that delivered the circular to the member, if that needs a confirmation or a reply."""
-    if not (page.has_role("member") and circular.acknowledgement_required):
-        return None
-    found = page.api.inbox.listing(about_id=circular.id, limit=MAX_PAGE_SIZE)
-    for heading in await page.optional.items(found):
-        if heading.kind == CIRCULAR_ISSUED:
-            return await page.api.inbox.get(heading.id)
-    return None
 
 
 def _stages_of(circular: Circular) -> list[Stage]:
@@ -201,14 +185,37 @@ def _stages_of(circular: Circular) -> list[Stage]:
     return progress_line(labels, "issue", {"draft": circular.created_at})
 
 
+@router.api_route("/{id}/issue", methods=FORM)
+async def issue_circular(page: CurrentPage, id: str) -> Response:
+    circular = await page.api.circulars.get(id)
+    form = await page.form(
+        IssueForm, circular, "issue", document_number=await _number_for(page, circular)
+    )
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.circulars.issue(id, form.document_number.value)
+            return page.redirect(f"circulars/{id}", ACTIONS["issue"].done)
+    return await _render_form(page, form, "issue", circular)
+
+
+async def _number_for(page: Page, circular: Circular) -> str | None:
+    if circular.status == "scheduled":
+        return circular.document_number
+    return await suggested(page, page.api.circulars.next_number)
+
+
 @router.api_route("/{id}/scheduling", methods=FORM)
 async def schedule_circular(page: CurrentPage, id: str) -> Response:
     circular = await page.api.circulars.get(id)
     at = circular.issue_at and circular.issue_at.astimezone(page.site.zone)
-    form = await page.form(ScheduleForm, circular, "scheduling", issue_at=at)
+    number = await _number_for(page, circular)
+    form = await page.form(
+        ScheduleForm, circular, "scheduling", issue_at=at, document_number=number
+    )
     if await form.is_valid():
         with form.sending() as api:
-            await api.circulars.schedule(id, form.issue_at.value.replace(tzinfo=page.site.zone))
+            at = form.issue_at.value.replace(tzinfo=page.site.zone)
+            await api.circulars.schedule(id, at, form.document_number.value)
             return page.redirect(f"circulars/{id}", ACTIONS["scheduling"].done)
     return await _render_form(page, form, "scheduling", circular)
 
@@ -249,7 +256,7 @@ async def withdraw_attachment(page: CurrentPage, id: str, document_id: str) -> R
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def confirm_action(
-    page: CurrentPage, id: str, action: Literal["issue", "unscheduling", "discarding", "reminder"]
+    page: CurrentPage, id: str, action: Literal["unscheduling", "discarding", "reminder"]
 ) -> Response:
     circular = await page.api.circulars.get(id)
     form = await page.form(Form, circular, action)

@@ -11,12 +11,16 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
 from services.portal.client.inbox import Heading, Message
 from services.portal.client.notices import CIRCULAR_ISSUED
+from services.portal.documents.circular import CircularPapers
+from services.portal.documents.office import letter_text
 from services.portal.views.cases.results import render_result
 from services.portal.views.circulars.labels import MESSAGE_CATEGORIES, category_of
 from services.portal.views.circulars.reply_form import ReplyForm, reply_form
+from services.portal.views.documents.circulars import papers_of
+from services.portal.views.documents.responses import office_at
 from services.portal.web.fields import CheckboxesField, TextField
 from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.i18n import _, _l, _lp, localized
 from services.portal.web.menu import STAFF
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalBool
@@ -187,23 +191,29 @@ async def message_page(page: CurrentPage, id: str) -> Response:
         except Refused as refusal:  # the message is still readable if the result is not
             page.optional.failed |= refusal.is_temporary
     is_circular = message.kind == CIRCULAR_ISSUED
-    is_letter = is_circular or bool(message.number)
-    proof, issuer, documents = await asyncio.gather(
+    proof, papers = await asyncio.gather(
         page.proof_link(f"notice/{id}"),
-        page.optional(page.api.public.association(message.issued_at)) if is_letter else _nothing(),
-        page.optional.items(page.api.circulars.documents(key)) if is_circular else _nothing(),
+        page.optional(_papers_of(page, key, message)) if is_circular else _nothing(),
     )
+    document = None
+    if papers is None and (is_circular or message.number):
+        office = await office_at(page, message.issued_at)
+        title, text = localized(message.title), letter_text(message.body)
+        document = office.official(title, message.issued_at, text, message.number or "")
     return await page.render(
         "inbox/message.html",
         message=message,
         category=category_of(message),
-        about=about,
-        issuer=(issuer or page.association) if is_letter else None,
-        circular_id=key if is_circular else None,
-        documents=documents or [],
+        about=None if is_circular else about,
+        papers=papers,
+        document=document,
         proof=proof,
         form=await first_reply_form(page, message),
     )
+
+
+async def _papers_of(page: Page, circular_id: str, message: Message) -> CircularPapers:
+    return await papers_of(page, await page.api.circulars.get(circular_id), message)
 
 
 async def first_reply_form(page: Page, message: Message | None) -> ReplyForm | None:

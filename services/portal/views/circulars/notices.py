@@ -10,11 +10,11 @@ from fastapi.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
-from services.portal.client.endpoints import all_pages
 from services.portal.client.notices import CIRCULAR_ISSUED, MemberReply, Replies
 from services.portal.views.circulars.follow_up import contacts_of, read_follow_up
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
+from services.portal.views.documents.circulars import recipients_without_email
 from services.portal.web.forms import FORM, Action
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
@@ -77,18 +77,12 @@ async def delivery_record(
 
 @router.get("/{id}/letters")
 async def members_without_email(page: CurrentPage, id: str) -> Response:
-    api = page.api.notices
-    record = await api.record(id)
-    members = await all_pages(api.members_without_email)
-    addressed, part = {one.member_id for one in record.items}, record
-    while members and part.next_cursor:
-        part = await api.record(id, part.next_cursor)
-        addressed |= {one.member_id for one in part.items}
+    record = await page.api.notices.record(id)
     return await page.render(
         "notices/letters.html",
         record=record,
         is_circular=record.kind == CIRCULAR_ISSUED,
-        members=[one for one in members if one.id in addressed],
+        members=await recipients_without_email(page, record),
     )
 
 

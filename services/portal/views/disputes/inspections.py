@@ -9,7 +9,6 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.inspections import Inspection, InspectionEntry
 from services.portal.client.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
-from services.portal.views.cases.provisions import Applied, cite
 from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,
@@ -19,7 +18,7 @@ from services.portal.views.disputes.matters import (
     last_entry,
     officers_in,
 )
-from services.portal.web.citations import provision_choices
+from services.portal.web.citations import Applied, provision_choices
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
@@ -214,7 +213,7 @@ async def _provisions_of(page: Page, request: InspectionEntry | None) -> dict[st
     day = page.formats.local_date(request.entered_at)
     text = await page.optional(page.api.convention.text(on=day))
     version = text.version.version if text else None
-    return {id: await cite(page, id, version) for id in request.details.provisions}
+    return {id: await page.site.texts.applied(id, version) for id in request.details.provisions}
 
 
 async def _render_form(

@@ -10,6 +10,7 @@ from services.portal.client.reports import Sender
 from services.portal.views.cases.labels import MEASURES
 from services.portal.views.disputes.reports import SCREENING_TERM, read_file
 from services.portal.views.disputes.reports_forms import SENDER, SenderForm
+from services.portal.views.documents.responses import office_at
 from services.portal.web.forms import FORM
 from services.portal.web.i18n import _
 from services.portal.web.page import Back, CurrentPage
@@ -28,6 +29,7 @@ async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
     return await page.render(
         "reports/letter.html",
+        office=await office_at(page, None),
         report=file.report,
         respondent=await file.respondent_name(page),
         recipient=correspondence,

@@ -1,4 +1,4 @@
-"""One search over members, circulars, messages, requests, applications and the convention."""
+"""One search over members, circulars, messages, requests, applications, documents with a number, and the convention."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -42,6 +42,16 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         ),
         page.optional(page.site.texts.convention()),
     )
+    # A document number has digits.
+    readers = ({"member", "case_officer"}, {"member", "case_officer", "authority"}, everybody)
+    of_cases, of_results, of_proposals = (
+        roles if any(map(str.isdigit, q)) else set() for roles in readers
+    )
+    cases, results, proposals = await asyncio.gather(
+        hits(of_cases, lambda: api.violation_cases.with_document(q, MAX_HITS)),
+        hits(of_results, lambda: api.results.listing(q=q, limit=MAX_HITS)),
+        hits(of_proposals, lambda: api.proposals.with_document(q, MAX_HITS)),
+    )
     words = _folded(q).split()
     links = {link.path: link for section in page.menu for link in section.links}
     return await page.render(
@@ -53,6 +63,9 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         circulars=circulars,
         petitions=petitions,
         messages=messages,
+        cases=cases,
+        published=results,
+        proposals=proposals,
         provisions=provisions_with(words, text)[:MAX_HITS] if text and words else [],
     )
 

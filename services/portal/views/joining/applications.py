@@ -6,6 +6,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.applications import Application
 from services.portal.client.lookups import Rulebook, Term
+from services.portal.views.documents.applications import CAN_BE_SIGNED
 from services.portal.views.joining.application_forms import ACTIONS, DOCUMENTS, GROUNDS, NEW
 from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.page import PublicPage
@@ -59,6 +60,7 @@ async def application_page(page: PublicPage, id: str) -> Response:
         actions=ACTIONS,
         add_documents=DOCUMENTS,
         grounds=GROUNDS,
+        can_be_signed=CAN_BE_SIGNED,
     )
 
 

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.models import Listing
 from services.portal.client.proposal_drafts import ListedDraft
 from services.portal.client.proposals import Choice, Effect, Proposal
+from services.portal.views.documents.numbers import promulgation_number_field, suggested
 from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
 from services.portal.views.proposals.squares import picture_of
 from services.portal.views.proposals.stages import stages_of
@@ -108,6 +109,7 @@ class PublicationForm(Form):
         _l("Leave blank for it to take effect today."),
         required=False,
     )
+    document_number = promulgation_number_field()
 
 
 @router.get("")
@@ -219,12 +221,13 @@ async def extend_ballot(page: CurrentPage, id: str) -> Response:
 @router.api_route("/{id}/promulgation", methods=FORM)
 async def publish_amendment(page: CurrentPage, id: str) -> Response:
     proposal = await page.api.proposals.get(id)
-    form = await page.form(PublicationForm, proposal, "promulgation")
+    number = await suggested(page, page.api.proposals.next_number)
+    form = await page.form(PublicationForm, proposal, "promulgation", document_number=number)
     if proposal.in_force_on:  # the members have voted on this date
         form.omit(form.in_force_on)
     if await form.is_valid():
         with form.sending() as api:
-            await api.proposals.publish(id, form.in_force_on.optional)
+            await api.proposals.publish(id, form.in_force_on.optional, form.document_number.value)
             page.site.texts.forget()
             return page.redirect(f"proposals/{id}", ACTIONS["promulgation"].done)
     return await _render_form(page, form, "promulgation", proposal)

@@ -52,6 +52,7 @@ class ControlRecorder:
             page = html.fromstring(answer.raise_for_status().text)
             below = f"/en{path.removeprefix('/v1')}/"
             links = (link for link in page.xpath("//main//a/@href") if link.startswith(below))
+            links = (link for link in links if "/letters/" not in link)  # documents, not actions
             acts = sorted(
                 {link.removeprefix(below) for link in links if "_" not in link[len(below) :]}
             )

@@ -1,0 +1,102 @@
+"""The papers with which an organization joins: the application (申请书) and the instrument of accession (加入书)."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+from services.portal.client.applications import Application
+from services.portal.client.lookups import Convention
+from services.portal.client.models import Text
+from services.portal.documents.model import Block, Document, Link, Paragraph, Table
+from services.portal.documents.office import Office, enclosures, salutation, title_of, written
+from services.portal.web.i18n import _, localized, pgettext
+
+
+@dataclass(frozen=True)
+class Accession:
+    """An application with the version of the convention that its paper refers to."""
+
+    office: Office
+    application: Application
+    convention: Convention
+    sectors: Mapping[str, Text]
+
+    def request(self, attachments: Sequence[Link]) -> Document:
+        application = self.application
+        opening = _(
+            "Our organization applies to join the %(convention)s. Its details are:",
+            convention=self._text(),
+        )
+        body: list[Block] = [salutation(self.office.name), Paragraph(opening), self._details()]
+        body += written(application.remark)
+        if application.accepts_rules:
+            body.append(
+                Paragraph(_("We accept the rules of the convention, and will comply with them."))
+            )
+        body.append(Paragraph(_("We confirm that these details are true.")))
+        title = _("Application for membership of the convention")
+        return replace(
+            self._signed(title, application.created_at, body), enclosures=enclosures(attachments)
+        )
+
+    def instrument(self) -> Document:
+        name, signed_at = localized(self.application.particulars.name), self.application.signed_at
+        declaration = _(
+            "%(name)s has read the %(convention)s, accedes to it of its own free will, and undertakes to comply "
+            "with it.",
+            name=name,
+            convention=self._text(),
+        )
+        body: list[Block] = [salutation(self.office.name), Paragraph(declaration), self._details()]
+        if signed_at:
+            body.append(
+                Paragraph(
+                    _("This instrument was signed on %(date)s.", date=self.office.day(signed_at))
+                )
+            )
+        else:
+            body.append(
+                Paragraph(
+                    _(
+                        "Membership begins once the application has been approved and the association has recorded "
+                        "the signature."
+                    )
+                )
+            )
+        return self._signed(
+            _("Instrument of accession"), signed_at or self.application.updated_at, body
+        )
+
+    def _text(self) -> str:
+        title, version = title_of(self.convention), self.convention.version.version
+        if self.convention.is_summary:
+            return title
+        return _("%(title)s (version %(number)s)", title=title, number=version)
+
+    def _details(self) -> Table:
+        details = self.application.particulars
+        sectors = (
+            localized(self.sectors[key]) if key in self.sectors else key for key in details.sectors
+        )
+        rows = [
+            (_("Name of the organization"), details.legal_name_zh),
+            (
+                _("English name"),
+                details.legal_name_en if details.legal_name_en != details.legal_name_zh else "",
+            ),
+            (_("Unified social credit code"), self.application.identifier),
+            (_("Sectors"), _(", ").join(sectors)),
+            (_("Corporate group"), details.group),
+            (_("Legal representative"), details.legal_representative),
+            (_("Contact e-mail"), details.contact_email),
+            (_("Contact phone"), details.contact_phone),
+        ]
+        return Table([(label, value) for label, value in rows if value])
+
+    def _signed(self, title: str, day: date, body: Sequence[Block]) -> Document:
+        lines = [
+            _("%(party)s (stamp):", party=pgettext("signer", "Organization")),
+            _("Signature of the legal or authorized representative:"),
+            _("Date:"),
+        ]
+        return replace(self.office.document(title, day, body), signers=[lines])

@@ -1,0 +1,163 @@
+"""A circular (通知) with its reply slip (回执), and the copies that go by post."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+from services.portal.client.circulars import Circular, Question
+from services.portal.client.circulars import Document as Attachment
+from services.portal.client.notices import MemberWithoutEmail
+from services.portal.documents.model import Block, Document, Link, Paragraph, Table
+from services.portal.documents.office import Office, enclosures, letter_text, salutation, written
+from services.portal.web.i18n import _, localized, pgettext
+
+CELL_LENGTH = 18
+"""The number of Chinese characters that fit on a line of an answer."""
+
+MAX_LAST_PARAGRAPH = 200
+"""A longer text gets a closing line, because a word processor keeps only whole paragraphs with the signature."""
+
+REPEATED_ROWS = 3
+MAX_COLUMNS = 5
+"""With more repeated questions than this, the columns would be too narrow to write in."""
+
+
+@dataclass(frozen=True)
+class CircularPapers:
+    """A circular with what it asks of its recipients. ``due_on`` is the last day to confirm or reply."""
+
+    office: Office
+    circular: Circular
+    attachments: Sequence[Attachment]
+    questions: Sequence[Question]
+    due_on: date | None
+
+    @property
+    def day(self) -> date:
+        return self.circular.issued_at or self.circular.issue_at or self.circular.updated_at
+
+    @property
+    def is_answerable(self) -> bool:
+        """Nobody has to answer a circular that was corrected, or whose text was withdrawn."""
+        is_withdrawn = any(block.file_name is None for block in self.circular.blocked)
+        return not (self.circular.corrected_by or is_withdrawn)
+
+    @property
+    def has_slip(self) -> bool:
+        return bool(self.questions) and self.is_answerable
+
+    def all(self, member: MemberWithoutEmail | None = None) -> list[Document]:
+        """Return the letter and its reply slip, addressed to ``member`` if one is given."""
+        slips = [self.slip(localized(member.name) if member else "")] if self.has_slip else []
+        return [self.letter(member), *slips]
+
+    def letter(self, member: MemberWithoutEmail | None = None) -> Document:
+        circular = self.circular
+        title = localized(circular.title)
+        if circular.corrects:
+            title = _("Correction: %(title)s", title=title)
+        links = [
+            Link(one.title, f"/files/circulars/{circular.id}/documents/{one.id}")
+            for one in self.attachments
+        ]
+        links += [Link(pgettext("reply sheet", "Reply slip"), "")] if self.has_slip else []
+        number = circular.document_number or circular.number or ""
+        has_both = circular.document_number and circular.number
+        return replace(
+            self.office.official(title, self.day, self._body(member), number),
+            address=_address_of(member) if member else (),
+            remark=self._remark(),
+            enclosures=enclosures(links),
+            note=_("(Reference: %(number)s)", number=circular.number) if has_both else "",
+        )
+
+    def _remark(self) -> str:
+        if self.circular.status != "issued":
+            return pgettext("circular", "Draft")
+        return (
+            pgettext("circular", "Replaced by a correction") if self.circular.corrected_by else ""
+        )
+
+    def _body(self, member: MemberWithoutEmail | None) -> Iterator[Block]:
+        text = letter_text(self.circular.body)
+        if text and text[0].style == "flush":
+            yield text.pop(0)
+        elif member:
+            yield salutation(localized(member.name))
+        elif self.circular.audience.kind == "all":
+            yield Paragraph(_("To all members:"), "flush")
+        else:
+            yield Paragraph(_("To the members concerned:"), "flush")
+        if self.circular.mistake:
+            yield from written(_("Correction: %(text)s", text=self.circular.mistake))
+        yield from text
+        if self.due_on and self.is_answerable:
+            day = self.office.day(self.due_on)
+            if self.circular.reply_slip:
+                yield Paragraph(_("Please return the reply slip by %(date)s.", date=day))
+            else:
+                yield Paragraph(_("Please confirm receipt of this circular by %(date)s.", date=day))
+        elif text and len(text[-1].text) > MAX_LAST_PARAGRAPH:
+            yield Paragraph(_("Thank you for your attention."))
+
+    def slip(self, member_name: str = "") -> Document:
+        """Return the reply slip as a form to fill in by hand."""
+        circular = self.circular
+        once = [one for one in self.questions if not one.repeated]
+        rows = [
+            (_("Organization (stamp)"), member_name),
+            (_("Contact person and phone"), ""),
+            *map(_row, once),
+        ]
+        body: list[Block] = [
+            Paragraph(_("In reply to “%(title)s”", title=localized(circular.title)), "flush"),
+            Table(rows),
+            *_repeated([one for one in self.questions if one.repeated]),
+            Paragraph(_("Continue on another sheet if you need more space."), "small"),
+        ]
+        if self.due_on:
+            day = self.office.day(self.due_on)
+            request = _(
+                "Please return this slip to the secretariat by %(date)s, or reply online.", date=day
+            )
+            body.append(Paragraph(request, "small"))
+        body += (replace(one, style="small") for one in self.office.contact_details())
+        return replace(
+            self.office.document(pgettext("reply sheet", "Reply slip"), self.day, body),
+            number=circular.document_number or circular.number or "",
+        )
+
+
+def _address_of(member: MemberWithoutEmail) -> list[str]:
+    address, person = (
+        (member.extras.postal_address, member.extras.contact_person)
+        if member.extras
+        else (None, None)
+    )
+    recipient = localized(member.name)
+    if person:
+        recipient = _("%(member)s, attention of %(person)s", member=recipient, person=person)
+    return [*(one.text for one in written(address)), recipient]
+
+
+def _row(question: Question) -> tuple[str, str]:
+    return question.text, _blank(question, CELL_LENGTH)
+
+
+def _blank(question: Question, line_length: int) -> str:
+    """Return what an answer's cell holds before it is filled in. Options that do not fit on a line get one each."""
+    if question.kind == "file":
+        return _("(Please enclose it)")
+    boxes = [f"□ {option}" for option in question.options]
+    line = "\u3000".join(boxes)
+    return line if len(line) <= line_length else "\n".join(boxes)
+
+
+def _repeated(questions: Sequence[Question]) -> list[Table]:
+    """Lay out the questions that are answered once for each person or comment."""
+    if not questions:
+        return []
+    if len(questions) > MAX_COLUMNS:
+        return [Table([_row(one) for one in questions])] * 2
+    row = [_blank(one, CELL_LENGTH // len(questions)) for one in questions]
+    return [Table([row] * REPEATED_ROWS, [one.text for one in questions])]

@@ -1,0 +1,87 @@
+"""The description of a document. All its texts are plain text, and already translated."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import ClassVar, Literal
+
+
+@dataclass(frozen=True)
+class Link:
+    """The words of a paragraph that are a link on screen."""
+
+    words: str
+    href: str
+
+
+@dataclass(frozen=True)
+class Paragraph:
+    """``flush`` and ``small`` paragraphs are not indented. ``language`` is set if it may not be the document's."""
+
+    kind: ClassVar = "paragraph"
+
+    text: str
+    style: Literal["text", "flush", "small", "heading"] = "text"
+    language: str = ""
+    link: Link | None = None
+
+
+@dataclass(frozen=True)
+class Table:
+    """A table with borders. An empty cell is filled in by hand.
+
+    Without ``headings``, each row is a label and its value.
+    """
+
+    kind: ClassVar = "table"
+
+    rows: Sequence[Sequence[str]]
+    headings: Sequence[str] = ()
+
+
+Block = Paragraph | Table
+
+
+@dataclass(frozen=True)
+class Issuer:
+    """The association, and the date of the document as it is written below the association's name."""
+
+    name: str
+    date: str
+
+
+@dataclass(frozen=True)
+class Document:
+    """One document. It starts on a new page.
+
+    Attributes:
+        title: The title.
+        day: The date of the document, for the properties of a Word file.
+        body: The paragraphs and tables. A signed document ends with a paragraph, which stays with the signature.
+        unbroken: A name in the title that should not be split between lines.
+        address: The postal address of one recipient.
+        remark: A line in the top corner, such as “Draft”.
+        letterhead: The red heading of an official document (红头).
+        heading: The black line above the title of a document without a letterhead.
+        number: The document number, or else another reference.
+        enclosures: The list of attachments.
+        issuer: The signature of the association.
+        signers: For each party that signs by hand, the labels of its lines.
+        note: A remark in brackets below the signature (附注).
+        imprint: The left and the right text of the closing line (版记).
+    """
+
+    title: str
+    day: date
+    body: Sequence[Block]
+    unbroken: str = ""
+    address: Sequence[str] = ()
+    remark: str = ""
+    letterhead: str = ""
+    heading: str = ""
+    number: str = ""
+    enclosures: Sequence[Paragraph] = ()
+    issuer: Issuer | None = None
+    signers: Sequence[Sequence[str]] = ()
+    note: str = ""
+    imprint: tuple[str, str] | None = None

@@ -1,0 +1,144 @@
+"""What all documents share: the association as their issuer, and the customary wording of their parts."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+from services.portal.client.lookups import Association, Convention
+from services.portal.client.models import Text
+from services.portal.documents.model import Block, Document, Issuer, Link, Paragraph
+from services.portal.web.citations import Citation
+from services.portal.web.formats import Formats
+from services.portal.web.i18n import _, current_language, localized, pgettext
+
+_HAN = re.compile("[\u4e00-\u9fff]")
+_HEADING = re.compile("[一二三四五六七八九十]+、[^。]{1,24}")
+_MAX_SALUTATION_LENGTH = 40
+_NUMERALS = "零一二三四五六七八九"
+
+
+@dataclass(frozen=True)
+class Office:
+    """The association as it was on a document's date."""
+
+    association: Association
+    formats: Formats
+
+    @property
+    def name(self) -> str:
+        return localized(self.association.name) or _("The association")
+
+    def day(self, value: date) -> str:
+        return self.formats.day(value)
+
+    def document(self, title: str, at: date, body: Iterable[Block]) -> Document:
+        """Start a document that has no letterhead and no signature."""
+        return Document(title, self.formats.local_date(at), list(body))
+
+    def letter(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
+        """Start a letter to one party, with the association's name above its title."""
+        document, issuer = self.document(title, at, body), Issuer(self.name, self.day(at))
+        return replace(document, heading=self.name, number=number, issuer=issuer)
+
+    def official(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
+        """Start a document with a red letterhead and an imprint, after GB/T 9704."""
+        return replace(
+            self.letter(title, at, body, number),
+            heading="",
+            letterhead=pgettext("letterhead", "%(name)s", name=self.name),
+            imprint=(self.name, _("Issued %(date)s", date=self.day(at))),
+        )
+
+    def contact_details(self) -> Iterator[Paragraph]:
+        if address := self.association.office_address:
+            yield Paragraph(_("Our address: %(address)s", address=address))
+        if telephone := self.association.telephone:
+            yield Paragraph(_("Telephone: %(number)s", number=telephone))
+
+    def quotation(self, citation: Citation, *, is_amended: bool) -> list[Paragraph]:
+        """Quote a provision. One that has since been amended is cited with its version."""
+        label = localized(citation.label)
+        if is_amended:
+            label = _("%(article)s (version %(version)s)", article=label, version=citation.version)
+        href = f"{self.formats.url('convention', version=citation.version)}#{citation.id}"
+        text = localized(citation.text)
+        first, *rest = written(
+            _("%(article)s: “%(text)s”", article=label, text=text) if text else label
+        )
+        return [replace(first, link=Link(label, href)), *rest]
+
+
+def written(text: Text | str | None) -> list[Paragraph]:
+    """Split a user's text into paragraphs, one for each line that is not blank."""
+    words = localized(text) if isinstance(text, Text) else text or ""
+    lines = filter(None, map(str.strip, words.splitlines()))
+    return [Paragraph(line, language="zh" if _is_chinese(line) else "") for line in lines]
+
+
+def _is_chinese(line: str) -> bool:
+    """Tell a Chinese line from an English one with a Chinese name in it."""
+    return len(_HAN.findall(line)) > len(re.findall("[A-Za-z]+", line))
+
+
+def letter_text(text: Text) -> list[Paragraph]:
+    """Split a whole letter into paragraphs, and recognize its salutation and headings such as 一、时间."""
+    paragraphs = written(text)
+    for number, one in enumerate(paragraphs):
+        is_short = len(one.text) < _MAX_SALUTATION_LENGTH
+        if _HEADING.fullmatch(one.text.rstrip("：:")):
+            paragraphs[number] = replace(one, style="heading")
+        elif number == 0 and is_short and one.text.endswith(("：", ":", ",")):
+            paragraphs[number] = replace(one, style="flush")
+    return paragraphs
+
+
+def salutation(name: str) -> Paragraph:
+    return Paragraph(_("To %(name)s:", name=name), "flush")
+
+
+def sections(*parts: tuple[str, Sequence[Block]]) -> Iterator[Block]:
+    """Number the sections, each given as its heading and content. Empty ones are left out."""
+    for number, (heading, blocks) in enumerate((part for part in parts if part[1]), start=1):
+        yield Paragraph(numbered(number, heading), "heading")
+        yield from blocks
+
+
+def numbered(number: int, text: str) -> str:
+    """一、text, or 1. text."""
+    return f"{_numeral(number)}、{text}" if _in_chinese() else f"{number}. {text}"
+
+
+def sub_numbered(number: int, text: str) -> str:
+    """（一）text, or (1) text."""
+    return f"（{_numeral(number)}）{text}" if _in_chinese() else f"({number}) {text}"
+
+
+def _in_chinese() -> bool:
+    return current_language.get() == "zh"
+
+
+def _numeral(number: int) -> str:
+    tens, ones = divmod(number, 10)
+    if tens > 9:
+        return str(number)
+    return (_NUMERALS[tens] * (tens > 1) + "十") * (tens > 0) + _NUMERALS[ones] * (ones > 0)
+
+
+def enclosures(links: Sequence[Link]) -> list[Paragraph]:
+    """List the attachments, numbered if there are several. A link without ``href`` is only named."""
+    lines = []
+    for number, link in enumerate(links, start=1):
+        line = f"{number}. {link.words}" if len(links) > 1 else link.words
+        lines.append(Paragraph(line, link=link if link.href else None))
+    if len(lines) == 1:
+        return [replace(lines[0], text=_("Attachment: %(title)s", title=lines[0].text))]
+    return [Paragraph(_("Attachments:")), *lines] if lines else []
+
+
+def title_of(convention: Convention | None) -> str:
+    """The convention's name as a sentence cites it. In Chinese, it is in title marks."""
+    title = localized(convention.titles) if convention else ""
+    if not title:
+        return pgettext("title", "convention")
+    return f"《{title}》" if _in_chinese() and not title.startswith("《") else title

@@ -1,0 +1,105 @@
+"""The announcement (公告) with which an amendment is promulgated."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+
+from services.portal.client.lookups import Convention
+from services.portal.client.models import Text
+from services.portal.client.proposals import Proposal
+from services.portal.client.redlines import ProvisionRedline
+from services.portal.documents.model import Block, Document, Paragraph
+from services.portal.documents.office import Office, sections, sub_numbered, title_of, written
+from services.portal.web.citations import full_labels
+from services.portal.web.i18n import _, localized, pgettext
+from services.portal.web.rules import describe_rule, rule_name
+
+
+@dataclass(frozen=True)
+class Promulgation:
+    """``convention`` is the version that the amendment created, and ``changes`` compares it with the one before."""
+
+    office: Office
+    proposal: Proposal
+    convention: Convention
+    changes: Sequence[ProvisionRedline]
+    promulgated_at: datetime
+    in_force_on: date
+
+    def document(self) -> Document:
+        convention, office = title_of(self.convention), self.office
+        opening = _(
+            "The amendment “%(title)s” to the %(convention)s has been adopted, and is hereby published.",
+            title=localized(self.proposal.title),
+            convention=convention,
+        )
+        effect = _(
+            "The amendment takes effect on %(date)s. The amended text is version %(number)s of the convention.",
+            date=office.day(self.in_force_on),
+            number=self.convention.version.version,
+        )
+        body: list[Block] = [Paragraph(opening)]
+        body += sections(
+            (pgettext("document", "Changes"), list(self._changes())),
+            (pgettext("document", "Adoption"), [Paragraph(self._adoption())]),
+            (pgettext("document", "Effective date"), [Paragraph(effect)]),
+        )
+        title = _("Announcement of an amendment to the %(convention)s", convention=convention)
+        number = self.proposal.document_number or ""
+        return replace(
+            office.official(title, self.promulgated_at, body, number),
+            letterhead=pgettext("letterhead of an announcement", "%(name)s", name=office.name),
+            imprint=None,
+            unbroken=convention,
+        )
+
+    def _changes(self) -> Iterator[Paragraph]:
+        labels = full_labels(self.convention.provisions)
+        texts = {one.id: one.texts for one in self.convention.provisions}
+        lines = [
+            _change(one, labels.get(one.id, one.label), texts.get(one.id, Text()))
+            for one in self.changes
+        ]
+        lines += [
+            _(
+                "The rule “%(name)s” is changed to: %(value)s.",
+                name=rule_name(one.key),
+                value=describe_rule(one.key, one.value),
+            )
+            for one in self.proposal.rule_changes
+        ]
+        for number, line in enumerate(lines, start=1):
+            yield from written(sub_numbered(number, line) if len(lines) > 1 else line)
+
+    def _adoption(self) -> str:
+        tally, entry = self.proposal.tally, self.proposal.without_ballot
+        if tally and self.proposal.has_ballot:
+            return _(
+                "Of the %(units)s members entitled to vote, %(consenting)s voted for the amendment, %(against)s voted "
+                "against it and %(abstaining)s abstained. It needed %(needed)s votes in favour.",
+                **tally.model_dump(),
+            )
+        if meeting := entry and entry.meeting:
+            return _(
+                "A meeting adopted the amendment on %(date)s. Of the %(units)s members, %(consenting)s voted for it, "
+                "%(against)s voted against it and %(abstaining)s abstained.",
+                date=self.office.day(meeting.held_on),
+                **meeting.model_dump(),
+            )
+        return _(
+            "The amendment corrects a misprint, and was adopted without a ballot. Objections from members: %(count)s.",
+            count=entry.objections if entry else 0,
+        )
+
+
+def _change(change: ProvisionRedline, label: Text, text: Text) -> str:
+    """Describe the change of one provision. A translation that lacks the change is not quoted."""
+    article, words = (
+        localized(label),
+        localized(Text(zh=text.zh) if change.is_translation_older else text),
+    )
+    if change.difference == "repealed":
+        return _("%(article)s is repealed.", article=article)
+    if change.difference == "inserted":
+        return _("%(article)s is added: “%(text)s”", article=article, text=words)
+    return _("%(article)s is amended to read: “%(text)s”", article=article, text=words)

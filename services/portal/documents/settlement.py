@@ -1,0 +1,122 @@
+"""The settlement of a dispute: 调解协议书 with a mediator, and 和解协议书 without one."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+from services.portal.client.disputes import DisputeEntry
+from services.portal.client.lookups import MemberName
+from services.portal.documents.model import Block, Document, Link, Paragraph, Table
+from services.portal.documents.office import Office, enclosures, sections, written
+from services.portal.web.i18n import _, current_language, localized, pgettext
+
+_CHINESE_LETTERS = "甲乙丙丁戊己庚辛壬癸"
+
+
+@dataclass(frozen=True)
+class Settlement:
+    """An accepted offer.
+
+    ``consents`` holds the entry with which each party agreed: the offer itself, or an acceptance. ``mediator`` is None
+    if the parties settled by themselves, and empty if the reader cannot see the name.
+    """
+
+    office: Office
+    reference: str
+    filed_at: date
+    offer: DisputeEntry
+    conclusion: DisputeEntry
+    consents: Mapping[str, DisputeEntry]
+    parties: Sequence[MemberName]
+    mediator: str | None
+
+    def document(self) -> Document:
+        is_mediated = self.mediator is not None
+        title = _("Mediation agreement") if is_mediated else _("Settlement agreement")
+        files = (one for one in self.offer.documents if not one.erased_at)
+        signers = [
+            [
+                _("%(party)s (stamp):", party=label),
+                _("Signature of its representative:"),
+                _("Date:"),
+            ]
+            for label, _party in self._labelled()
+        ]
+        signers += [[_("Signature of the mediator:"), _("Date:")]] if is_mediated else []
+        return replace(
+            self.office.document(title, self.conclusion.entered_at, self._body()),
+            heading=self.office.name if is_mediated else "",
+            number=_("Dispute %(reference)s", reference=self.reference),
+            enclosures=enclosures([Link(one.title, f"/files/documents/{one.id}") for one in files]),
+            signers=signers,
+        )
+
+    def _labelled(self) -> list[tuple[str, MemberName]]:
+        """Call the parties 甲方, 乙方 and so on."""
+        letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
+        if len(self.parties) > len(letters):
+            return [(_("Party %(number)d", number=n), one) for n, one in enumerate(self.parties, 1)]
+        labels = (_("Party %(letter)s", letter=letter) for letter in letters)
+        return list(zip(labels, self.parties, strict=False))
+
+    def _body(self) -> Iterator[Block]:
+        for label, party in self._labelled():
+            yield Paragraph(
+                _("%(label)s: %(value)s", label=label, value=localized(party.name)), "flush"
+            )
+            yield Paragraph(
+                _("Unified social credit code: %(code)s", code=party.identifier), "flush"
+            )
+        if self.mediator:
+            yield Paragraph(_("Mediator: %(name)s", name=self.mediator), "flush")
+        filed = self.office.day(self.filed_at)
+        if self.mediator is None:
+            opening = _(
+                "In the dispute filed on %(date)s, the parties have consulted and freely agreed as follows.",
+                date=filed,
+            )
+        else:
+            opening = _(
+                "In the dispute filed on %(date)s, the parties have freely agreed as follows, with the help of the "
+                "association’s mediator.",
+                date=filed,
+            )
+        yield Paragraph(opening)
+        yield from sections(
+            (pgettext("document", "Agreed terms"), written(self.offer.text)),
+            (pgettext("document", "Acceptance"), list(self._acceptance())),
+        )
+
+    def _acceptance(self) -> Iterator[Block]:
+        rows, remarks = [], []
+        for label, party in self._labelled():
+            entry = self.consents[party.id]
+            how = _("Proposed these terms") if entry is self.offer else _("Accepted these terms")
+            rows.append((localized(party.name), how, self.office.formats.moment(entry.entered_at)))
+            if entry is not self.offer and entry.text:
+                remarks += written(_("%(party)s added: %(text)s", party=label, text=entry.text))
+        yield Table(
+            rows,
+            (
+                pgettext("settlement", "Party"),
+                pgettext("settlement", "Consent"),
+                pgettext("settlement", "Time"),
+            ),
+        )
+        yield from remarks
+        day = self.office.day(self.conclusion.entered_at)
+        if self.conclusion.action == "settlement":
+            yield Paragraph(
+                _(
+                    "This agreement was concluded on %(date)s, and settles the whole dispute.",
+                    date=day,
+                )
+            )
+        else:
+            yield Paragraph(
+                _(
+                    "This agreement was concluded on %(date)s. It settles only the matters above, between the parties "
+                    "above.",
+                    date=day,
+                )
+            )

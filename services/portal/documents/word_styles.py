@@ -1,0 +1,166 @@
+"""The blank Word file that documents are written into: A4 with the margins and fonts of GB/T 9704.
+
+All formatting is in named styles, so that an office can change the look of a whole file at once.
+"""
+
+from functools import cache
+from io import BytesIO
+
+import docx
+from docx.enum.style import WD_STYLE_TYPE
+from docx.enum.text import WD_ALIGN_PARAGRAPH, WD_TAB_ALIGNMENT
+from docx.oxml import OxmlElement
+from docx.oxml.ns import qn
+from docx.oxml.xmlchemy import BaseOxmlElement
+from docx.shared import Mm, Pt, RGBColor
+from docx.styles.style import ParagraphStyle
+from docx.styles.styles import Styles
+
+TYPE_WIDTH = Mm(156)
+LETTERHEAD_SIZE = {"zh": 42, "en": 22}
+"""In points."""
+
+TITLE_LENGTH = 20
+"""The number of Chinese characters that fit on one line of a title."""
+
+RED = "D7000F"
+_KEPT_STYLES = ("Normal", "Default Paragraph Font", "Normal Table", "No List", "Table Grid")
+
+# Word rejects a file whose properties are not in the order of the schema.
+_AFTER_BORDERS = ("w:shd", "w:tabs", "w:spacing", "w:ind", "w:jc", "w:outlineLvl")
+_AFTER_SCALE = ("w:kern", "w:position", "w:sz", "w:szCs", "w:lang")
+
+
+def element(tag: str, **attributes: object) -> BaseOxmlElement:
+    """Create an element for a feature that python-docx has no method for."""
+    created: BaseOxmlElement = OxmlElement(tag)
+    for name, value in attributes.items():
+        created.set(qn(f"w:{name}"), str(value))
+    return created
+
+
+def add_character_property(properties: BaseOxmlElement, tag: str, value: int) -> None:
+    """Add ``w:spacing`` or ``w:w`` (the width in percent) to the properties of a run."""
+    properties.insert_element_before(element(tag, val=value), *_AFTER_SCALE)
+
+
+@cache
+def blank_file(language: str) -> bytes:
+    file = docx.Document()
+    for style in list(file.styles):
+        if style.name not in _KEPT_STYLES:
+            style.delete()
+    section = file.sections[0]
+    section.page_width, section.page_height = Mm(210), Mm(297)
+    section.top_margin, section.bottom_margin = Mm(37), Mm(35)
+    section.left_margin, section.right_margin = Mm(28), Mm(26)
+    section.footer_distance = Mm(24)
+    _Styles(file.styles, language).define()
+    saved = BytesIO()
+    file.save(saved)
+    return saved.getvalue()
+
+
+class _Styles:
+    def __init__(self, styles: Styles, language: str) -> None:
+        self._styles, self._language = styles, language
+        self._is_chinese = language == "zh"
+        self._size: float = 16 if self._is_chinese else 11.5
+        self._line: float = 28.95 if self._is_chinese else 17
+
+    def define(self) -> None:
+        self._text_styles()
+        self._opening_styles()
+        self._closing_styles()
+
+    def _add(
+        self,
+        name: str,
+        *,
+        scale: float = 1,
+        font: str = "",
+        align: WD_ALIGN_PARAGRAPH = WD_ALIGN_PARAGRAPH.LEFT,
+        before: float = 0,
+        after: float = 0,
+    ) -> ParagraphStyle:
+        """Add a style. ``before`` and ``after`` are in lines, and ``scale`` is relative to the text's size."""
+        is_builtin = name in ("Body Text", "Title", "Heading 1", "Footer")
+        style: ParagraphStyle = self._styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH, is_builtin)  # type: ignore[no-untyped-call]
+        style.base_style, style.quick_style = self._styles["Normal"], True
+        style.font.size = Pt(round(2 * self._size * scale) / 2)
+        if font:
+            _set_fonts(style, font)
+        layout = style.paragraph_format
+        layout.alignment, layout.line_spacing = (
+            align,
+            Pt(self._line * (1.15 if scale > 1 else scale)),
+        )
+        layout.space_before, layout.space_after = Pt(before * self._line), Pt(after * self._line)
+        return style
+
+    def _text_styles(self) -> None:
+        normal = self._styles["Normal"]
+        _set_fonts(normal, "仿宋")
+        normal.font.size = Pt(self._size)
+        normal.element.rPr.append(element("w:lang", val="en-GB", eastAsia="zh-CN"))
+        normal.paragraph_format.space_after, normal.paragraph_format.line_spacing = (
+            Pt(0),
+            Pt(self._line),
+        )
+        normal.paragraph_format.widow_control = True
+        gap = 0 if self._is_chinese else 0.45
+        text, heading = (
+            self._add("Body Text", after=gap),
+            self._add("Heading 1", font="黑体", before=gap),
+        )
+        heading.paragraph_format.keep_with_next, heading.font.bold = True, not self._is_chinese
+        self._add("Flush Text", after=gap)
+        enclosure = self._add("Enclosure")
+        if self._is_chinese:
+            add_character_property(normal.element.rPr, "w:spacing", -5)  # 28 characters a line
+            text.paragraph_format.alignment = WD_ALIGN_PARAGRAPH.JUSTIFY
+            text.paragraph_format.first_line_indent = Pt(2 * self._size)
+            heading.paragraph_format.first_line_indent = Pt(2 * self._size)
+            enclosure.paragraph_format.left_indent = Pt(2 * self._size)
+        cell = self._add("Table Text", scale=0.875, before=0.2, after=0.2)
+        cell.paragraph_format.line_spacing = Pt(self._size * 1.25)
+        self._add("Small Text", scale=0.8).paragraph_format.line_spacing = Pt(self._size * 1.25)
+        self._add("Gap").paragraph_format.line_spacing = Pt(self._line / 2)
+
+    def _opening_styles(self) -> None:
+        centre, is_chinese = WD_ALIGN_PARAGRAPH.CENTER, self._is_chinese
+        self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._size * 1.25)
+        self._add("Remark", font="黑体", align=WD_ALIGN_PARAGRAPH.RIGHT).font.bold = not is_chinese
+        letterhead = self._add(
+            "Letterhead", font="宋体", align=centre, after=2 if is_chinese else 1
+        )
+        size = LETTERHEAD_SIZE[self._language]
+        letterhead.font.size, letterhead.paragraph_format.line_spacing = Pt(size), Pt(size * 1.3)
+        letterhead.font.bold, letterhead.font.color.rgb = True, RGBColor.from_string(RED)
+        _add_borders(self._add("Letterhead Number", align=centre, after=1.5), RED, 12, "bottom")
+        self._add("Issuer", scale=1.125, font="宋体", align=centre).font.bold = True
+        self._add("Title", scale=1.375, font="宋体", align=centre, after=0.7).font.bold = True
+        self._add("Number", align=centre, after=0.7)
+
+    def _closing_styles(self) -> None:
+        signature = self._add("Signature Line", align=WD_ALIGN_PARAGRAPH.RIGHT)
+        signature.paragraph_format.right_indent = Pt(2 * self._size)
+        self._add("Signing Space", before=0.6)
+        imprint = self._add("Imprint", scale=0.875, before=1.5)
+        imprint.paragraph_format.tab_stops.add_tab_stop(TYPE_WIDTH, WD_TAB_ALIGNMENT.RIGHT)
+        _add_borders(imprint, "000000", 8, "top", "bottom")
+        self._add("Footer", scale=0.875, font="宋体")
+
+
+def _set_fonts(style: ParagraphStyle, chinese: str) -> None:
+    style.font.name = "Times New Roman"
+    style.element.rPr.rFonts.set(qn("w:eastAsia"), chinese)
+
+
+def _add_borders(style: ParagraphStyle, colour: str, eighths_of_point: int, *sides: str) -> None:
+    borders = element("w:pBdr")
+    for side in sides:
+        borders.append(
+            element(f"w:{side}", val="single", sz=eighths_of_point, space=3, color=colour)
+        )
+    style.element.pPr.insert_element_before(borders, *_AFTER_BORDERS)

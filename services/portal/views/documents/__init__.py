@@ -1,0 +1,13 @@
+"""The pages and Word files of the documents that the office hands out."""
+
+from fastapi import APIRouter
+
+from services.portal.views.documents import applications, cases, circulars, disputes, proposals
+
+ROUTERS: list[APIRouter] = [
+    circulars.router,
+    cases.router,
+    disputes.router,
+    applications.router,
+    proposals.router,
+]

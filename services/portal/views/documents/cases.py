@@ -1,0 +1,128 @@
+"""The letters of a violation case, and the Word file of a published result."""
+
+import asyncio
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.endpoints import all_pages
+from services.portal.client.results import Result
+from services.portal.client.violation_cases import CaseEntry
+from services.portal.documents.case_letters import TITLES, CaseLetter
+from services.portal.documents.model import Document
+from services.portal.documents.sanction_notice import SanctionNotice
+from services.portal.views.documents.responses import (
+    is_staff,
+    members_at,
+    not_found,
+    office_at,
+    send_documents,
+    send_word,
+)
+from services.portal.web.i18n import _, localized
+from services.portal.web.page import Back, CurrentPage, Page
+from services.portal.web.params import OptionalInt
+from shared.kernel.ids import short_id
+
+router = APIRouter()
+
+
+@router.get("/violation-cases/{id}/letters/{number}")
+@router.get("/violation-cases/{id}/letters/{number}.docx")
+async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
+    api = page.api.violation_cases
+    case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    so_far = [one for one in docket if one.number <= number]
+    if not (so_far and so_far[-1].number == number and so_far[-1].action in TITLES):
+        raise not_found()
+    at, member_id = so_far[-1].entered_at, case.respondent.member_id if case.respondent else None
+    standing, office, members = await asyncio.gather(
+        api.standing(id, number),
+        office_at(page, at),
+        members_at(page, filter(None, [member_id]), at),
+    )
+    if member_id not in members:
+        raise not_found()
+    served = next(one for one in reversed(so_far) if one.action == "service")
+    charges = await page.site.texts.charges(served.details.allegations, standing)
+    version = max(one.allegation.convention_version for one in charges)
+    convention = await page.optional(page.site.texts.convention(version))
+    letter = CaseLetter(
+        office,
+        convention,
+        short_id(id),
+        members[member_id],
+        so_far,
+        charges,
+        standing,
+        page.site.url,
+    )
+    # Only those who handle the case see its opening. An external decision-maker does, but has no role.
+    handles_case = any(one.action == "opening" for one in docket)
+    return await send_documents(
+        page,
+        [letter.document()],
+        Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
+        offers_word=handles_case,
+        warnings=list(_changes_since(so_far[-1], docket[len(so_far) :])),
+    )
+
+
+def _changes_since(entry: CaseEntry, later: Sequence[CaseEntry]) -> Iterator[str]:
+    """A letter never changes, so its page says what has happened since."""
+    replacing = "service" if entry.action == "service" else "reconsideration"
+    if any(one.action == replacing for one in later):
+        yield _(
+            "There is a later letter that replaces or reviews this one. You find it on the case’s page."
+        )
+    elif any(one.action in ("extension", "extension-request") for one in later):
+        yield _(
+            "Deadlines may have moved since this letter. The case’s page shows the current ones."
+        )
+
+
+@router.get("/case-results/{number}.docx")
+async def result_as_word(page: CurrentPage, number: int, edition: OptionalInt = None) -> Response:
+    editions = await read_editions(page, number)
+    notice = await sanction_notice(page, editions, choose_edition(editions, edition))
+    return await send_word(page, [notice], is_allowed=is_staff(page))
+
+
+async def read_editions(page: Page, number: int) -> list[Result]:
+    """Return the editions of a result, newest first."""
+    editions = await all_pages(partial(page.api.results.editions, number))
+    if not editions:
+        raise not_found()
+    return editions
+
+
+def choose_edition(editions: Sequence[Result], edition: int | None) -> Result:
+    """Return the edition with this number, or by default the current one."""
+    for result in editions:
+        if edition in (None, result.edition):
+            return result
+    raise not_found()
+
+
+async def sanction_notice(page: Page, editions: Sequence[Result], result: Result) -> Document:
+    texts, at = page.site.texts, result.published_at
+    version = max((one.convention_version for one in result.applied), default=None)
+    office, convention, members = await asyncio.gather(
+        office_at(page, at),
+        page.optional(texts.convention(version)),
+        page.optional(members_at(page, filter(None, [result.member_id]), at)),
+    )
+    cleared = {one.provision for one in result.findings} - {one.provision for one in result.applied}
+    return SanctionNotice(
+        office,
+        convention,
+        result,
+        previous=next((one for one in editions if one.edition < result.edition), None),
+        is_current=result is editions[0],
+        company="".join(localized(one.name) for one in (members or {}).values()),
+        applied=[
+            await texts.applied(one.provision, one.convention_version) for one in result.applied
+        ],
+        cleared=[await texts.cite(one, version) for one in sorted(cleared)],
+    ).document()

@@ -1,0 +1,153 @@
+"""A circular as a Word file, its reply slip, and the copies for members without e-mail."""
+
+import asyncio
+import math
+from collections.abc import Sequence
+from typing import Annotated
+
+from fastapi import APIRouter, Query, Response
+
+from services.portal.client.circulars import Circular, Preview
+from services.portal.client.endpoints import all_pages
+from services.portal.client.inbox import Message
+from services.portal.client.notices import (
+    CIRCULAR_ISSUED,
+    DeliveryRecord,
+    MemberWithoutEmail,
+    Replies,
+)
+from services.portal.documents.circular import CircularPapers
+from services.portal.documents.model import Document, Paragraph
+from services.portal.views.documents.responses import (
+    is_staff,
+    not_found,
+    office_at,
+    send_documents,
+    send_word,
+)
+from services.portal.web.i18n import _, localized
+from services.portal.web.page import Back, CurrentPage, Page
+from shared.http.paging import MAX_PAGE_SIZE
+
+router = APIRouter()
+
+MAX_COPIES = 200
+MAX_LINES = 15_000
+"""Limits for one print job, so that a browser and Word can still open it. A larger job is split into parts."""
+
+_CHARACTERS_PER_LINE = 28
+
+
+@router.get("/circulars/{id}.docx")
+async def circular_as_word(page: CurrentPage, id: str) -> Response:
+    papers = await _load(page, id)
+    return await send_word(page, papers.all(), is_allowed=is_staff(page))
+
+
+@router.get("/circulars/{id}/slip")
+@router.get("/circulars/{id}/slip.docx")
+async def reply_slip(page: CurrentPage, id: str) -> Response:
+    papers = await _load(page, id)
+    if not papers.has_slip:
+        raise not_found()
+    slip = papers.slip(localized(page.company.name) if page.company else "")
+    back = Back(f"circulars/{id}", papers.circular.title)
+    return await send_documents(page, [slip], back, offers_word=True)
+
+
+@router.get("/notices/{id}/copies")
+@router.get("/notices/{id}/copies.docx")
+async def copies_by_post(
+    page: CurrentPage, id: str, part: Annotated[int, Query(ge=1)] = 1
+) -> Response:
+    record = await page.api.notices.record(id)
+    if record.kind != CIRCULAR_ISSUED:
+        raise not_found()
+    papers, members = await asyncio.gather(
+        _load(page, record.about_id), recipients_without_email(page, record)
+    )
+    size = copies_per_job(papers.all())
+    chosen = members[(part - 1) * size : part * size]
+    if not chosen:
+        return page.redirect(f"notices/{id}/letters")
+    unaddressed = [
+        localized(one.name) for one in chosen if not (one.extras and one.extras.postal_address)
+    ]
+    warning = _("These members have no postal address: %(names)s", names=_(", ").join(unaddressed))
+    return await send_documents(
+        page,
+        [document for member in chosen for document in papers.all(member)],
+        Back(f"circulars/{record.about_id}", record.title),
+        offers_word=True,
+        warnings=[warning] if unaddressed else [],
+        template="documents/copies.html",
+        total=len(members),
+        part=part,
+        parts=math.ceil(len(members) / size),
+    )
+
+
+def copies_per_job(copy: Sequence[Document]) -> int:
+    lines = sum(
+        1 + len(block.text) // _CHARACTERS_PER_LINE
+        if isinstance(block, Paragraph)
+        else len(block.rows)
+        for document in copy
+        for block in document.body
+    )
+    return max(1, min(MAX_COPIES, MAX_LINES // lines))
+
+
+async def recipients_without_email(page: Page, record: DeliveryRecord) -> list[MemberWithoutEmail]:
+    api = page.api.notices
+    members = await all_pages(api.members_without_email)
+    addressed, part = {one.member_id for one in record.items}, record
+    while members and part.next_cursor:
+        part = await api.record(record.id, part.next_cursor)
+        addressed |= {one.member_id for one in part.items}
+    return [one for one in members if one.id in addressed]
+
+
+async def read_request(page: Page, circular: Circular) -> Preview | Replies | Message | None:
+    """Read the deadline and the questions of a circular, from where this visitor can see them.
+
+    A member gets the message that delivered the circular, if that needs a confirmation or a reply.
+    """
+    api = page.api
+    if "issue" in circular.allowed_actions:
+        return await api.circulars.preview(circular.id)
+    if not (circular.acknowledgement_required and circular.status == "issued"):
+        return None
+    if page.has_role("secretary"):
+        notice, *_others = (
+            await api.notices.listing(about_id=circular.id, kind=CIRCULAR_ISSUED)
+        ).items
+        return await api.notices.replies(notice.id, limit=1)
+    if page.has_role("member"):
+        for heading in await page.optional.items(
+            api.inbox.listing(about_id=circular.id, limit=MAX_PAGE_SIZE)
+        ):
+            if heading.kind == CIRCULAR_ISSUED:
+                return await api.inbox.get(heading.id)
+    return None
+
+
+async def papers_of(
+    page: Page, circular: Circular, request: Preview | Replies | Message | None
+) -> CircularPapers:
+    office, files = await asyncio.gather(
+        office_at(page, circular.issued_at), page.api.circulars.documents(circular.id)
+    )
+    due_on = request.acknowledge_by.on if request and request.acknowledge_by else None
+    return CircularPapers(
+        office,
+        circular,
+        files.items,
+        request.questions if request else (),
+        due_on or circular.acknowledge_by,
+    )
+
+
+async def _load(page: Page, id: str) -> CircularPapers:
+    circular = await page.api.circulars.get(id)
+    return await papers_of(page, circular, await read_request(page, circular))

@@ -1,0 +1,35 @@
+"""The announcement with which an amendment was promulgated."""
+
+import asyncio
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.endpoints import all_pages
+from services.portal.documents.promulgation import Promulgation
+from services.portal.views.documents.responses import is_staff, not_found, office_at, send_documents
+from services.portal.web.page import Back, CurrentPage
+
+router = APIRouter()
+
+
+@router.get("/proposals/{id}/papers/announcement")
+@router.get("/proposals/{id}/papers/announcement.docx")
+async def announcement(page: CurrentPage, id: str) -> Response:
+    api = page.api.convention
+    proposal, versions = await asyncio.gather(page.api.proposals.get(id), all_pages(api.versions))
+    # If another amendment takes effect sooner, this one is published again in a later version.
+    first = min(
+        (one for one in versions if one.source == id), key=lambda one: one.version, default=None
+    )
+    if not (first and first.previous and first.promulgated_at and first.in_force_on):
+        raise not_found()
+    office, convention, redline = await asyncio.gather(
+        office_at(page, first.promulgated_at),
+        page.site.texts.convention(first.version),
+        api.redline(first.previous, first.version),
+    )
+    promulgation = Promulgation(
+        office, proposal, convention, redline.provisions, first.promulgated_at, first.in_force_on
+    )
+    back = Back(f"proposals/{id}", proposal.title)
+    return await send_documents(page, [promulgation.document()], back, offers_word=is_staff(page))

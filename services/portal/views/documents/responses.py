@@ -1,0 +1,81 @@
+"""What the views of all documents share. The address of a Word file is that of its page with ``.docx`` added."""
+
+import asyncio
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from http import HTTPStatus
+from typing import Any
+
+from fastapi import Response
+
+from services.portal.api import Refused
+from services.portal.client.lookups import MemberName
+from services.portal.documents.model import Document
+from services.portal.documents.office import Office
+from services.portal.web.page import MAX_MEMBER_IDS, Back, Page
+
+
+def not_found() -> Refused:
+    return Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
+
+def is_staff(page: Page) -> bool:
+    return bool(page.visitor.roles)
+
+
+async def office_at(page: Page, at: datetime | None) -> Office:
+    """Read the association as it was at the time ``at``. Without a time, or if that fails, as it is today."""
+    then = await page.optional(page.api.public.association(at)) if at else None
+    if then is None:
+        await page.site.association.refresh()
+    return Office(then or page.association, page.formats)
+
+
+async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, MemberName]:
+    """Look up members with the names that they had at the time ``at``. One that had left has its last name."""
+    api, found = page.api.public, dict[str, MemberName]()
+    wanted = sorted(set(ids))
+    searches: list[dict[str, Any]] = [
+        {"as_of": page.formats.local_date(at)},
+        {},
+        {"status": "ceased"},
+    ]
+    for search in searches:
+        missing = [one for one in wanted if one not in found]
+        for start in range(0, len(missing), MAX_MEMBER_IDS):
+            listing = await api.members(ids=missing[start : start + MAX_MEMBER_IDS], **search)
+            found |= {one.id: one for one in listing.items}
+    return found
+
+
+async def send_documents(
+    page: Page,
+    documents: Sequence[Document],
+    back: Back,
+    *,
+    offers_word: bool,
+    warnings: Sequence[str] = (),
+    template: str = "documents/document.html",
+    **context: Any,
+) -> Response:
+    """Answer with the documents' page or, if the address ends in ``.docx``, with their Word file."""
+    if page.path.endswith(".docx"):
+        return await send_word(page, documents, is_allowed=offers_word)
+    word = (
+        page.formats.url(f"{page.path}.docx", **page.request.query_params) if offers_word else None
+    )
+    return await page.render(
+        template, documents=documents, back=back, word=word, warnings=warnings, **context
+    )
+
+
+async def send_word(page: Page, documents: Sequence[Document], *, is_allowed: bool) -> Response:
+    """Answer with a Word file. Unlike a page, a file cannot warn that a part is missing, so it is whole or fails."""
+    from services.portal.documents import word  # noqa: PLC0415 - most processes never write one
+
+    if not is_allowed:
+        raise not_found()
+    if page.optional.failed:
+        raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
+    content = await asyncio.to_thread(word.word_file, documents, page.language)
+    return page.download(content, word.file_name(documents[0]), word.DOCX)

@@ -1,0 +1,103 @@
+"""The documents in a browser: reached by links, accessible, and printed on A4."""
+
+import re
+from dataclasses import replace
+from datetime import date
+from io import BytesIO
+from unicodedata import normalize
+from zoneinfo import ZoneInfo
+
+import pytest
+from pypdf import PdfReader
+
+from services.portal.documents.model import Document, Issuer, Paragraph
+from services.portal.views import documents
+from services.portal.web.templating import PORTAL, environment
+from tests.e2e.pages.coverage import covering
+from tests.support.documents import squeezed
+from tests.support.paperwork import CIRCULAR, Paperwork
+from tests.support.portal_client import page_of
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+A4_IN_POINTS = (595, 842)
+
+
+async def printed(page):
+    """Print the page, and return the text of each sheet."""
+    sheets = PdfReader(BytesIO(await page.pdf(prefer_css_page_size=True))).pages
+    assert {(round(one.mediabox.width), round(one.mediabox.height)) for one in sheets} == {
+        A4_IN_POINTS
+    }
+    # The font has one glyph for a character and its radical, and the PDF names the radical.
+    return [
+        re.sub("^—[0-9]+—", "", squeezed(normalize("NFKC", one.extract_text()))) for one in sheets
+    ]
+
+
+@pytest.mark.timeout(300)
+async def test_every_document_is_reached_from_its_record(browser, suite, screenshots):
+    work = await Paperwork.start(suite)
+    circular, case = await work.circular(files=("议程.pdf",)), await work.served_case()
+    await work.decide(case)
+    result = (await work.publish(case))["result_number"]
+    dispute = (await work.settlement(is_mediated=True)).partition("/settlements")[0]
+    application, proposal = await work.application("dev:applicant"), await work.promulgation()
+    exempt = {
+        "/circulars/{id}/slip": "Only its Word file is linked. The slip is printed with the circular."
+    }
+    async with covering(browser, suite, documents.ROUTERS, screenshots, exempt) as they:
+        await they.become("secretary")
+        await they.page.goto(f"{they.url}/zh{page_of(circular)}")
+        *letter, slip = await printed(they.page)
+        assert squeezed(normalize("NFKC", CIRCULAR)) in letter[0]
+        assert letter[0].startswith("云川市互联网行业协会文件")
+        assert "反馈回执" in letter[-1]
+        assert "是否参加□参加□不参加姓名" in slip
+        await they.open(page_of(circular))
+        await they.follow("Print for members without e-mail")
+        await they.follow("Print addressed copies")
+        assert ["Replyslip" in sheet[:9] for sheet in await printed(they.page)] == [False, True] * 2
+        for person, path, link in (
+            ("secretary", page_of(proposal), "Read the announcement"),
+            ("case_officer", page_of(case), "Decision on the case"),
+            ("member-a", dispute, "Print the agreement"),
+            ("applicant", page_of(application), "Application for membership of the convention"),
+            ("applicant", page_of(application), "Instrument of accession"),
+        ):
+            await they.become(person)
+            await they.open(path)
+            await they.follow(link)
+        for person, path, link in (
+            ("secretary", page_of(circular), "Download as Word"),
+            ("case_officer", f"/case-results/{result}", "Download as Word"),
+            ("member-a", page_of(circular), "Reply slip as Word"),
+        ):
+            await they.become(person)
+            await they.open(path)
+            await they.follow_download(link)
+
+
+@pytest.mark.parametrize("language", ["zh", "en"])
+async def test_the_signature_never_stands_alone_on_a_page(browser, language):
+    """Each document is one line longer than the one before, so that the page ends at every possible place."""
+    closing = Document(
+        "Title",
+        date(2027, 3, 1),
+        [],
+        enclosures=[Paragraph("Attachment")],
+        issuer=Issuer("Signed", "Date"),
+        imprint=("Office", "Issued"),
+    )
+    lengths = range(12, 30)
+    paper = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html").module.paper
+    source = "".join(paper(replace(closing, body=[Paragraph("Text")] * lines)) for lines in lengths)
+    page = await browser.new_page()
+    await page.set_content(f'<!doctype html><html lang="{language}">{source}')
+    for name in ("shell", "components", "paper"):
+        await page.add_style_tag(path=PORTAL / "static" / f"{name}.css")
+    sheets = await printed(page)
+    await page.close()
+    signed = [one for one in sheets if "Signed" in one]
+    assert len(lengths) == len(signed) < len(sheets)
+    assert [one for one in signed if "TextAttachmentSignedDateOfficeIssued" not in one] == []

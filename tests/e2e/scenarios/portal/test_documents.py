@@ -1,0 +1,378 @@
+"""Each document says the same on its page and in its Word file, and only to those who may read it."""
+
+from datetime import date
+from urllib.parse import unquote
+
+import pytest
+import pytest_asyncio
+from lxml import html
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support import paperwork as texts
+from tests.support.documents import printed_text, read_word, squeezed
+from tests.support.eventually import eventually
+from tests.support.paperwork import BY_POST, MEMBERS, OTHER, REPORTER, RESPONDENT, Paperwork
+from tests.support.portal_client import PortalClient, page_of, text_of
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+NAME = texts.ASSOCIATION["name_zh"]
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def work(suite):
+    return await Paperwork.start(suite)
+
+
+def staff(work, role, name=None):
+    return PortalClient(work.suite, f"{name or role.value}-{work.scenario.units[0]}", role)
+
+
+def member(work, place):
+    return PortalClient.of_unit(work.suite, work.scenario.units[place])
+
+
+def in_chinese(day):
+    parsed = date.fromisoformat(day)
+    return f"{parsed.year}年{parsed.month}月{parsed.day}日"
+
+
+async def word_of(reader, path, language="zh"):
+    """Download the Word file of a page, and check that it says what the page says."""
+    file = read_word(await reader.download(f"/{language}{path}.docx"))
+    assert squeezed(file.text) == printed_text((await reader.get(f"/{language}{path}")).text)
+    return file
+
+
+async def status(reader, path):
+    return (await reader.get_page(path)).status_code
+
+
+def assert_in_order(text, *parts):
+    for part in parts:
+        assert part in text
+        text = text.partition(part)[2]
+
+
+async def test_a_circular_on_paper_has_its_lines_the_last_day_and_a_slip(work):
+    circular = await work.circular("云互协〔2027〕3号", files=("议程.pdf",))
+    secretary, reader, path = staff(work, Role.SECRETARY), member(work, BY_POST), page_of(circular)
+    (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+    last_day = in_chinese(notice["acknowledge_by"]["on"])
+    file = await word_of(secretary, path)
+    assert file.lines[:9] == [
+        f"{NAME}文件",
+        "云互协〔2027〕3号",
+        "关于召开会员大会的通知",
+        *texts.CIRCULAR.splitlines(),
+        f"请于{last_day}前（含当日）反馈回执。",
+    ]
+    assert_in_order(
+        file.text,
+        "1. 议程.pdf",
+        NAME,
+        circular["number"],
+        "回执",
+        "是否参加\n□ 参加\u3000□ 不参加\n姓名",
+    )
+    assert "Please return the reply slip by" in (await word_of(secretary, path, "en")).text
+    for address in (path, f"/inbox/{notice['id']}"):
+        page = (await reader.get(f"/zh{address}")).text
+        assert printed_text(page) == squeezed(file.text)
+        (link,) = html.fromstring(page).xpath("//p[@class='attachment']/a/@href")
+        assert await reader.download(link) == "%PDF-1.7 议程.pdf".encode()
+    assert await status(reader, f"{path}.docx") == 404
+    assert MEMBERS[BY_POST][0] in (await word_of(reader, f"{path}/slip")).lines
+    download = await secretary.get(f"/zh{path}.docx")
+    assert unquote(download.headers["content-disposition"]).endswith(
+        "云互协〔2027〕3号 关于召开会员大会的通知.docx"
+    )
+
+
+async def test_a_long_last_paragraph_is_followed_by_a_line_that_stays_with_the_signature(work):
+    circular = await work.circular(body={"zh": "长" * 600}, reply_slip=None)
+    file = await word_of(staff(work, Role.SECRETARY), page_of(circular))
+    assert file.lines[3:7] == ["各成员单位：", "长" * 600, "特此通知。", NAME]
+
+
+async def test_each_recipient_without_email_gets_an_addressed_copy(work):
+    units, secretary = work.scenario.units, staff(work, Role.SECRETARY)
+
+    async def copies_to(*places):
+        audience = {"kind": "members", "members": [units[place] for place in places]}
+        circular = await work.circular(audience=audience, body={"zh": "请派员参加。"})
+        (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
+        return f"/notices/{notice['id']}/copies"
+
+    path = await copies_to(REPORTER, BY_POST, OTHER)
+    text, (by_post, other) = (
+        (await word_of(secretary, path)).text,
+        (MEMBERS[one][0] for one in (BY_POST, OTHER)),
+    )
+    assert_in_order(
+        text,
+        f"云川市松岭大道88号\n{by_post}\u3000周宁\u3000收\n{NAME}文件",
+        f"{by_post}：\n请派员参加。",
+        f"（盖章）\n{by_post}",
+    )
+    assert (text.count("请派员参加。"), text.count(other), text.count(MEMBERS[REPORTER][0])) == (
+        2,
+        3,
+        0,
+    )
+    assert f"以下单位尚无通讯地址：{other}" in await secretary.text(path, "zh")
+    assert (
+        await status(member(work, BY_POST), path)
+        == await status(member(work, BY_POST), f"{path}.docx")
+        == 404
+    )
+    assert other not in (await word_of(secretary, await copies_to(BY_POST))).text
+    assert await status(secretary, await copies_to(REPORTER)) == 303
+
+
+async def test_a_withdrawn_text_and_file_are_in_no_document(work):
+    circular = await work.circular(files=("误发名单.pdf",), body={"zh": "误发的正文。"})
+    (file,) = (await work.secretary.get(f"{path_of(circular)}/documents"))["items"]
+    for action in ("blocking", f"documents/{file['id']}/blocking"):
+        waiting = await work.secretary.act(circular, action, {"reasons": "发错了。"}, 202)
+        await work.scenario.with_role(Role.REGISTRAR).approve(waiting)
+    source = (await word_of(staff(work, Role.SECRETARY), page_of(circular))).source
+    assert "发错了" in source
+    assert [
+        words for words in ("误发的正文", "误发名单", "是否参加", "回执") if words in source
+    ] == []
+    assert await status(member(work, OTHER), f"{page_of(circular)}/slip.docx") == 404
+
+
+def parts_of_letters(due):
+    """What each letter must say, in order. ``due`` has the deadlines."""
+    respondent = MEMBERS[RESPONDENT][0]
+    return {
+        "service": [
+            "调查通知书",
+            "案〔2027〕1号",
+            respondent,
+            texts.FACTS,
+            "公约第八条规定",
+            due["violation.response_term"],
+            "陈述和申辩的权利",
+            "附件：合作协议",
+        ],
+        "decision": [
+            "处理决定书",
+            "案〔2027〕2号",
+            respondent,
+            texts.FACTS,
+            "违反第八条",
+            texts.EVIDENCE,
+            texts.RESPONSE,
+            texts.REASONS,
+            "公约第八条规定",
+            "予以通报",
+            due["violation.reconsideration_term"],
+            "申请复核",
+        ],
+        "reconsideration": [
+            "复核决定书",
+            "案〔2027〕2号",
+            texts.FACTS,
+            "不构成违反",
+            texts.APPEAL,
+            texts.REVIEW,
+            "撤销原决定",
+            "不能再申请复核",
+        ],
+    }
+
+
+async def test_the_letters_of_a_case_never_name_the_reporter(work):
+    officer, scenario = staff(work, Role.CASE_OFFICER, "officer-1"), work.scenario
+    uploads = [
+        await officer.api.post("/v1/documents", content=one, expect=201) for one in (b"a", b"b")
+    ]
+    files = tuple(
+        {"id": one["id"], "title": title}
+        for one, title in zip(uploads, ("合作协议", "用户名单"), strict=True)
+    )
+    case = await work.served_case("云互协案〔2027〕1号", files)
+    for number in (1, 2):
+        await scenario.officer(number).post(
+            f"/v1/documents/{uploads[1]['id']}/erasure", {"reason": "含个人信息"}
+        )
+    await work.decide(case, "云互协案〔2027〕2号")
+    due = {
+        one["rule"]: in_chinese(one["due_on"])
+        for one in (await officer.api.get(path_of(case)))["deadlines"]
+    }
+    await work.review(case, "annulled")
+    letters = await work.letters(case)
+    expected = parts_of_letters(due)
+    secrets = ["青禾", "Qinghe", scenario.units[REPORTER], texts.COMPLAINT, "用户名单"]
+    for action, parts in expected.items():
+        path = letters[action]
+        file, english = await word_of(officer, path), await word_of(officer, path, "en")
+        assert_in_order(file.text, *parts, NAME)
+        assert MEMBERS[RESPONDENT][1] in english.text
+        own = (await member(work, RESPONDENT).get(f"/zh{path}")).text
+        assert printed_text(own) == squeezed(file.text)
+        assert [one for one in secrets if one in file.source + english.source + own] == []
+        assert await status(member(work, RESPONDENT), f"{path}.docx") == 404
+        for outsider in (
+            member(work, REPORTER),
+            staff(work, Role.SECRETARY),
+            staff(work, Role.AUTHORITY),
+        ):
+            assert await status(outsider, path) == await status(outsider, f"{path}.docx") == 404
+    assert texts.EVIDENCE not in file.text
+    assert "later letter" in await officer.text(letters["decision"])
+    assert (
+        await status(officer, letters["note"]) == await status(officer, letters["opening"]) == 404
+    )
+    for reader, is_found in (
+        (officer, True),
+        (member(work, RESPONDENT), True),
+        (member(work, REPORTER), False),
+    ):
+        assert (case["id"] in await reader.html("/search?q=云互协案[2027]2号")) == is_found
+
+
+async def test_a_later_edition_of_a_sanction_notice_says_what_it_replaces(work):
+    case = await work.served_case()
+    await work.decide(case)
+    path = f"/case-results/{(await work.publish(case, '云互协通报〔2027〕1号'))['result_number']}"
+    officer, reader, company = (
+        staff(work, Role.CASE_OFFICER, "officer-1"),
+        member(work, OTHER),
+        MEMBERS[RESPONDENT][0],
+    )
+    first = await word_of(officer, path)
+    assert_in_order(
+        first.text,
+        "通报〔2027〕1号",
+        company,
+        texts.FACTS,
+        "公约第八条规定",
+        "内部通报",
+        "仅发成员单位",
+    )
+    (message,) = await eventually(
+        lambda: work.scenario.inbox(OTHER, "cases.matter.result_published")
+    )
+    assert printed_text((await reader.get(f"/zh/inbox/{message['id']}")).text) == squeezed(
+        first.text
+    )
+    assert (
+        await status(reader, f"{path}.docx")
+        == await status(staff(work, Role.SECRETARY), f"{path}.docx")
+        == 404
+    )
+    assert f"/en{path}" in await reader.html("/search?q=通报〔2027〕1号")
+
+    await work.review(case, "annulled")
+    await work.publish(case, "云互协通报〔2027〕2号", by=4, text="经复核，不构成违反。")
+    second = await word_of(staff(work, Role.AUTHORITY), path)
+    assert_in_order(
+        second.text, "通报〔2027〕2号", "本通报取代", "通报〔2027〕1号", "经复核，不构成违反。"
+    )
+    assert company not in second.source
+    replaced = printed_text((await reader.get(f"/zh{path}?edition=1")).text)
+    assert replaced.startswith("已被新版取代")
+    assert company not in replaced
+
+    waiting = await officer.api.post(
+        f"/v1{path}/blocking", {"reasons": "发错了。", "edition": 1}, 202
+    )
+    await work.scenario.officer(2).approve(waiting)
+    blocked = read_word(await officer.download(f"/zh{path}.docx?edition=1"))
+    assert "发错了" in blocked.text
+    assert texts.FACTS not in blocked.source
+
+
+@pytest.mark.parametrize("is_mediated", [True, False])
+async def test_a_settlement_has_the_parties_the_terms_and_each_acceptance(work, is_mediated):
+    path = await work.settlement(is_mediated=is_mediated)
+    claimant, other = MEMBERS[0][0], MEMBERS[1][0]
+    file = await word_of(member(work, 0), path)
+    assert_in_order(
+        file.text,
+        "调解协议书" if is_mediated else "和解协议书",
+        f"甲方：{claimant}",
+        f"乙方：{other}",
+        texts.TERMS,
+        f"{claimant}\n接受方案\n20",
+        f"{other}\n{'接受方案' if is_mediated else '提出方案'}\n20",
+        "甲方（盖章）",
+        "乙方（盖章）",
+    )
+    assert ("调解员（签字）" in file.text, NAME in file.text) == (is_mediated, is_mediated)
+    assert "先前未被接受" not in file.source
+    assert "Party B: " + MEMBERS[1][1] in (await word_of(member(work, 1), path, "en")).lines
+    assert await status(staff(work, Role.MEDIATOR, "mediator-1"), f"{path}.docx") == (
+        200 if is_mediated else 404
+    )
+    for outsider in (member(work, OTHER), staff(work, Role.CASE_OFFICER)):
+        assert await status(outsider, f"{path}.docx") == 404
+    dispute, _, offer = path.rpartition("/")
+    assert await status(member(work, 0), f"{dispute}/{int(offer) - 1}") == 404
+
+
+async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date(work):
+    proposal = await work.promulgation("2027年第1号")
+    path, public = f"{page_of(proposal)}/papers/announcement", PortalClient(work.suite)
+    version = (await work.secretary.get("/v1/convention"))["version"]
+    file = await word_of(staff(work, Role.SECRETARY), path)
+    assert_in_order(
+        file.text,
+        f"{NAME}公告\n2027年第1号",
+        "将第五条修改为：“协会负责组织实施本公约",
+        "增加第九条之一：“成员单位应当每年开展自查。”",
+        "删去第十七条。",
+        "共4家，赞成3票，反对1票，弃权0票",
+        f"自{in_chinese(version['in_force_on'])}起施行",
+    )
+    assert "Article 17 is repealed" in (await word_of(staff(work, Role.REGISTRAR), path, "en")).text
+    assert printed_text((await public.get(f"/zh{path}")).text) == squeezed(file.text)
+    assert (
+        await status(public, f"{path}.docx")
+        == await status(member(work, OTHER), f"{path}.docx")
+        == 404
+    )
+    assert path in await public.html("/search?q=2027年第1号")
+
+
+async def test_the_papers_for_joining_name_the_company_and_the_version(work):
+    application, clerk = await work.application("clerk"), PortalClient(work.suite, "clerk")
+    details, path = application["particulars"], f"{page_of(application)}/papers"
+    text = await work.secretary.get("/v1/convention")
+    convention = f"《{text['titles']['zh']}》（第{text['version']['version']}版）"
+    for paper, title in (("application", "加入公约申请书"), ("instrument", "加入书")):
+        file = await word_of(clerk, f"{path}/{paper}")
+        parts = (
+            details["legal_name_zh"],
+            application["identifier"],
+            "应用服务",
+            details["legal_representative"],
+        )
+        assert_in_order(file.text, title, NAME, convention, *parts, "单位（盖章）", "（签字）")
+        assert (
+            details["legal_name_en"]
+            in (await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")).lines
+        )
+        assert await status(PortalClient(work.suite, "stranger"), f"{path}/{paper}.docx") == 404
+    await clerk.api.act(application, "retraction")
+    assert await status(clerk, f"{path}/instrument") == 404
+
+
+async def test_the_form_suggests_the_next_number_and_marks_one_that_is_taken(work):
+    secretary = staff(work, Role.SECRETARY)
+    await work.circular("YIA/7")
+    draft = await work.secretary.post("/v1/circulars", texts.a_circular(), 201)
+    assert printed_text((await secretary.get(f"/zh{page_of(draft)}")).text).startswith("草稿")
+    refused = await secretary.submit(f"{page_of(draft)}/issue", {"document_number": "YIA/7"})
+    assert (
+        "Document number: Another document already has this number. The next free number is YIA/8"
+        in text_of(refused)
+    )
+    assert "YIA/8" in await secretary.complete(f"{page_of(draft)}/issue")
+    assert draft["id"] in await member(work, OTHER).html("/search?q=yia 8")

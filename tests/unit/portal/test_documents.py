@@ -1,0 +1,107 @@
+"""The description of a document, and its two renderings: the page and the Word file."""
+
+from dataclasses import replace
+from datetime import date
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from services.portal.client.models import Text
+from services.portal.documents.model import Document, Issuer, Link, Paragraph, Table
+from services.portal.documents.office import letter_text, numbered
+from services.portal.documents.word import file_name, word_file
+from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
+from services.portal.web.i18n import using_language
+from services.portal.web.templating import environment
+from tests.support.documents import printed_text, read_word, squeezed
+
+MARKUP = '<b>&amp; {{ 7*7 }} %(x)s </w:t> "=1+1"'
+PLAIN = Document("通知", date(2027, 3, 1), [Paragraph("正文")])
+
+
+def with_every_part(text):
+    """Each part of the document has its own number, followed by ``text``."""
+    parts = (f"{number}{text}" for number in range(99))
+    return Document(
+        remark=next(parts),
+        address=[next(parts)],
+        letterhead=next(parts),
+        number=next(parts),
+        title=next(parts),
+        unbroken=text,
+        day=date(2027, 3, 1),
+        body=[
+            Paragraph(next(parts), "heading"),
+            Paragraph(next(parts), link=Link(text, "/zh/convention")),
+            Table([(next(parts), next(parts))]),
+            Table(headings=[next(parts)], rows=[[next(parts)]]),
+            Paragraph(next(parts), "small"),
+        ],
+        enclosures=[Paragraph(next(parts))],
+        issuer=Issuer(next(parts), next(parts)),
+        signers=[[next(parts)], [next(parts)]],
+        note=next(parts),
+        imprint=(next(parts), next(parts)),
+    )
+
+
+@pytest.mark.parametrize("language", ["zh", "en"])
+@pytest.mark.parametrize("text", ["甲", MARKUP])
+def test_page_and_word_file_show_every_part_as_text(language, text):
+    full = with_every_part(text)
+    documents = [full, replace(PLAIN, heading="协会", number="1号")]
+    template = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html")
+    page = "".join(map(template.module.paper, documents))
+    expected = squeezed("".join(f"{number}{text}" for number in range(20)) + "协会通知1号正文")
+    assert printed_text(f"<main>{page}</main>") == expected
+    assert squeezed(read_word(word_file(documents, language)).text) == expected
+
+
+def test_a_word_file_has_a4_pages_with_numbers_and_names_no_author():
+    file = read_word(word_file([PLAIN], "zh"))
+    assert '<w:pgSz w:w="11906" w:h="16838"/>' in file.source
+    assert file.footer == "— 1 —" * 2
+    assert (file.properties["title"], file.properties["created"]) == (
+        "通知",
+        "2027-03-01T00:00:00Z",
+    )
+    assert not any(file.properties[name] for name in ("creator", "lastModifiedBy", "description"))
+    assert read_word(word_file([replace(PLAIN, address=["示例路1号"])], "zh")).footer == ""
+
+
+def test_characters_that_word_or_a_file_system_rejects_are_left_out():
+    document = replace(
+        PLAIN, title='甲\x0b/乙:"' + "长" * 300, number="A/1", body=[Paragraph("正\x00文\ufffe")]
+    )
+    assert read_word(word_file([document], "zh")).lines[-1] == "正文"
+    name = file_name(document)
+    assert name.startswith("A-1 甲-乙-长")
+    assert len(name.encode()) < 255
+
+
+def test_a_letter_has_a_salutation_headings_and_paragraphs():
+    text = Text(
+        zh="各会员单位：\n\n一、时间：\n　　3月15日\n二、请各单位准时参加。\nPlease ask 王磊 for details"
+    )
+    with using_language("zh"):
+        assert [(one.style, one.language) for one in letter_text(text)] == [
+            ("flush", "zh"),
+            ("heading", "zh"),
+            ("text", "zh"),
+            ("text", "zh"),
+            ("text", ""),
+        ]
+        assert [numbered(n, "")[:-1] for n in (1, 10, 11, 20, 99, 100)] == [
+            "一",
+            "十",
+            "十一",
+            "二十",
+            "九十九",
+            "100",
+        ]
+
+
+def test_a_longer_circular_has_fewer_copies_in_a_print_job():
+    assert copies_per_job([PLAIN]) == MAX_COPIES
+    assert copies_per_job([replace(PLAIN, body=[Paragraph("长" * 28_000)])]) == 14
+    assert copies_per_job([replace(PLAIN, body=[Paragraph("行")] * 25_000)]) == 1
