@@ -76,7 +76,11 @@ class EnforcementScenario:
         await officer.act(reports[1], "joining", joining)
         case = await officer.get(f"/v1/violation-cases/{opened['case_id']}")
         await people.decide(case, "circular")
-        result = {"text": {"zh": "经查，违反第十三条。", "en": "Article 13 was infringed."}}
+        facts = {
+            "zh": "该单位未经许可进入另一成员单位的系统并使用其数据，造成不良影响。",
+            "en": "The member entered another member's systems and used its data without permission.",
+        }
+        result = {"text": facts}
         await people.officer(2).act(case, "publication", result)
 
         async def is_answered() -> bool:

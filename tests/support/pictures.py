@@ -18,7 +18,7 @@ from shared import logs
 from tests.support.browser import chromium
 
 FOLDER = Path("docs/pictures")
-FILES = {"en": "ballot.png", "zh": "ballot.zh-CN.png"}
+SUFFIXES = {"en": ".png", "zh": ".zh-CN.png"}
 HIDING_CSS = ".demo-bar, .try { display: none !important }"
 MARGIN = 12
 
@@ -43,7 +43,10 @@ class Screenshot:
     link: Mapping[str, str] | None = None
 
 
-README_SCREENSHOT = Screenshot("member-a", "/try/vote", last=".count-panel", width=DESKTOP)
+README_SCREENSHOTS = {
+    "ballot": Screenshot("member-a", "/try/vote", last=".count-panel", width=DESKTOP),
+    "notice": Screenshot("case_officer", "/case-results/1", ".paper", ".paper"),
+}
 HELP_SCREENSHOTS = {
     "home": Screenshot("secretary", "/", width=WITH_MENU, height=720),
     "import": Screenshot("registrar", "/imports", "main .panel", "main .panel"),
@@ -83,8 +86,9 @@ async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
     async with serving(suite), chromium() as browser:
         await fill_example(suite, Console(quiet=True), keys)
         page = await browser.new_page(bypass_csp=True)
-        for language, readme_file in FILES.items():
-            await take(page, suite.url, language, README_SCREENSHOT, FOLDER / readme_file)
+        for language, suffix in SUFFIXES.items():
+            for name, shot in README_SCREENSHOTS.items():
+                await take(page, suite.url, language, shot, FOLDER / f"{name}{suffix}")
             for name, shot in HELP_SCREENSHOTS.items():
                 file = PORTAL / "static" / "help" / f"{name}.{language}.png"
                 await take(page, suite.url, language, shot, file)
