@@ -19,10 +19,15 @@ ASSOCIATION = {
 }
 REPORTER, RESPONDENT, BY_POST, OTHER = range(4)
 MEMBERS = (
-    ("云川青禾网络科技有限公司", "Yunchuan Qinghe Network Co.", "a@qinghe.example", ","),
-    ("云川远帆数据服务有限公司", "Yunchuan Yuanfan Data Services Co.", "a@yuanfan.example", ","),
-    ("云川松岭软件有限公司", "Yunchuan Songling Software Co.", "", "周宁,云川市松岭大道88号"),
-    ("云川望江信息技术有限公司", "Yunchuan Wangjiang IT Co.", "", ","),
+    ("云川青禾网络科技有限公司", "Yunchuan Qinghe Network Co.", "a@qinghe.example", ",,"),
+    ("云川远帆数据服务有限公司", "Yunchuan Yuanfan Data Services Co.", "a@yuanfan.example", ",,"),
+    (
+        "云川松岭软件有限公司",
+        "Yunchuan Songling Software Co.",
+        "",
+        "周宁,云川市松岭大道88号,100000",
+    ),
+    ("云川望江信息技术有限公司", "Yunchuan Wangjiang IT Co.", "", ",,"),
 )
 CIRCULAR = "各会员单位：\n一、时间\n3月15日上午9时\n二、地点\n示例大厦3层"
 SLIP = "是否参加：参加/不参加\n每人\n姓名"
@@ -55,7 +60,7 @@ class Paperwork:
         staff, rng = scenario_of(suite, ["office"]), random.Random(69)
         await staff.with_role(Role.SECRETARY).put("/v1/association", ASSOCIATION)
         lines = [
-            "legal_name_zh,legal_name_en,contact_email,联系人,通讯地址,identifier,sectors,legal_representative,acceded_on"
+            "legal_name_zh,legal_name_en,contact_email,联系人,通讯地址,邮编,identifier,sectors,legal_representative,acceded_on"
         ]
         lines += [
             ",".join(

@@ -52,7 +52,7 @@ from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import NUMBER_ERRORS, next_number_router
-from shared.http.strict import Body, Line, Prose
+from shared.http.strict import Body, Day, Line, Prose
 from shared.http.views import View, request_example, response_example
 from shared.kernel.actor import Role, Scope
 from shared.kernel.document_numbers import Series
@@ -231,11 +231,20 @@ async def edit_circular(
     tags=[WRITING],
 )
 @declares(NotAllowedNow)
-async def preview_circular(circular_id: CircularId, ctx: CurrentCircularsContext) -> PreviewOut:
+async def preview_circular(
+    circular_id: CircularId,
+    ctx: CurrentCircularsContext,
+    on: Annotated[
+        Day | None,
+        Query(
+            description="The planned date of issue, from which the default deadline counts. Defaults to today."
+        ),
+    ] = None,
+) -> PreviewOut:
     """Returns the notice that members would receive if the circular were issued now, without its number, and how many
     members would receive it.
     """
-    return PreviewOut.of(await circulars.preview_circular(ctx.db, circular_id))
+    return PreviewOut.of(await circulars.preview_circular(ctx.db, circular_id, on))
 
 
 @router.post(

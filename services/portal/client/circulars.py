@@ -148,8 +148,8 @@ class CircularsApi(Endpoints):
     async def get(self, id: str) -> Circular:
         return await self._get(Circular, "circulars", id)
 
-    async def preview(self, id: str) -> Preview:
-        return await self._get(Preview, "circulars", id, "preview")
+    async def preview(self, id: str, on: date | None = None) -> Preview:
+        return await self._get(Preview, "circulars", id, "preview", on=on)
 
     async def create(self, draft: DraftInput) -> Circular:
         return await self._send("POST", Circular, "circulars", body=draft)

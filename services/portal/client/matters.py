@@ -14,6 +14,7 @@ class Participant(Named):
     capacity: str
     member_id: str | None
     subject: Subject | None
+    since: datetime
     until: datetime | None
 
 

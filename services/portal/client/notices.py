@@ -9,6 +9,7 @@ import httpx
 from services.portal.client.circulars import Deadline, Document, Question
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
+from services.portal.client.members import CustomColumn
 from services.portal.client.models import Items, Listing, Model, Named, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
@@ -113,6 +114,7 @@ class PhoneContact(Model):
 class PostalContact(Model):
     contact_person: str | None
     postal_address: str | None
+    others: list[CustomColumn]
 
 
 class MemberWithoutEmail(Named):

@@ -85,6 +85,7 @@ class Standing(Model):
 
     findings: list[Finding]
     measure: str | None
+    effective_on: date | None
     due_on: date | None
 
 

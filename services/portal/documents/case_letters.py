@@ -4,9 +4,9 @@ Each belongs to a docket entry, and shows the case as it was then. It uses only 
 can read, so an officer's copy can be handed over as it is.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date
+from itertools import takewhile
 
 from services.portal.client.lookups import Convention, MemberName
 from services.portal.client.violation_cases import Allegation, CaseEntry, Finding, Standing
@@ -20,7 +20,7 @@ from services.portal.documents.office import (
     title_of,
     written,
 )
-from services.portal.web.citations import Charge
+from services.portal.web.citations import Applied, Charge
 from services.portal.web.i18n import _, _l, localized, pgettext
 
 TITLES = {
@@ -33,16 +33,28 @@ TITLES = {
 
 @dataclass(frozen=True)
 class CaseLetter:
-    """What a letter is made from. ``docket`` ends with the letter's own entry, and ``site`` is the portal's address."""
+    """What a letter is made from.
+
+    Attributes:
+        respondent: The organization whose conduct the case is about.
+        successor: The member that responds for it, if it had been merged into one at the time.
+        names: The names of all organizations that have responded, by id.
+        docket: The entries up to and including the letter's own.
+        later: The entries after it.
+        basis: The provision that allows sanctions, if the convention has one.
+    """
 
     office: Office
     convention: Convention | None
     reference: str
     respondent: MemberName
+    successor: MemberName | None
+    names: Mapping[str, str]
     docket: Sequence[CaseEntry]
+    later: Sequence[CaseEntry]
     charges: Sequence[Charge]
     standing: Standing
-    site: str
+    basis: Applied | None
 
     @property
     def entry(self) -> CaseEntry:
@@ -56,7 +68,30 @@ class CaseLetter:
             Link(f.title, f"/files/documents/{f.id}") for f in entry.documents if not f.erased_at
         ]
         letter = self.office.letter(str(TITLES[entry.action]), entry.entered_at, body, number)
-        return replace(letter, enclosures=enclosures(files))
+        return replace(letter, enclosures=enclosures(files), remark=self._remark())
+
+    def _remark(self) -> str:
+        """Mark a letter that no longer applies."""
+        actions = {one.action for one in self.later}
+        if self.entry.action != "service":
+            is_changed = any(one.details.outcome in ("replaced", "annulled") for one in self.later)
+            return _("Changed or set aside by a later decision") if is_changed else ""
+        if "service" in actions:
+            return _("Replaced by a later notice")
+        if "joining" in actions:
+            return _("This case has been merged into another")
+        return _("This case has been discontinued") if "discontinuance" in actions else ""
+
+    def _succession(self) -> Iterator[Paragraph]:
+        if self.successor:
+            yield Paragraph(
+                _(
+                    "The case concerns the conduct of %(name)s, which has been merged into %(successor)s and is "
+                    "represented by it.",
+                    name=localized(self.respondent.name),
+                    successor=localized(self.successor.name),
+                )
+            )
 
     def _last(self, *actions: str) -> CaseEntry | None:
         return next((one for one in reversed(self.docket[:-1]) if one.action in actions), None)
@@ -64,11 +99,15 @@ class CaseLetter:
     # The notice of investigation
 
     def _investigation(self) -> Iterator[Block]:
-        yield salutation(localized(self.respondent.name))
+        yield salutation(localized((self.successor or self.respondent).name))
+        yield from self._succession()
         yield Paragraph(
             _(
-                "The association is investigating whether your organization has breached the %(convention)s "
+                "The association is investigating whether %(name)s has breached the %(convention)s "
                 "(case %(reference)s). No decision has been made.",
+                name=localized(self.respondent.name)
+                if self.successor
+                else pgettext("in a sentence", "your organization"),
                 convention=title_of(self.convention),
                 reference=self.reference,
             )
@@ -85,12 +124,12 @@ class CaseLetter:
 
     def _deadline(self) -> Iterator[Paragraph]:
         if due_on := self.standing.due_on:
-            yield Paragraph(
+            yield self.office.with_site(
                 _(
                     "Please submit your response and evidence by %(date)s. To do so, sign in at %(site)s and open "
                     "the case. If you do not respond, the investigation continues.",
                     date=self.office.day(due_on),
-                    site=self.site,
+                    site=self.office.site,
                 )
             )
         yield from self.office.contact_details()
@@ -121,19 +160,25 @@ class CaseLetter:
             yield from written(charge.allegation.facts)
             if finding := charge.finding:
                 yield Paragraph(_verdict(finding, article))
-                # An annulment clears the member, but the findings keep the reasons that were set aside.
-                is_annulled = any(one.details.outcome == "annulled" for one in self.docket)
-                yield from written(finding.reasons if finding.breach or not is_annulled else "")
+                yield from written("" if self._is_set_aside(finding) else finding.reasons)
+
+    def _is_set_aside(self, finding: Finding) -> bool:
+        """An annulment clears the member, but a finding keeps its old reasons until it is rewritten."""
+        for entry in reversed(self.docket):
+            if any(one.allegation == finding.allegation for one in entry.details.findings):
+                return False
+            if entry.details.outcome == "annulled":
+                return True
+        return False
 
     def _period(self, allegation: Allegation) -> str:
         first, last = self.office.day(allegation.from_on), self.office.day(allegation.to_on)
         return first if first == last else _("%(first)s to %(last)s", first=first, last=last)
 
     def _provisions(self) -> list[Paragraph]:
-        cited = {
-            (c.provision.citation.id, c.provision.citation.version): c.provision
-            for c in self.charges
-        }
+        applied = [charge.provision for charge in self.charges]
+        applied += [self.basis] if self.basis and self.standing.measure else []
+        cited = {(one.citation.id, one.citation.version): one for one in applied}
         quoted = (
             self.office.quotation(one.citation, is_amended=one.is_amended) for one in cited.values()
         )
@@ -146,14 +191,15 @@ class CaseLetter:
         ruling = _("Appeal decision") if review else pgettext("document", "Decision")
         yield Paragraph(_("Respondent: %(name)s", name=localized(self.respondent.name)))
         yield Paragraph(_("Unified social credit code: %(code)s", code=self.respondent.identifier))
+        yield from self._succession()
         yield from self._background(review)
         yield from sections(
             (pgettext("document", "Facts and findings"), list(self._facts())),
-            (pgettext("document", "The respondent’s statement"), self._statements(review)),
+            (pgettext("document", "The respondent’s statement"), self._statements()),
             (pgettext("document", "Reasons"), written(self.entry.text)),
             (pgettext("document", "Provisions applied"), self._provisions()),
             (ruling, list(self._ruling())),
-            (pgettext("document", "Appeal"), [self._appeal()]),
+            (pgettext("document", "Appeal"), list(self._appeal())),
         )
 
     def _review_request(self) -> CaseEntry | None:
@@ -193,19 +239,41 @@ class CaseLetter:
             else:
                 yield Paragraph(_("The respondent appealed on %(date)s.", date=day))
 
-    def _statements(self, review: CaseEntry | None) -> list[Paragraph]:
-        """Quote all that the respondent has submitted, or in a review all since it began."""
+    def _statements(self) -> list[Paragraph]:
+        """Quote all that the respondent has submitted, and mention the hearings."""
         paragraphs = []
-        for one in self.docket[self.docket.index(review) if review else 0 :]:
+        for one in self.docket:
+            day = self.office.day(one.entered_at)
             if one.member_id and one.action in ("response", "reconsideration-request"):
-                day = self.office.day(one.entered_at)
+                name = self.names.get(one.member_id, "") if self.successor else ""
+                author = name or pgettext("in a sentence", "the respondent")
                 paragraphs += written(
-                    _("On %(date)s, the respondent stated: “%(text)s”", date=day, text=one.text)
+                    _(
+                        "On %(date)s, %(name)s stated: “%(text)s”",
+                        date=day,
+                        name=author,
+                        text=one.text,
+                    )
                 )
-        return paragraphs or [Paragraph(_("The respondent submitted no statement."))]
+            elif one.action == "session":
+                paragraphs.append(
+                    Paragraph(
+                        _("The minutes of a hearing or interview were filed on %(date)s.", date=day)
+                    )
+                )
+        return paragraphs or [
+            Paragraph(_("The respondent submitted no written statement in this case."))
+        ]
+
+    @property
+    def _is_moot(self) -> bool:
+        """Whether the membership had ended before it could be cancelled. The register reports that after a ruling."""
+        following = takewhile(lambda one: one.action != "reconsideration", self.later)
+        effects = [one for one in (*self.docket, *following) if one.action == "effect"]
+        return bool(effects) and effects[-1].details.outcome == "moot"
 
     def _ruling(self) -> Iterator[Paragraph]:
-        details, measure = self.entry.details, self.standing.measure
+        details = self.entry.details
         outcomes = {
             "confirmed": _("The earlier decision is upheld."),
             "replaced": _("The earlier decision is changed."),
@@ -213,8 +281,13 @@ class CaseLetter:
         }
         if details.outcome in outcomes:
             yield Paragraph(outcomes[details.outcome])
-        yield Paragraph(self._measure(measure, details.effective_on))
-        if details.readmitted_from:
+        yield Paragraph(self._measure())
+        if self._is_moot:
+            if self.standing.measure == "cancellation":
+                yield Paragraph(
+                    _("The cancellation has no effect, because the membership had already ended.")
+                )
+        elif details.readmitted_from:
             day = self.office.day(details.readmitted_from)
             yield Paragraph(_("The organization is readmitted from %(date)s.", date=day))
         elif details.cancellation:
@@ -222,10 +295,14 @@ class CaseLetter:
                 _("The cancellation is lifted, and the membership counts as uninterrupted.")
             )
 
-    def _measure(self, measure: str | None, effective_on: date | None) -> str:
+    def _measure(self) -> str:
+        measure, effective_on = self.standing.measure, self.standing.effective_on
         if measure == "circular":
             return _("The respondent is reprimanded in an internal circular to all members.")
-        if measure == "cancellation" and effective_on:
+        is_ahead = effective_on and effective_on >= self.office.formats.local_date(
+            self.entry.entered_at
+        )
+        if effective_on and is_ahead:
             day = self.office.day(effective_on)
             return _(
                 "The respondent’s membership is cancelled with effect from %(date)s.", date=day
@@ -236,19 +313,27 @@ class CaseLetter:
             return _("The respondent breached the convention. No sanction is imposed.")
         return _("No breach of the convention was found. No sanction is imposed.")
 
-    def _appeal(self) -> Paragraph:
+    def _appeal(self) -> Iterator[Paragraph]:
         if self.standing.due_on is None:
-            return Paragraph(_("There is no further appeal against this decision."))
-        return Paragraph(
+            yield Paragraph(_("There is no further appeal against this decision."))
+            return
+        yield self.office.with_site(
             _(
                 "The respondent can appeal against this decision until %(date)s. To do so, sign in at %(site)s, open "
                 "the case and choose “Appeal against the decision”. An officer who has had no part in the case "
-                "decides the appeal. An appeal does not suspend the decision, except for a cancellation of membership "
-                "that has not yet taken effect.",
+                "decides the appeal.",
                 date=self.office.day(self.standing.due_on),
-                site=self.site,
+                site=self.office.site,
             )
         )
+        if self.standing.measure == "cancellation":
+            yield Paragraph(
+                _(
+                    "If the cancellation has not yet taken effect, it is put on hold during an appeal."
+                )
+            )
+        elif self.standing.measure:
+            yield Paragraph(_("An appeal does not suspend this decision."))
 
 
 def _verdict(finding: Finding, article: str) -> str:

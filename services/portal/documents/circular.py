@@ -17,6 +17,10 @@ CELL_LENGTH = 18
 MAX_LAST_PARAGRAPH = 200
 """A longer text gets a closing line, because a word processor keeps only whole paragraphs with the signature."""
 
+POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
+"""The register has no field for the postcode, but an office's own column often does."""
+
+CLOSING = "特此通知"
 REPEATED_ROWS = 3
 MAX_COLUMNS = 5
 """With more repeated questions than this, the columns would be too narrow to write in."""
@@ -24,13 +28,17 @@ MAX_COLUMNS = 5
 
 @dataclass(frozen=True)
 class CircularPapers:
-    """A circular with what it asks of its recipients. ``due_on`` is the last day to confirm or reply."""
+    """A circular with what it asks of its recipients.
+
+    ``due_on`` is the last day to confirm or reply, and ``corrected`` is the circular that this one corrects.
+    """
 
     office: Office
     circular: Circular
     attachments: Sequence[Attachment]
     questions: Sequence[Question]
     due_on: date | None
+    corrected: Circular | None
 
     @property
     def day(self) -> date:
@@ -88,9 +96,10 @@ class CircularPapers:
             yield Paragraph(_("To all members:"), "flush")
         else:
             yield Paragraph(_("To the members concerned:"), "flush")
-        if self.circular.mistake:
-            yield from written(_("Correction: %(text)s", text=self.circular.mistake))
-        yield from text
+        yield from self._correction()
+        has_closing = bool(text) and text[-1].text.startswith(CLOSING)
+        closing = text[-1:] if has_closing else []
+        yield from text[: len(text) - len(closing)]
         if self.due_on and self.is_answerable:
             day = self.office.day(self.due_on)
             if self.circular.reply_slip:
@@ -98,7 +107,23 @@ class CircularPapers:
             else:
                 yield Paragraph(_("Please confirm receipt of this circular by %(date)s.", date=day))
         elif text and len(text[-1].text) > MAX_LAST_PARAGRAPH:
-            yield Paragraph(_("Thank you for your attention."))
+            closing.append(Paragraph(_("Thank you for your attention.")))
+        yield from closing
+
+    def _correction(self) -> Iterator[Paragraph]:
+        if (old := self.corrected) and old.issued_at:
+            title, number = localized(old.title), old.document_number or old.number
+            cited = (
+                _("“%(title)s” (%(number)s)", title=title, number=number)
+                if number
+                else _("“%(title)s”", title=title)
+            )
+            day = self.office.day(old.issued_at)
+            yield Paragraph(
+                _("This circular replaces %(circular)s of %(date)s.", circular=cited, date=day)
+            )
+        if self.circular.mistake:
+            yield from written(_("Correction: %(text)s", text=self.circular.mistake))
 
     def slip(self, member_name: str = "") -> Document:
         """Return the reply slip as a form to fill in by hand."""
@@ -118,26 +143,29 @@ class CircularPapers:
         if self.due_on:
             day = self.office.day(self.due_on)
             request = _(
-                "Please return this slip to the secretariat by %(date)s, or reply online.", date=day
+                "Please return this slip to the secretariat by %(date)s, or reply online at %(site)s.",
+                site=self.office.site,
+                date=day,
             )
             body.append(Paragraph(request, "small"))
         body += (replace(one, style="small") for one in self.office.contact_details())
         return replace(
             self.office.document(pgettext("reply sheet", "Reply slip"), self.day, body),
             number=circular.document_number or circular.number or "",
+            label=_("Attachment %(number)d", number=len(self.attachments) + 1)
+            if self.attachments
+            else pgettext("label", "Attachment"),
         )
 
 
 def _address_of(member: MemberWithoutEmail) -> list[str]:
-    address, person = (
-        (member.extras.postal_address, member.extras.contact_person)
-        if member.extras
-        else (None, None)
-    )
-    recipient = localized(member.name)
-    if person:
+    recipient, extras = localized(member.name), member.extras
+    if extras is None:
+        return [recipient]
+    if person := extras.contact_person:
         recipient = _("%(member)s, attention of %(person)s", member=recipient, person=person)
-    return [*(one.text for one in written(address)), recipient]
+    postcodes = (one.text for one in extras.others if one.column.casefold() in POSTCODE_COLUMNS)
+    return [*postcodes, *(one.text for one in written(extras.postal_address)), recipient]
 
 
 def _row(question: Question) -> tuple[str, str]:

@@ -61,6 +61,7 @@ class Document:
         unbroken: A name in the title that should not be split between lines.
         address: The postal address of one recipient.
         remark: A line in the top corner, such as “Draft”.
+        label: The line that marks the document as an attachment of the one before it.
         letterhead: The red heading of an official document (红头).
         heading: The black line above the title of a document without a letterhead.
         number: The document number, or else another reference.
@@ -77,6 +78,7 @@ class Document:
     unbroken: str = ""
     address: Sequence[str] = ()
     remark: str = ""
+    label: str = ""
     letterhead: str = ""
     heading: str = ""
     number: str = ""

@@ -20,10 +20,11 @@ _NUMERALS = "零一二三四五六七八九"
 
 @dataclass(frozen=True)
 class Office:
-    """The association as it was on a document's date."""
+    """The association as it was on a document's date. ``site`` is the address of its web pages."""
 
     association: Association
     formats: Formats
+    site: str
 
     @property
     def name(self) -> str:
@@ -49,6 +50,10 @@ class Office:
             letterhead=pgettext("letterhead", "%(name)s", name=self.name),
             imprint=(self.name, _("Issued %(date)s", date=self.day(at))),
         )
+
+    def with_site(self, text: str) -> Paragraph:
+        """Return a paragraph in which the address of the web pages is a link."""
+        return Paragraph(text, link=Link(self.site, self.formats.url()))
 
     def contact_details(self) -> Iterator[Paragraph]:
         if address := self.association.office_address:
@@ -97,6 +102,11 @@ def salutation(name: str) -> Paragraph:
     return Paragraph(_("To %(name)s:", name=name), "flush")
 
 
+def closing_formula(words: str) -> list[Paragraph]:
+    """A customary closing line, such as 特此公告, that an English document does without."""
+    return [Paragraph(words)] if _in_chinese() else []
+
+
 def sections(*parts: tuple[str, Sequence[Block]]) -> Iterator[Block]:
     """Number the sections, each given as its heading and content. Empty ones are left out."""
     for number, (heading, blocks) in enumerate((part for part in parts if part[1]), start=1):
@@ -130,10 +140,13 @@ def enclosures(links: Sequence[Link]) -> list[Paragraph]:
     lines = []
     for number, link in enumerate(links, start=1):
         line = f"{number}. {link.words}" if len(links) > 1 else link.words
+        if len(links) == 1 or (number == 1 and _in_chinese()):
+            line = _("Attachment: %(title)s", title=line)
+        elif _in_chinese():
+            line = "\u3000" * len("附件：") + line
         lines.append(Paragraph(line, link=link if link.href else None))
-    if len(lines) == 1:
-        return [replace(lines[0], text=_("Attachment: %(title)s", title=lines[0].text))]
-    return [Paragraph(_("Attachments:")), *lines] if lines else []
+    has_heading = len(links) > 1 and not _in_chinese()
+    return [Paragraph(_("Attachments:")), *lines] if has_heading else lines
 
 
 def title_of(convention: Convention | None) -> str:

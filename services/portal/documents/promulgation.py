@@ -9,7 +9,14 @@ from services.portal.client.models import Text
 from services.portal.client.proposals import Proposal
 from services.portal.client.redlines import ProvisionRedline
 from services.portal.documents.model import Block, Document, Paragraph
-from services.portal.documents.office import Office, sections, sub_numbered, title_of, written
+from services.portal.documents.office import (
+    Office,
+    closing_formula,
+    sections,
+    sub_numbered,
+    title_of,
+    written,
+)
 from services.portal.web.citations import full_labels
 from services.portal.web.i18n import _, localized, pgettext
 from services.portal.web.rules import describe_rule, rule_name
@@ -17,7 +24,10 @@ from services.portal.web.rules import describe_rule, rule_name
 
 @dataclass(frozen=True)
 class Promulgation:
-    """``convention`` is the version that the amendment created, and ``changes`` compares it with the one before."""
+    """``convention`` is the version that the amendment created, and ``changes`` compares it with the one before.
+
+    That version never takes effect if the amendment ``is_republished`` together with a later one.
+    """
 
     office: Office
     proposal: Proposal
@@ -25,6 +35,7 @@ class Promulgation:
     changes: Sequence[ProvisionRedline]
     promulgated_at: datetime
     in_force_on: date
+    is_republished: bool
 
     def document(self) -> Document:
         convention, office = title_of(self.convention), self.office
@@ -33,17 +44,25 @@ class Promulgation:
             title=localized(self.proposal.title),
             convention=convention,
         )
-        effect = _(
-            "The amendment takes effect on %(date)s. The amended text is version %(number)s of the convention.",
-            date=office.day(self.in_force_on),
-            number=self.convention.version.version,
-        )
+        effect = [
+            Paragraph(
+                _("The amendment takes effect on %(date)s.", date=office.day(self.in_force_on))
+            )
+        ]
+        if not self.is_republished:
+            version = self.convention.version.version
+            effect.append(
+                Paragraph(
+                    _("The amended text is version %(version)s of the convention.", version=version)
+                )
+            )
         body: list[Block] = [Paragraph(opening)]
         body += sections(
             (pgettext("document", "Changes"), list(self._changes())),
             (pgettext("document", "Adoption"), [Paragraph(self._adoption())]),
-            (pgettext("document", "Effective date"), [Paragraph(effect)]),
+            (pgettext("document", "Effective date"), effect),
         )
+        body += closing_formula("特此公告。")
         title = _("Announcement of an amendment to the %(convention)s", convention=convention)
         number = self.proposal.document_number or ""
         return replace(
@@ -56,13 +75,16 @@ class Promulgation:
     def _changes(self) -> Iterator[Paragraph]:
         labels = full_labels(self.convention.provisions)
         texts = {one.id: one.texts for one in self.convention.provisions}
+        parents = {one.id: one.parent for one in self.convention.provisions}
+        repealed = {one.id for one in self.changes if one.difference == "repealed"}
         lines = [
             _change(one, labels.get(one.id, one.label), texts.get(one.id, Text()))
             for one in self.changes
+            if parents.get(one.id) not in repealed
         ]
         lines += [
             _(
-                "The rule “%(name)s” is changed to: %(value)s.",
+                "The rule “%(name)s” is set to: %(value)s.",
                 name=rule_name(one.key),
                 value=describe_rule(one.key, one.value),
             )
@@ -73,10 +95,12 @@ class Promulgation:
 
     def _adoption(self) -> str:
         tally, entry = self.proposal.tally, self.proposal.without_ballot
-        if tally and self.proposal.has_ballot:
+        if tally and self.proposal.has_ballot and self.proposal.closes_at:
             return _(
-                "Of the %(units)s members entitled to vote, %(consenting)s voted for the amendment, %(against)s voted "
-                "against it and %(abstaining)s abstained. It needed %(needed)s votes in favour.",
+                "Voting ended on %(date)s. Of the %(units)s members entitled to vote, %(consenting)s voted for the "
+                "amendment, %(against)s voted against it and %(abstaining)s abstained. It needed %(needed)s votes in "
+                "favour.",
+                date=self.office.formats.last_day(self.proposal.closes_at),
                 **tally.model_dump(),
             )
         if meeting := entry and entry.meeting:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from services.portal.client.lookups import Convention
 from services.portal.client.results import Result
 from services.portal.documents.model import Block, Document, Paragraph
-from services.portal.documents.office import Office, sections, title_of, written
+from services.portal.documents.office import Office, closing_formula, sections, title_of, written
 from services.portal.web.citations import Applied, Citation
 from services.portal.web.i18n import _, localized, pgettext
 
@@ -52,6 +52,7 @@ class SanctionNotice:
             ),
             (pgettext("document", "Decision"), [Paragraph(_decision(result))]),
         )
+        body += closing_formula("特此通报。")
         note = _("(For members only)")
         if result.document_number:
             note = _("(For members only. Reference: %(number)s)", number=result.reference)

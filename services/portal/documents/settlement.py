@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date
 
 from services.portal.client.disputes import DisputeEntry
 from services.portal.client.lookups import MemberName
@@ -23,7 +22,7 @@ class Settlement:
 
     office: Office
     reference: str
-    filed_at: date
+    claim: DisputeEntry
     offer: DisputeEntry
     conclusion: DisputeEntry
     consents: Mapping[str, DisputeEntry]
@@ -69,7 +68,7 @@ class Settlement:
             )
         if self.mediator:
             yield Paragraph(_("Mediator: %(name)s", name=self.mediator), "flush")
-        filed = self.office.day(self.filed_at)
+        filed = self.office.day(self.claim.entered_at)
         if self.mediator is None:
             opening = _(
                 "In the dispute filed on %(date)s, the parties have consulted and freely agreed as follows.",
@@ -83,6 +82,10 @@ class Settlement:
             )
         yield Paragraph(opening)
         yield from sections(
+            (
+                pgettext("document", "The dispute"),
+                written(_("It was filed with this claim: “%(text)s”", text=self.claim.text)),
+            ),
             (pgettext("document", "Agreed terms"), written(self.offer.text)),
             (pgettext("document", "Acceptance"), list(self._acceptance())),
         )

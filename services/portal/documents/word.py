@@ -122,6 +122,8 @@ class _Writer:
     def _opening(self, document: Document) -> None:
         if document.remark:
             self._write(document.remark, "Remark")
+        if document.label:
+            self._write(document.label, "Label")
         for line in document.address:
             self._write(line, "Address")
         if document.letterhead:
@@ -172,7 +174,7 @@ class _Writer:
         grid.autofit = False
         for column, width in zip(grid.columns, widths, strict=True):
             column.width = width
-        for texts in rows:
+        for number, texts in enumerate(rows, start=1):
             row = grid.add_row()
             row.height = Mm(11)
             for cell, text in zip(row.cells, texts, strict=True):
@@ -181,7 +183,7 @@ class _Writer:
                 paragraph.style = self._styles["Table Text"]
                 is_heading = texts is table.headings
                 paragraph.add_run(_NOT_IN_XML.sub("", text)).bold = is_heading or None
-                paragraph.paragraph_format.keep_with_next = is_heading or None
+                paragraph.paragraph_format.keep_with_next = number < len(rows)
         self._write("", "Gap")  # without it, Word joins two tables
 
     def _closing(self, document: Document) -> None:
@@ -193,6 +195,8 @@ class _Writer:
         for lines in document.signers:
             for number, line in enumerate(lines):
                 paragraph = self._append(line, "Signing Space", gap=number == 0)
+                if number == 0:
+                    paragraph.paragraph_format.space_after = Mm(6)  # for the stamp
                 if len(document.signers) == 1:
                     paragraph.paragraph_format.left_indent = Emu(TYPE_WIDTH // 4)
         if document.note:

@@ -131,6 +131,7 @@ class _Styles:
         centre, is_chinese = WD_ALIGN_PARAGRAPH.CENTER, self._is_chinese
         self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._size * 1.25)
         self._add("Remark", font="黑体", align=WD_ALIGN_PARAGRAPH.RIGHT).font.bold = not is_chinese
+        self._add("Label", font="黑体")
         letterhead = self._add(
             "Letterhead", font="宋体", align=centre, after=2 if is_chinese else 1
         )

@@ -57,7 +57,8 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
         await they.open(page_of(circular))
         await they.follow("Print for members without e-mail")
         await they.follow("Print addressed copies")
-        assert ["Replyslip" in sheet[:9] for sheet in await printed(they.page)] == [False, True] * 2
+        is_slip = [one.startswith("Attachment2Replyslip") for one in await printed(they.page)]
+        assert is_slip == [False, True] * 2
         for person, path, link in (
             ("secretary", page_of(proposal), "Read the announcement"),
             ("case_officer", page_of(case), "Decision on the case"),

@@ -20,7 +20,8 @@ def case_file(status, actions, running=(), officers=(), **fields):
         "allowed_actions": [],
         "created_at": NOW,
         "participants": [
-            {**unnamed, "capacity": capacity, "subject": {"sub": sub}} for capacity, sub in officers
+            {**unnamed, "capacity": capacity, "since": NOW, "subject": {"sub": sub}}
+            for capacity, sub in officers
         ],
         "deadlines": [
             {"rule": f"violation.{name}_term", "due_on": "2027-06-01", "status": "running"}

@@ -24,6 +24,7 @@ def with_every_part(text):
     parts = (f"{number}{text}" for number in range(99))
     return Document(
         remark=next(parts),
+        label=next(parts),
         address=[next(parts)],
         letterhead=next(parts),
         number=next(parts),
@@ -52,7 +53,7 @@ def test_page_and_word_file_show_every_part_as_text(language, text):
     documents = [full, replace(PLAIN, heading="协会", number="1号")]
     template = environment(language, ZoneInfo("UTC")).get_template("documents/paper.html")
     page = "".join(map(template.module.paper, documents))
-    expected = squeezed("".join(f"{number}{text}" for number in range(20)) + "协会通知1号正文")
+    expected = squeezed("".join(f"{number}{text}" for number in range(21)) + "协会通知1号正文")
     assert printed_text(f"<main>{page}</main>") == expected
     assert squeezed(read_word(word_file(documents, language)).text) == expected
 

@@ -80,25 +80,22 @@ def deadlines_after(
     return list(changed.values())
 
 
-def respondent_due_date(
+def replay(
     matter: Matter, number: int, rulebook: Rulebook, zone: ZoneInfo
-) -> date | None:
-    """Return the due date that docket entry ``number`` set for the respondent, or None if it set none.
+) -> tuple[Matter, list[Deadline]]:
+    """Return the matter with its docket and deadlines as of entry ``number``, and the deadlines that entry changed.
 
-    A matter stores only the latest state of its deadlines, so this replays the docket up to that entry.
+    A matter stores only the latest state of its deadlines.
     """
-    earlier = replace(matter, entries=[], deadlines={})
+    then, changed = replace(matter, entries=[], deadlines={}), list[Deadline]()
     for entry in matter.entries[:number]:
         action, party = entry.action, entry.member_id
         changed = deadlines_after(
-            earlier, action, entry.payload, rulebook, entry.entered_at, zone, party
+            then, action, entry.payload, rulebook, entry.entered_at, zone, party
         )
-        if entry.number == number:
-            started = (d for d in changed if d.is_running and d.rule not in ORGAN_DEADLINES)
-            return max((d.due_on for d in started), default=None)
-        deadlines = {**earlier.deadlines, **{d.rule: d for d in changed}}
-        earlier = replace(earlier, entries=[*earlier.entries, entry], deadlines=deadlines)
-    return None
+        deadlines = {**then.deadlines, **{d.rule: d for d in changed}}
+        then = replace(then, entries=[*then.entries, entry], deadlines=deadlines)
+    return then, changed if number <= matter.version else []
 
 
 def _met_by(

@@ -23,6 +23,7 @@ from services.notifications.notices.store import notices
 from shared.contracts.base import Event, batch_units
 from shared.contracts.membership import BulletinPublished
 from shared.contracts.notifications import CircularBlocked, CircularCorrected
+from shared.db.document_numbers import release_number
 from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Reader, Transaction
@@ -57,6 +58,9 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
         if one.issued_at:
             digest = entry_of_notice(await blocking.notice_about(tx, one.id)).digest
             one.record_block(Block(sha256=digest, reasons=reasons, blocked_at=tx.now))
+        elif one.document_number:  # blocking cancels its schedule
+            await release_number(tx, one.id)
+            one.document_number = None
         one.block_text(reasons, tx.now)
         await blocking.erase_text(tx, one.id, one.content.body)
         await erase_slip(tx, one.id)

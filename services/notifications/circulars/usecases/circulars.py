@@ -1,7 +1,7 @@
 """Use cases that draft, schedule, issue and correct circulars, and send acknowledgement reminders."""
 
 from dataclasses import replace
-from datetime import datetime
+from datetime import date, datetime
 from math import ceil
 
 from services.notifications.circulars.domain.circular import (
@@ -88,14 +88,17 @@ async def edit_circular(
     return circular
 
 
-async def preview_circular(db: Reader, circular_id: str) -> Preview:
-    """Return a preview of a circular's notice, with the number of members that would receive it."""
+async def preview_circular(db: Reader, circular_id: str, on: date | None = None) -> Preview:
+    """Return a preview of a circular's notice, with the number of members that would receive it.
+
+    The default deadline counts from ``on``, or else from today.
+    """
     found = await visibility.get_reach(db, circular_id)
     preview = found.circular.preview(
         register_version=found.watermark,
         reach=found.addressed,
         rulebook=await rulebook_in_force(db),
-        today=found.today,
+        today=on or found.today,
     )
     titles = [row.title for row in await documents_of(db, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))

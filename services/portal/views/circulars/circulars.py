@@ -199,7 +199,7 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
 
 
 async def _number_for(page: Page, circular: Circular) -> str | None:
-    if circular.status == "scheduled":
+    if circular.document_number or circular.status == "scheduled":
         return circular.document_number
     return await suggested(page, page.api.circulars.next_number)
 

@@ -1,14 +1,13 @@
 """The letters of a violation case, and the Word file of a published result."""
 
 import asyncio
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import partial
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.endpoints import all_pages
 from services.portal.client.results import Result
-from services.portal.client.violation_cases import CaseEntry
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
 from services.portal.documents.sanction_notice import SanctionNotice
@@ -20,6 +19,7 @@ from services.portal.views.documents.responses import (
     send_documents,
     send_word,
 )
+from services.portal.web.citations import Applied
 from services.portal.web.i18n import _, localized
 from services.portal.web.page import Back, CurrentPage, Page
 from services.portal.web.params import OptionalInt
@@ -36,27 +36,42 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     so_far = [one for one in docket if one.number <= number]
     if not (so_far and so_far[-1].number == number and so_far[-1].action in TITLES):
         raise not_found()
-    at, member_id = so_far[-1].entered_at, case.respondent.member_id if case.respondent else None
+    entry, later = so_far[-1], docket[len(so_far) :]
+    at = entry.entered_at
+    respondents = [
+        one.member_id
+        for one in case.participants
+        if one.member_id and one.capacity == "respondent" and one.since <= at
+    ]
     standing, office, members = await asyncio.gather(
-        api.standing(id, number),
-        office_at(page, at),
-        members_at(page, filter(None, [member_id]), at),
+        api.standing(id, number), office_at(page, at), members_at(page, respondents, at)
     )
-    if member_id not in members:
+    if not (respondents and members.keys() >= set(respondents)):
         raise not_found()
     served = next(one for one in reversed(so_far) if one.action == "service")
     charges = await page.site.texts.charges(served.details.allegations, standing)
     version = max(one.allegation.convention_version for one in charges)
-    convention = await page.optional(page.site.texts.convention(version))
+    current = [
+        one.member_id
+        for one in case.participants
+        if one.member_id in respondents[1:] and not (one.until and one.until <= at)
+    ]
     letter = CaseLetter(
         office,
-        convention,
+        await page.optional(page.site.texts.convention(version)),
         short_id(id),
-        members[member_id],
-        so_far,
-        charges,
-        standing,
-        page.site.url,
+        respondent=members[respondents[0]],
+        successor=next((members[one] for one in current if one), None),
+        names={one.id: localized(one.name) for one in members.values()},
+        docket=so_far,
+        later=later,
+        charges=charges,
+        standing=standing,
+        basis=await _basis_of_sanctions(page, version) if standing.measure else None,
+    )
+    has_moved = any(one.action in ("extension", "extension-request") for one in later)
+    warning = _(
+        "Deadlines may have moved since this letter. The case’s page shows the current ones."
     )
     # Only those who handle the case see its opening. An external decision-maker does, but has no role.
     handles_case = any(one.action == "opening" for one in docket)
@@ -65,21 +80,22 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         [letter.document()],
         Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
         offers_word=handles_case,
-        warnings=list(_changes_since(so_far[-1], docket[len(so_far) :])),
+        warnings=[warning] if has_moved else [],
     )
 
 
-def _changes_since(entry: CaseEntry, later: Sequence[CaseEntry]) -> Iterator[str]:
-    """A letter never changes, so its page says what has happened since."""
-    replacing = "service" if entry.action == "service" else "reconsideration"
-    if any(one.action == replacing for one in later):
-        yield _(
-            "There is a later letter that replaces or reviews this one. You find it on the case’s page."
-        )
-    elif any(one.action in ("extension", "extension-request") for one in later):
-        yield _(
-            "Deadlines may have moved since this letter. The case’s page shows the current ones."
-        )
+async def _basis_of_sanctions(page: Page, version: int) -> Applied | None:
+    """Find the article that provides for sanctions. The rulebook names it as the basis of the hearing period."""
+    texts = page.site.texts
+    rulebook = await page.optional(texts.rulebook())
+    rules = (
+        one for one in (rulebook.entries if rulebook else ()) if one.key == "violation.hearing_term"
+    )
+    for rule in rules:
+        found = await texts.applied(f"art_{rule.article}", version)
+        if localized(found.citation.text):
+            return found
+    return None
 
 
 @router.get("/case-results/{number}.docx")

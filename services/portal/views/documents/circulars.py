@@ -2,7 +2,7 @@
 
 import asyncio
 import math
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
@@ -70,21 +70,28 @@ async def copies_by_post(
     chosen = members[(part - 1) * size : part * size]
     if not chosen:
         return page.redirect(f"notices/{id}/letters")
-    unaddressed = [
-        localized(one.name) for one in chosen if not (one.extras and one.extras.postal_address)
-    ]
-    warning = _("These members have no postal address: %(names)s", names=_(", ").join(unaddressed))
     return await send_documents(
         page,
         [document for member in chosen for document in papers.all(member)],
         Back(f"circulars/{record.about_id}", record.title),
         offers_word=True,
-        warnings=[warning] if unaddressed else [],
+        warnings=list(_before_posting(papers, chosen)),
         template="documents/copies.html",
         total=len(members),
         part=part,
         parts=math.ceil(len(members) / size),
     )
+
+
+def _before_posting(papers: CircularPapers, members: Sequence[MemberWithoutEmail]) -> Iterator[str]:
+    if titles := _(", ").join(one.title for one in papers.attachments):
+        yield _(
+            "The attachments are not part of this print job. Print and enclose them too: %(titles)s",
+            titles=titles,
+        )
+    unaddressed = (one for one in members if not (one.extras and one.extras.postal_address))
+    if names := _(", ").join(localized(one.name) for one in unaddressed):
+        yield _("These members have no postal address: %(names)s", names=names)
 
 
 def copies_per_job(copy: Sequence[Document]) -> int:
@@ -115,7 +122,8 @@ async def read_request(page: Page, circular: Circular) -> Preview | Replies | Me
     """
     api = page.api
     if "issue" in circular.allowed_actions:
-        return await api.circulars.preview(circular.id)
+        on = circular.issue_at and page.formats.local_date(circular.issue_at)
+        return await api.circulars.preview(circular.id, on)
     if not (circular.acknowledgement_required and circular.status == "issued"):
         return None
     if page.has_role("secretary"):
@@ -135,8 +143,9 @@ async def read_request(page: Page, circular: Circular) -> Preview | Replies | Me
 async def papers_of(
     page: Page, circular: Circular, request: Preview | Replies | Message | None
 ) -> CircularPapers:
+    api = page.api.circulars
     office, files = await asyncio.gather(
-        office_at(page, circular.issued_at), page.api.circulars.documents(circular.id)
+        office_at(page, circular.issued_at), api.documents(circular.id)
     )
     due_on = request.acknowledge_by.on if request and request.acknowledge_by else None
     return CircularPapers(
@@ -145,6 +154,7 @@ async def papers_of(
         files.items,
         request.questions if request else (),
         due_on or circular.acknowledge_by,
+        corrected=await page.optional(api.get(circular.corrects)) if circular.corrects else None,
     )
 
 

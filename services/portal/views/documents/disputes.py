@@ -1,13 +1,12 @@
 """The settlement of a dispute."""
 
 import asyncio
-from datetime import datetime
 from functools import partial
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.disputes import Dispute
 from services.portal.client.endpoints import all_pages
+from services.portal.client.matters import Participant
 from services.portal.documents.settlement import Settlement
 from services.portal.views.documents.responses import (
     members_at,
@@ -36,38 +35,36 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     if offer is None or conclusion is None:
         raise not_found()
     at = conclusion.entered_at
-    # A party that left after it had accepted is not bound.
-    bound = [one.member_id for one in dispute.parties if not (one.until and one.until < at)]
+    present = [
+        one
+        for one in dispute.participants
+        if one.since <= at and not (one.until and one.until < at)
+    ]
+    # A party that left after it had accepted is not bound. An offer stays open after its author has left.
+    bound = {offer.member_id, *(one.member_id for one in present)}
     agreeing = [offer, *(one for one in about if one.action == "acceptance")]
     consents = {
         one.member_id: one for one in reversed(agreeing) if one.member_id and one.member_id in bound
     }
-    is_mediated = any(
-        one.action == "assignment" and one.number < conclusion.number for one in docket
-    )
+    mediator = next((one for one in present if one.capacity == "mediator"), None)
+    claim = next(one for one in docket if one.action == "filing")
     office, members = await asyncio.gather(office_at(page, at), members_at(page, consents, at))
-    claimant = next((one.member_id for one in docket if one.action == "filing"), None)
     settlement = Settlement(
         office,
         short_id(id),
-        dispute.created_at,
+        claim,
         offer,
         conclusion,
         consents,
-        parties=sorted(members.values(), key=lambda one: (one.id != claimant, one.id)),
-        mediator=await _mediator_at(page, dispute, at) if is_mediated else None,
+        parties=sorted(members.values(), key=lambda one: (one.id != claim.member_id, one.id)),
+        mediator=await _name_of(page, mediator) if mediator or offer.member_id is None else None,
     )
     back = Back(f"disputes/{id}", _("Dispute %(reference)s", reference=short_id(id)))
     return await send_documents(page, [settlement.document()], back, offers_word=True)
 
 
-async def _mediator_at(page: Page, dispute: Dispute, at: datetime) -> str:
-    """Return the name of the mediator at the time ``at``. It is empty if only the account is known."""
-    mediators = (
-        p
-        for p in dispute.participants
-        if p.capacity == "mediator" and not (p.until and p.until < at)
-    )
-    account = next((one.subject.sub for one in mediators if one.subject), None)
+async def _name_of(page: Page, mediator: Participant | None) -> str:
+    """Return the mediator's name, or an empty string if only the account is known."""
+    account = mediator.subject.sub if mediator and mediator.subject else ""
     name = (await page.officer_names([account]))[account] if account else ""
     return "" if name == account else name

@@ -29,7 +29,13 @@ async def announcement(page: CurrentPage, id: str) -> Response:
         api.redline(first.previous, first.version),
     )
     promulgation = Promulgation(
-        office, proposal, convention, redline.provisions, first.promulgated_at, first.in_force_on
+        office,
+        proposal,
+        convention,
+        redline.provisions,
+        first.promulgated_at,
+        first.in_force_on,
+        is_republished=first.replaced_by is not None,
     )
     back = Back(f"proposals/{id}", proposal.title)
     return await send_documents(page, [promulgation.document()], back, offers_word=is_staff(page))

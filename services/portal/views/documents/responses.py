@@ -28,7 +28,7 @@ async def office_at(page: Page, at: datetime | None) -> Office:
     then = await page.optional(page.api.public.association(at)) if at else None
     if then is None:
         await page.site.association.refresh()
-    return Office(then or page.association, page.formats)
+    return Office(then or page.association, page.formats, page.site.url)
 
 
 async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, MemberName]:

@@ -91,5 +91,11 @@ async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
 
         await scenario.advance_days(15)
         assert "no votes to recount" in (await notice("accepted"))["en"]
-        assert "adopted without one" in await PortalClient(suite).text(page)
-        assert "会议通过的条文。" in await PortalClient(suite).text("/convention", "zh")
+        await check_public_pages(PortalClient(suite), page)
+
+
+async def check_public_pages(public: PortalClient, page: str) -> None:
+    assert "adopted without one" in await public.text(page)
+    assert "会议通过的条文。" in await public.text("/convention", "zh")
+    announcement = await public.text(f"{page}/papers/announcement")
+    assert "Of the 3 members, 2 voted for it, 1 voted against it" in announcement

@@ -112,7 +112,7 @@ async def test_each_recipient_without_email_gets_an_addressed_copy(work):
     )
     assert_in_order(
         text,
-        f"云川市松岭大道88号\n{by_post}\u3000周宁\u3000收\n{NAME}文件",
+        f"100000\n云川市松岭大道88号\n{by_post}\u3000周宁\u3000收\n{NAME}文件",
         f"{by_post}：\n请派员参加。",
         f"（盖章）\n{by_post}",
     )
@@ -169,7 +169,7 @@ def parts_of_letters(due):
             texts.RESPONSE,
             texts.REASONS,
             "公约第八条规定",
-            "予以通报",
+            "予以内部通报",
             due["violation.reconsideration_term"],
             "申请复核",
         ],
@@ -225,7 +225,6 @@ async def test_the_letters_of_a_case_never_name_the_reporter(work):
         ):
             assert await status(outsider, path) == await status(outsider, f"{path}.docx") == 404
     assert texts.EVIDENCE not in file.text
-    assert "later letter" in await officer.text(letters["decision"])
     assert (
         await status(officer, letters["note"]) == await status(officer, letters["opening"]) == 404
     )
@@ -346,7 +345,7 @@ async def test_the_papers_for_joining_name_the_company_and_the_version(work):
     details, path = application["particulars"], f"{page_of(application)}/papers"
     text = await work.secretary.get("/v1/convention")
     convention = f"《{text['titles']['zh']}》（第{text['version']['version']}版）"
-    for paper, title in (("application", "加入公约申请书"), ("instrument", "加入书")):
+    for paper, title in (("application", "加入公约申请书"), ("instrument", "公约加入书")):
         file = await word_of(clerk, f"{path}/{paper}")
         parts = (
             details["legal_name_zh"],
