@@ -43,6 +43,11 @@ TERMS = (
     "乙方删除所取得的甲方数据。\n2190-05-06 乙方向甲方提交删除证明。\n双方就此事不再主张其他权利。"
 )
 
+UNCHANGED_RULES = (
+    {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}},
+    {"key": "amendment.adoption", "value": {"numerator": 2, "denominator": 3}},
+)
+
 Json = dict[str, Any]
 
 
@@ -221,9 +226,14 @@ class Paperwork:
                 "id": f"art_9-{base}",
                 "texts": {"zh": "成员单位应当每年开展自查。"},
             },
+            {"kind": "replace", "id": "art_27", "texts": {"zh": f"表决可延长{20 + base}日。"}},
             {"kind": "repeal", "id": f"art_{16 + base}"},
         ]
         texts = {"title": {"zh": "完善自查制度"}, "reasons": {"zh": "更为清楚。"}}
+        texts["rule_changes"] = [
+            {"key": "ballot.extension_term", "value": {"days": 20 + base}},
+            *UNCHANGED_RULES,
+        ]
         proposal = await self.secretary.post(
             "/v1/proposals", {"base_version": base, "changes": changes, **texts}, 201
         )

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from services.portal.client.lookups import Convention
+from services.portal.client.lookups import Convention, Rulebook
 from services.portal.client.models import Text
 from services.portal.client.proposals import Proposal
 from services.portal.client.redlines import ProvisionRedline
@@ -35,6 +35,7 @@ class Promulgation:
     changes: Sequence[ProvisionRedline]
     promulgated_at: datetime
     in_force_on: date
+    earlier_rules: Rulebook
     is_republished: bool
 
     def document(self) -> Document:
@@ -82,13 +83,13 @@ class Promulgation:
             for one in self.changes
             if parents.get(one.id) not in repealed
         ]
+        # A proposal must restate every rule of an article that it amends, even if the value stays.
+        before = {one.key: describe_rule(one.key, one.value) for one in self.earlier_rules.entries}
+        values = {one.key: describe_rule(one.key, one.value) for one in self.proposal.rule_changes}
         lines += [
-            _(
-                "The rule “%(name)s” is set to: %(value)s.",
-                name=rule_name(one.key),
-                value=describe_rule(one.key, one.value),
-            )
-            for one in self.proposal.rule_changes
+            _("The rule “%(name)s” is set to: %(value)s.", name=rule_name(key), value=value)
+            for key, value in values.items()
+            if value != before.get(key)
         ]
         for number, line in enumerate(lines, start=1):
             yield from written(sub_numbered(number, line) if len(lines) > 1 else line)

@@ -111,9 +111,11 @@ async def march_the_council_replies(they: People) -> None:
     await they.do("保存并预览", {"repeated-0-text": "姓名"})
     await they.reads("12家", *COUNCIL)
     await they.do("立即发出")
-    await they.go(LIN, "通知", MEETING, "查看需邮寄的单位")
+    await they.go(LIN, "通知", MEETING, "打印寄给无邮箱的单位")
     await they.reads("没有联系邮箱", "云川市文华路12号", never=UNITS["chen"])
     assert await they.page.locator("main tbody tr").count() == 9
+    await they.go(LIN, "通知", MEETING, "打印寄给无邮箱的单位", "按单位打印通知")
+    await they.reads("9家收件单位", "云川市文华路12号", never=UNITS["chen"])
 
     await they.go("chen", "首页", MEETING)
     await they.press("再加一行", {"q0": "参加", "rows-0-q3": "陈静"})

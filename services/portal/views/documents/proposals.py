@@ -23,10 +23,12 @@ async def announcement(page: CurrentPage, id: str) -> Response:
     )
     if not (first and first.previous and first.promulgated_at and first.in_force_on):
         raise not_found()
-    office, convention, redline = await asyncio.gather(
+    previous = next(one for one in versions if one.version == first.previous)
+    office, convention, redline, rules = await asyncio.gather(
         office_at(page, first.promulgated_at),
         page.site.texts.convention(first.version),
         api.redline(first.previous, first.version),
+        page.site.texts.rulebook(previous.rulebook_version),
     )
     promulgation = Promulgation(
         office,
@@ -35,6 +37,7 @@ async def announcement(page: CurrentPage, id: str) -> Response:
         redline.provisions,
         first.promulgated_at,
         first.in_force_on,
+        earlier_rules=rules,
         is_republished=first.replaced_by is not None,
     )
     back = Back(f"proposals/{id}", proposal.title)

@@ -9,6 +9,7 @@ from icalendar import Calendar
 from deploy.demo.association import REASONS
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.documents import read_word
 from tests.support.eventually import eventually
 from tests.support.portal_client import PortalClient, page_of
 from tests.support.scenario import association
@@ -50,7 +51,12 @@ async def test_external_reviewer_sees_and_reviews_only_the_assigned_case(
         assert other["id"] not in home + await council.html("/violation-cases")
         assert REASONS in await council.text(page)
         await council.api.act(case, "assignment", {"capacity": "reviewer", "no_conflict": True})
-        await council.api.act(case, "reconsideration", {"outcome": "confirmed", "text": "维持。"})
+        assert "document_number" in await council.html(f"{page}/reconsideration")
+        ruling = {"outcome": "confirmed", "text": "维持。"}
+        letter = (
+            f"{page}/letters/{(await council.api.act(case, 'reconsideration', ruling))['version']}"
+        )
+        assert "维持原决定。" in read_word(await council.download(f"/zh{letter}.docx")).lines
         assert "The case for which you were appointed" in await council.text("/")
         await scenario.do(scenario.officer(1), case, "publication", text={"zh": "维持。"})
         assert (await council.api.request("GET", path_of(case))).status_code == 404

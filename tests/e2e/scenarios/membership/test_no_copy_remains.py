@@ -44,7 +44,9 @@ RETAINED_FIELDS = {
     "/v1/members/{member_id}/representatives": {"subject": ACCOUNT},
     "/v1/members/{member_id}/invitations": {},
     "/v1/reports": dict.fromkeys(("allegations", "documents", "respondent", "text"), IN_THE_DOCKET),
-    "/v1/violation-cases/{id}/publication": {},
+    "/v1/violation-cases/{id}/publication": {
+        "document_number": "It says which notice was blocked."
+    },
     "/v1/circulars": dict.fromkeys(("audience", "title"), NAMES_THE_BLOCK),
 }
 """For each route, the text fields that are retained after a deletion or block, with the reason."""

@@ -327,9 +327,11 @@ async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date
         "将第五条修改为：“协会负责组织实施本公约",
         "增加第九条之一：“成员单位应当每年开展自查。”",
         "删去第十七条。",
+        "定为：2",
         "共4家，赞成3票，反对1票，弃权0票",
         f"自{in_chinese(version['in_force_on'])}起施行",
     )
+    assert file.text.count("定为") == 1
     assert "Article 17 is repealed" in (await word_of(staff(work, Role.REGISTRAR), path, "en")).text
     assert printed_text((await public.get(f"/zh{path}")).text) == squeezed(file.text)
     assert (
@@ -338,6 +340,22 @@ async def test_the_announcement_has_the_changes_the_votes_and_the_effective_date
         == 404
     )
     assert path in await public.html("/search?q=2027年第1号")
+
+
+async def test_the_announcement_of_a_corrected_misprint_says_that_there_was_no_ballot(work):
+    text = await work.secretary.get("/v1/convention")
+    wording = next(one["texts"]["zh"] for one in text["provisions"] if one["id"] == "art_6")
+    change = {"kind": "replace", "id": "art_6", "texts": {"zh": wording.replace("。", "！", 1)}}
+    fields = {"title": {"zh": "更正标点"}, "reasons": {"zh": "排印有误。"}, "changes": [change]}
+    draft = await work.secretary.post(
+        "/v1/proposal-drafts", fields | {"base_version": text["version"]["version"]}, 201
+    )
+    waiting = await work.secretary.post(f"{path_of(draft)}/correction", expect=202)
+    await work.scenario.with_role(Role.REGISTRAR).approve(waiting)
+    await work.scenario.advance_days(40)
+    proposal = (await work.secretary.get("/v1/proposals"))["items"][0]
+    file = await word_of(staff(work, Role.SECRETARY), f"{page_of(proposal)}/papers/announcement")
+    assert_in_order(file.text, "将第六条修改为", "未经表决。提出异议的成员单位：0家。")
 
 
 async def test_the_papers_for_joining_name_the_company_and_the_version(work):

@@ -71,6 +71,12 @@ async def public_responses(
             "/v1/members/{member_id}/history",
             await office.public.request("GET", f"{unit.path}/history", expect=200),
         )
+    for unit in units[1:3]:  # one has withdrawn, and one was expelled
+        issued = await office.registrar.post(f"{unit.path}/past-certificates", expect=201)
+        yield (
+            "/v1/certificates/{certificate_id}",
+            await office.public.request("GET", f"/v1/certificates/{issued['id']}", expect=200),
+        )
 
 
 async def test_public_responses_never_reveal_why_a_membership_ended(office: Office) -> None:
