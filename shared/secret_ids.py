@@ -1,4 +1,4 @@
-"""Identifiers that grant access to whoever knows them. They have the format of ``shared.kernel.ids``."""
+"""Identifiers that act as access tokens. They have the format of ``shared.kernel.ids``."""
 
 import secrets
 

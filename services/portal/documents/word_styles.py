@@ -85,7 +85,7 @@ class _Styles:
     ) -> ParagraphStyle:
         """Add a style. ``before`` and ``after`` are in lines, and ``scale`` is relative to the text's size."""
         is_builtin = name in ("Body Text", "Title", "Heading 1", "Footer")
-        style: ParagraphStyle = self._styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH, is_builtin)  # type: ignore[no-untyped-call]
+        style: ParagraphStyle = self._styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH, is_builtin)  # type: ignore[no-untyped-call]  # python-docx does not annotate it
         style.base_style, style.quick_style = self._styles["Normal"], True
         style.font.size = Pt(round(2 * self._size * scale) / 2)
         if font:

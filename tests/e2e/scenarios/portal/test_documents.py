@@ -376,7 +376,7 @@ async def test_the_papers_for_joining_name_the_company_and_the_version(work):
             details["legal_name_en"]
             in (await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")).lines
         )
-        assert await status(PortalClient(work.suite, "stranger"), f"{path}/{paper}.docx") == 404
+        assert await status(PortalClient(work.suite, "third-party"), f"{path}/{paper}.docx") == 404
     await clerk.api.act(application, "retraction")
     assert await status(clerk, f"{path}/instrument") == 404
 
