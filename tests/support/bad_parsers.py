@@ -1,0 +1,29 @@
+"""Parsers that misbehave, for the tests of `shared.isolation`. A subprocess imports this module, so keep it small."""
+
+import os
+import time
+
+
+def chatty(data):
+    print("a warning")
+    return data.upper()
+
+
+def raising(data):
+    raise ValueError("not a workbook")
+
+
+def crashing(data):
+    os.abort()
+
+
+def endless(data):
+    time.sleep(600)
+
+
+def greedy(data):
+    return len(bytes(2**30))
+
+
+def environment(data):
+    return dict(os.environ)  # noqa: TID251 - the test is about the environment
