@@ -7,6 +7,7 @@ from typing import Literal
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Items, Listing, Model, Named, Service, Text
 from shared.http.paging import MAX_PAGE_SIZE
+from shared.kernel.rulebook import has_sectors
 
 
 class OwnMandate(Named):
@@ -131,6 +132,12 @@ class Rulebook(Model):
     version: int
     entries: list[Rule]
     sectors: list[Sector]
+
+    @property
+    def sector_names(self) -> dict[str, Text]:
+        """The names of the sectors by key. Empty if the association has only the general sector."""
+        names = {one.key: one.name for one in self.sectors}
+        return names if has_sectors(names) else {}
 
 
 class PendingRequest(Model):

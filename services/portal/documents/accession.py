@@ -75,9 +75,7 @@ class Accession:
 
     def _details(self) -> Table:
         details = self.application.particulars
-        sectors = (
-            localized(self.sectors[key]) if key in self.sectors else key for key in details.sectors
-        )
+        sectors = (localized(self.sectors[key]) for key in details.sectors if key in self.sectors)
         rows = [
             (_("Name of the organization"), details.legal_name_zh),
             (

@@ -85,9 +85,9 @@ class PublicTexts:
         return tuple(charges)
 
     async def sectors(self) -> dict[str, Text]:
-        """Return the names of the sectors by key, or nothing if they cannot be read."""
+        """Return the names of the sectors by key, or nothing if there are none or they cannot be read."""
         try:
-            return {sector.key: sector.name for sector in (await self.rulebook()).sectors}
+            return (await self.rulebook()).sector_names
         except Refused:
             return {}
 

@@ -207,6 +207,7 @@ async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) ->
         _default_days(page),
     )
     form.sector.choices = form.of_sector.choices = {k: localized(v) for k, v in sectors.items()}
+    form.of_sector.is_omitted = not sectors
     form.functions.choices = {
         one.function: pgettext(
             "members", "%(group)s (%(count)s)", group=one.function, count=one.members_count
@@ -224,7 +225,7 @@ async def _offer_choices(page: Page, form: DraftForm, draft: Circular | None) ->
     }
     kinds = ["members", *(["function"] if functions else []), *(["again"] if earlier else [])]
     if not (draft and draft.corrects):
-        kinds = ["all", "sector", *kinds]
+        kinds = ["all", *(["sector"] if sectors else []), *kinds]
     else:
         form.audience.description = _(
             "A correction goes to the same kind of recipients as the original."

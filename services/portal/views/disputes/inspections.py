@@ -129,6 +129,8 @@ async def new_inspection(page: CurrentPage) -> Response:
     choices = provision_choices(convention).items()
     form.provisions.choices = {id: label for id, label in choices if id not in repealed}
     form.sector.choices = {key: localized(name) for key, name in sectors.items()}
+    if not sectors:
+        form.audience.choices = {k: v for k, v in form.audience.options.items() if k != "sector"}
     if days := await days_of_term(page, "inspection.answer_term"):
         form.due_on.description = _("Leave blank to give members %(days)s days.", days=days)
     if await form.is_valid():

@@ -20,6 +20,7 @@ from services.portal.views.downloads.cells import (
 from services.portal.views.downloads.columns import ADDRESSEES, BY_POST, SHEETS
 from services.portal.web.page import Page, PublicPage
 from shared.http.spreadsheet import CSV, XLSX
+from shared.kernel.rulebook import GENERAL_SECTOR
 
 router = APIRouter(prefix="/sheets")
 
@@ -60,6 +61,9 @@ async def _columns(page: Page, key: str, items: Sequence[Json]) -> list[str]:
     # An import treats an empty cell as a deletion, so contact data that the visitor cannot see has no columns.
     hidden = tuple(f"{p}." for p in ("contact", "extras") if not all(i.get(p) for i in items))
     columns = [field for field in SHEETS[key].fields.split() if not field.startswith(hidden)]
+    if any(column.endswith("sectors") for column in columns):
+        rulebook = await page.site.texts.rulebook()
+        columns = [one for one in columns if rulebook.sector_names or not one.endswith("sectors")]
     if key == "members":
         position = columns.index("id")
         columns[position:position] = await _custom_columns_in_order(page, items)
@@ -84,7 +88,9 @@ async def _names(page: Page, columns: Sequence[str], items: Sequence[Json]) -> d
     if page.optional.failed:  # a file with ids instead of names would look complete
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
     if any(column.endswith("sectors") for column in columns):
-        names |= await page.site.texts.sectors()
+        sectors = await page.site.texts.sectors()
+        # The general sector has an empty cell if sectors have been introduced since.
+        names |= {GENERAL_SECTOR.key: Text(), **sectors}
     if "provisions" in columns:
         for id in {id for item in items for id in item["provisions"]}:
             names[id] = (await page.site.texts.cite(id)).label

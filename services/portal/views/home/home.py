@@ -67,6 +67,7 @@ async def home(page: CurrentPage) -> Response:
         register=register,
         member=member,
         member_actions=MEMBER_ACTIONS,
+        sectors=await page.site.texts.sectors() if member else {},
         tasks=in_order(task for task in tasks if not task.is_waiting),
         waiting=in_order(task for task in tasks if task.is_waiting),
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),

@@ -30,7 +30,7 @@ from services.portal.views.joining.mandates import redirect_as_representative
 from services.portal.views.joining.signed_text import passages_of
 from services.portal.web.fields import ChosenFile
 from services.portal.web.forms import FORM, Form
-from services.portal.web.i18n import _, localized
+from services.portal.web.i18n import _
 from services.portal.web.page import Back, Page, PublicPage
 
 router = APIRouter(prefix="/applications")
@@ -208,8 +208,7 @@ async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"])
 
 
 async def _prepare(page: Page, form: ApplicationForm) -> None:
-    rulebook = await page.site.texts.rulebook()
-    form.sectors.choices = {sector.key: localized(sector.name) for sector in rulebook.sectors}
+    form.sectors.offer(await page.site.texts.rulebook())
     _adapt_to_sign_in(page, form.account)
 
 

@@ -13,7 +13,6 @@ from services.portal.client.applications import (
     ParticularsInput,
 )
 from services.portal.web.fields import (
-    CheckboxesField,
     CheckboxField,
     DateField,
     FileField,
@@ -23,6 +22,7 @@ from services.portal.web.fields import (
 )
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, _l, _lp
+from services.portal.web.sectors import SectorsField
 from shared.kernel.addresses import is_mail_address
 
 MAX_DOCUMENT_BYTES = 5 * 2**20
@@ -173,7 +173,7 @@ class ApplicationForm(Form):
     identifier = TextField(
         _l("Unified social credit code"), _l("The 18 characters on the business licence.")
     )
-    sectors = CheckboxesField(_l("Sectors"), _l("Choose all that apply."))
+    sectors = SectorsField(_l("Sectors"), _l("Choose all that apply."))
     legal_name_en = TextField(_l("English name"), required=False)
     group = TextField(_l("Corporate group"), _l("If it belongs to one."), required=False)
     legal_representative = TextField(

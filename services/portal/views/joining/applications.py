@@ -53,7 +53,7 @@ async def application_page(page: PublicPage, id: str) -> Response:
         application=application,
         documents=documents.items,
         stages=stages_of(application),
-        sectors={sector.key: sector.name for sector in rulebook.sectors} if rulebook else {},
+        sectors=rulebook.sector_names if rulebook else {},
         retention=term_text(rulebook, "keeping.applications"),
         names=names,
         decided_by=next(iter(officers.values()), ""),

@@ -184,10 +184,10 @@ async def edit_details(page: CurrentPage, id: str) -> Response:
     if member.legal_name_en == member.legal_name_zh:
         initial["legal_name_en"] = ""
     form = await page.form(DetailsForm, member, "change", **initial)
-    names = {key: localized(name) for key, name in sectors.items()}
-    form.sectors.choices = names | {key: key for key in member.sectors if key not in names}
+    form.sectors.choices = {key: localized(name) for key, name in sectors.items()}
     form.sectors.is_omitted = not sectors
-    for field in (form.contact_email, form.legal_representative, form.sectors):
+    form.sectors.required = any(key in sectors for key in member.sectors)
+    for field in (form.contact_email, form.legal_representative):
         field.required = bool(shown.get(field.short_name))
     if not page.has_role("registrar"):
         form.omit(form.unreachable, form.post_returned)

@@ -83,6 +83,6 @@ def _of_names(
             pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
             notes = [f"{before} → {after}" for before, after in pairs if before != after]
             yield Event(new.valid_from, _("Name changed"), list(dict.fromkeys(notes)), is_scheduled)
-        if old.sectors != new.sectors:
-            listed = _(", ").join(localized(sectors.get(k, Text(zh=k))) for k in new.sectors)
+        listed = _(", ").join(localized(sectors[key]) for key in new.sectors if key in sectors)
+        if listed and old.sectors != new.sectors:
             yield Event(new.valid_from, _("Sectors changed"), [listed], is_scheduled)

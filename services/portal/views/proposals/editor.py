@@ -90,10 +90,14 @@ async def new_annex(page: CurrentPage) -> Response:
     _require_proposer(page)
     if not (base := await _read_base(page)):
         return await page.render("proposals/no_text.html", action=ANNEX)
-    sectors = {one.key: one.name for one in base.rulebook.sectors}
+    sectors = base.rulebook.sector_names
     form = await page.form(AnnexForm)
     choices = {key: localized(name) for key, name in sectors.items()}
     form.sector.choices = {**choices, OTHER_SECTOR: _("Another sector")}
+    if not sectors:
+        form.omit(form.sector)
+        form.other_sector.when = form.other_sector.controller = None
+        form.other_sector.label.text = _("Which sector does it apply to?")
     name_binding_language(
         base.text.binding, form.other_sector, form.title, form.clauses, form.reasons
     )
