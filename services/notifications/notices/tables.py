@@ -21,10 +21,10 @@ from services.notifications.notices.domain.notice import (
     NoticeCategory,
     Wording,
 )
-from services.notifications.notices.domain.reply_slip import Question
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 from shared.db.searching import search_column
 from shared.kernel.actor import Role
+from shared.kernel.slip_lines import Question
 
 metadata = new_metadata()
 

@@ -8,6 +8,7 @@ from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
+from shared.kernel.slip_lines import CHOICE_SEPARATOR, allows_several
 
 
 class Audience(Model):
@@ -32,12 +33,25 @@ class Deadline(Model):
 
 
 class Question(Model):
-    """A question on a reply form. A ``repeated`` one is answered once per person or comment."""
+    """A question on a reply form.
+
+    A ``repeated`` one is answered once per person or comment. With ``multiple``, several options can be chosen.
+    """
 
     text: str
     kind: str
     options: list[str]
     repeated: bool
+    multiple: bool = False
+
+    @property
+    def needs_hint(self) -> bool:
+        """Whether several options can be chosen, and the text does not say so."""
+        return self.multiple and not allows_several(self.text)
+
+    def chosen_in(self, answer: str | int) -> list[str]:
+        """Return the options in an answer to a choice."""
+        return str(answer).split(CHOICE_SEPARATOR)
 
 
 class Circular(Record):

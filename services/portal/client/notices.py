@@ -16,7 +16,7 @@ from shared.http.paging import MAX_PAGE_SIZE
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"
 """The kind of the notice that delivers a circular."""
 
-Answers = Sequence[Mapping[str, str | int]]
+Answers = Sequence[Mapping[str, str | int | list[str]]]
 """Rows of answers by question. Only the first row has those that are not repeated."""
 
 

@@ -169,7 +169,13 @@ def _address_of(member: MemberWithoutEmail) -> list[str]:
 
 
 def _row(question: Question) -> tuple[str, str]:
-    return question.text, _blank(question, CELL_LENGTH)
+    return _label(question), _blank(question, CELL_LENGTH)
+
+
+def _label(question: Question) -> str:
+    if question.needs_hint:
+        return _("%(question)s (select all that apply)", question=question.text)
+    return question.text
 
 
 def _blank(question: Question, line_length: int) -> str:
@@ -188,4 +194,4 @@ def _repeated(questions: Sequence[Question]) -> list[Table]:
     if len(questions) > MAX_COLUMNS:
         return [Table([_row(one) for one in questions])] * 2
     row = [_blank(one, CELL_LENGTH // len(questions)) for one in questions]
-    return [Table([row] * REPEATED_ROWS, [one.text for one in questions])]
+    return [Table([row] * REPEATED_ROWS, [_label(one) for one in questions])]

@@ -58,7 +58,10 @@ async def write_an_invitation(they):
     await they.press("Add a question", {**first, "questions-0-choices": "参加\n不参加"})
     await they.press("Add a column", {"questions-1-text": "盖章件", "questions-1-answer": "File"})
     await they.press("Add a column", {"repeated-0-text": "姓名"})
-    await they.do("Save and preview", {"repeated-1-text": "职务", "files": "会议议程.pdf"})
+    await they.press("Add a column", {"repeated-1-text": "职务"})
+    forums = {"repeated-2-text": "分论坛", "repeated-2-answer": "Choose several"}
+    forums["repeated-2-choices"] = "数据/算法\n安全\n出海"
+    await they.do("Save and preview", {**forums, "files": "会议议程.pdf"})
     await they.do("Attach files", {"files": "旧议程.pdf"})
     await they.click(they.page.get_by_role("link", name="Remove").last)
     await they.do("Remove the attachment")
@@ -81,7 +84,9 @@ async def reply(they, meeting):
     await they.keep_snapshot("to reply")
     await they.press("Add a row", {"q0": "参加", "q1": "回执.pdf", "rows-0-q2": "王敏"})
     people = {"rows-0-q3": "总经理", "rows-1-q2": "胡斌", "rows-1-q3": "法务总监"}
-    await they.do("Send the reply", people)
+    await they.press("Add a row", {"rows-0-q4": "数据", "rows-1-q4": "安全"})
+    await they.do("Send the reply", {**people, "rows-0-q4": "出海"})
+    await they.sees("数据/算法; 出海")
     await they.sees("胡斌 · 法务总监")
     await they.keep_snapshot("replied")
     await they.become("member-b")

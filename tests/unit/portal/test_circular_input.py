@@ -1,13 +1,16 @@
 """Pasted recipients, and the text that the builder writes for a reply form."""
 
-import itertools
+from dataclasses import asdict
 
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
 from services.notifications.notices.domain.reply_slip import parse_questions
 from services.portal.client.circulars import Question
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.views.circulars.slip_text import options_in, repeated_for, slip_text
+from shared.kernel.slip_lines import clean_option, clean_question
 
 A, B, C = "北京甲公司", "上海乙公司", "云川市广播、电视中心"
 ENGLISH = "Northern Access Co., Ltd."
@@ -33,41 +36,62 @@ def test_pasted_names_are_separated(pasted, names):
     assert names_in(pasted, {A, B, C, ENGLISH}.__contains__) == names
 
 
-def question(text, kind="text", options=(), repeated=False):
-    return Question(text=text, kind=kind, options=list(options), repeated=repeated)
+def question(text, kind="text", options=(), repeated=False, multiple=False):
+    return Question(
+        text=text, kind=kind, options=list(options), repeated=repeated, multiple=multiple
+    )
 
 
-def words(text):
-    return "".join(filter(str.isalnum, text))
+PIECES = [
+    *"/／□☐○①②：:（）()【】“”{}\\、，_＿ 31甲a",
+    *(
+        "每人",
+        "each comment",
+        "数字",
+        "file",
+        "（可多选）",
+        "A.",
+        "B.",
+        "3/15",
+        "9：00",
+        "元/晚",
+        "https://",
+    ),
+]
+LABELS = st.lists(st.sampled_from(PIECES) | st.characters(), min_size=1, max_size=5).map("".join)
 
 
-TEXTS = (
-    "姓名",
-    "姓名：",
-    "时间：上午/下午",
-    "附件: file",
-    "每人",
-    "Each comment:",
-    "9:00 到达",
-    "见 https://a.example/b",
-    "A:b/c",
-)
+@st.composite
+def questions(draw):
+    text = draw(LABELS.map(clean_question).filter(bool))
+    kind = draw(st.sampled_from(("choice", "choice", "text", "number", "file")))
+    if kind != "choice":
+        return question(text, kind)
+    options = st.lists(LABELS.map(clean_option).filter(bool), min_size=2, max_size=4, unique=True)
+    return question(text, kind, draw(options), multiple=draw(st.booleans()))
+
+
+@settings(max_examples=150, derandomize=True, database=None, deadline=None)
+@given(questions(), st.sampled_from(("person", "comment")))
+def test_the_api_reads_exactly_the_questions_that_the_builder_writes(first, unit):
+    entered = [first, question("手机号码", repeated=True)]
+    slip = slip_text(entered, unit)
+    assert [question(**asdict(one)) for one in parse_questions(slip)] == entered
+    assert repeated_for(slip) == unit
 
 
 @pytest.mark.parametrize(
-    ("text", "kind"), list(itertools.product(TEXTS, ("text", "number", "file", "choice")))
+    ("entered", "line"),
+    [
+        (question("备注：请注明车次"), "备注：请注明车次"),
+        (question("住宿", "choice", ["单间（480元/晚）", "不住"]), "住宿：单间（480元/晚）/不住"),
+        (question("方式", "choice", ["线上/线下", "不参加"]), "方式：□线上/线下 □不参加"),
+        (question("论坛", "choice", ["甲", "乙"], multiple=True), "论坛：甲/乙（可多选）"),
+        (question("时间：上午/下午"), '{"text": "时间：上午/下午", "kind": "text"}'),
+    ],
 )
-def test_the_api_reads_each_question_with_its_type_and_all_its_words(text, kind):
-    options = ["5/20 上午", "□ 线上", "https://a.example"] if kind == "choice" else []
-    slip = slip_text([question(text, kind, options), question("手机", repeated=True)], "comment")
-    first, second = parse_questions(slip)
-    assert (words(first.text), first.kind, first.repeated) == (words(text), kind, False)
-    assert list(map(words, first.options)) == list(map(words, options))
-    assert (second.text, second.repeated, repeated_for(slip)) == ("手机", True, "comment")
-
-
-def test_a_colon_that_the_api_reads_as_text_stays():
-    assert slip_text([question("备注：请注明车次")], "person") == "备注：请注明车次"
+def test_the_builder_writes_the_simplest_line(entered, line):
+    assert slip_text([entered], "person") == line
 
 
 @pytest.mark.parametrize(
@@ -75,6 +99,8 @@ def test_a_colon_that_the_api_reads_as_text_stays():
     [
         ("是/否", ["是", "否"]),
         ("单间、合住", ["单间", "合住"]),
+        ("单间（480元/晚）、不住", ["单间（480元/晚）", "不住"]),
+        ("□线上/线下 □不参加", ["线上/线下", "不参加"]),
         ("5/20\n\n5/21\n5/20", ["5/20", "5/21"]),
     ],
 )

@@ -4,12 +4,15 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from services.notifications.notices.domain.reply_slip import AnswerKind, Question
+from shared.kernel.slip_lines import CHOICE_SEPARATOR, AnswerKind, Question
 
 
 @dataclass(frozen=True, slots=True)
 class AnswerCount:
-    """The number of answers to a question, or to one ``option`` of it. ``sum`` is 0 unless the answers are numbers."""
+    """The number of answers to a question, or of equal answers to a choice.
+
+    ``option`` is that answer, which can join several options. ``sum`` is 0 unless the answers are numbers.
+    """
 
     question: str
     option: str | None
@@ -49,20 +52,22 @@ class Totals:
 
 
 def leading_choice(questions: Sequence[Question]) -> Question | None:
-    """Return the first question if it is a choice that each member answers once, such as whether it will attend."""
-    if questions and questions[0].kind is AnswerKind.CHOICE and not questions[0].repeated:
-        return questions[0]
+    """Return the first question if each member chooses exactly one of its options, such as whether it will attend."""
+    first = next(iter(questions), None)
+    if first and first.kind is AnswerKind.CHOICE and not (first.repeated or first.multiple):
+        return first
     return None
 
 
 def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> Totals:
     """Add up ``groups``. Questions and options that were never answered get a count of 0."""
     answered, sums = Counter[str](), Counter[str]()
-    chosen = Counter[tuple[str, str | None]]()
+    chosen = Counter[tuple[str, str]]()
     for answer in (answer for group in groups for answer in group.answers):
         answered[answer.question] += answer.count
         sums[answer.question] += answer.sum
-        chosen[answer.question, answer.option] += answer.count
+        for option in (answer.option or "").split(CHOICE_SEPARATOR):
+            chosen[answer.question, option] += answer.count
     return Totals(
         replied=sum(group.replied for group in groups),
         people=sum(group.people for group in groups),

@@ -12,8 +12,8 @@ from services.notifications.circulars.domain.totals import (
     totals_by_first_answer,
     totals_of,
 )
-from services.notifications.notices.domain.reply_slip import AnswerKind
 from shared.http.views import View, response_example
+from shared.kernel.slip_lines import AnswerKind
 
 
 class OptionCountOut(View):
@@ -29,6 +29,7 @@ class QuestionTotalOut(View):
     text: str
     kind: AnswerKind
     repeated: bool
+    multiple: bool
     answered: Annotated[
         int, Field(description="The number of answers. A repeated question has one per row.")
     ]
@@ -40,7 +41,10 @@ class QuestionTotalOut(View):
         ),
     ]
     options: Annotated[
-        list[OptionCountOut], Field(description="Empty unless the question is a choice.")
+        list[OptionCountOut],
+        Field(
+            description="Empty unless the question is a choice. With `multiple`, the counts can add up to more than `answered`."
+        ),
     ]
 
     @classmethod
@@ -76,6 +80,7 @@ _ATTENDANCE = {
     "text": "是否参加",
     "kind": "choice",
     "repeated": False,
+    "multiple": False,
     "answered": 12,
     "sum": None,
     "options": [{"option": "参加", "count": 12}, {"option": "不参加", "count": 0}],
@@ -110,7 +115,7 @@ class ReplyTotalsOut(_TotalsOut):
     by_first_answer: Annotated[
         list[OptionTotalsOut],
         Field(
-            description="The totals for each option of the first question that was chosen at least once. Empty unless the first question is a choice and is not repeated."
+            description="The totals for each option of the first question that was chosen at least once. Empty unless the first question is a choice, and is neither `repeated` nor `multiple`."
         ),
     ]
 

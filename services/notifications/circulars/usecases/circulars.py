@@ -24,6 +24,7 @@ from services.notifications.circulars.store.addressees import (
     outstanding_units,
 )
 from services.notifications.circulars.store.circulars import copy_documents, documents_of
+from services.notifications.circulars.store.replies import find_issued_slip
 from services.notifications.circulars.store.visibility import AwaitedAcknowledgement
 from services.notifications.circulars.tables import CIRCULAR_FILES
 from services.notifications.circulars.usecases.blocking import notify_of_correction
@@ -99,6 +100,7 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
         reach=found.addressed,
         rulebook=await rulebook_in_force(db),
         today=on or found.today,
+        corrected=await find_issued_slip(db, found.circular.corrects),
     )
     titles = [row.title for row in await documents_of(db, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))
@@ -331,6 +333,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         rulebook=await rulebook_in_force(tx),
         now=tx.now,
         today=tx.today,
+        corrected=await find_issued_slip(tx, circular.corrects),
     )
     await circulars.save_circular(tx, circular)
     titles = [row.title for row in await documents_of(tx, circular.id)]

@@ -3,8 +3,9 @@
 import asyncio
 
 from services.notifications.circulars.domain.reply import (
-    Answers,
+    GivenAnswers,
     build_reply,
+    can_keep_replies,
     check_accepts_reply,
     check_can_add_file,
     is_reply_locked,
@@ -20,7 +21,7 @@ from shared.kernel.actor import Actor, subject_of
 
 
 async def submit_reply(
-    tx: Transaction, notice_id: str, given: Answers, actor: Actor, unit: str | None = None
+    tx: Transaction, notice_id: str, given: GivenAnswers, actor: Actor, unit: str | None = None
 ) -> None:
     """Save a member's answers to a notice's reply slip, and mark the notice as acknowledged.
 
@@ -76,6 +77,6 @@ async def carry_over_replies(tx: Transaction, corrected_id: str, correction: Not
     if correction.questions is None:
         return
     corrected = await blocking.notice_about(tx, corrected_id)
-    if corrected.questions == correction.questions:
+    if can_keep_replies(corrected.questions or (), correction.questions):
         units = await blocking.recipient_ids(tx, correction)
         await replies.move_replies(tx, corrected.id, correction.id, units)

@@ -32,6 +32,7 @@ from services.portal.web.fields import (
 )
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
+from shared.kernel.slip_lines import allows_several, clean_option, clean_question
 
 MAX_FILE_BYTES = 20 * 2**20
 
@@ -54,6 +55,7 @@ RESPONSES = {
 ANSWER_TYPES = {
     "text": _lp("answer type", "Text"),
     "choice": _lp("answer type", "Choose one option"),
+    "multiple": _lp("answer type", "Choose several options"),
     "number": _lp("answer type", "Number"),
     "file": _lp("answer type", "File upload"),
 }
@@ -73,24 +75,53 @@ def files_field(*, required: bool) -> FileField:
 class QuestionRow(Row):
     text = TextField(_lp("reply", "Question"))
     answer = SelectField(_l("Type of answer"), choices=ANSWER_TYPES, default="text")
-    choices = TextAreaField(
-        _lp("reply", "Options"), _l("One per line."), rows=3, when=("answer", "choice")
-    )
+    choices = TextAreaField(_lp("reply", "Options"), _l("One per line."), rows=3)
+
+    @property
+    def is_choice(self) -> bool:
+        return self.answer.value in ("choice", "multiple")
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        self.choices.is_omitted = not self.is_choice
+        return super().validate(extra_validators)
+
+    def validate_text(self, field: TextField) -> None:
+        if not clean_question(field.value):
+            raise ValidationError(field.missing_message())
 
     def validate_choices(self, field: TextAreaField) -> None:
         if len(options_in(field.value)) < 2:
             raise ValidationError(_("Enter at least two options."))
 
     def question(self, *, repeated: bool) -> Question:
-        options = options_in(self.choices.value)
         return Question(
-            text=self.text.value, kind=self.answer.value, options=options, repeated=repeated
+            text=clean_question(self.text.value),
+            kind="choice" if self.is_choice else self.answer.value,
+            options=options_in(self.choices.value) if self.is_choice else [],
+            repeated=repeated,
+            multiple=self.answer.value == "multiple",
         )
+
+
+def _as_entered(saved: Question) -> Question:
+    """Return a saved question as the builder reads it back if nobody edits it."""
+    options = [clean_option(one) for one in saved.options]
+    return saved.model_copy(update={"text": clean_question(saved.text), "options": options})
+
+
+def _as_worded(question: Question) -> Question:
+    """A choice whose text says （可多选） allows several options, whichever type was selected."""
+    is_promised = question.kind == "choice" and allows_several(question.text)
+    return question.model_copy(update={"multiple": question.multiple or is_promised})
 
 
 def _rows_of(questions: Sequence[Question], *, repeated: bool) -> list[dict[str, str]]:
     return [
-        {"text": one.text, "answer": one.kind, "choices": "\n".join(one.options)}
+        {
+            "text": one.text,
+            "answer": "multiple" if one.multiple else one.kind,
+            "choices": "\n".join(one.options),
+        }
         for one in questions
         if one.repeated == repeated
     ]
@@ -187,12 +218,20 @@ class DraftForm(Form):
         return once + [row.question(repeated=True) for row in self.repeated.rows]
 
     def draft(
-        self, audience: AudienceInput, saved_slip: str | None, saved: Sequence[Question]
+        self,
+        audience: AudienceInput,
+        saved_slip: str | None,
+        saved: Sequence[Question],
+        corrected_slip: str | None = None,
     ) -> DraftInput:
-        """Build the request. If the ``saved`` questions are unchanged, their text is sent back as it was."""
+        """Build the request. If the ``saved`` questions are unchanged, their text is sent back as it was.
+
+        ``corrected_slip`` is the reply slip of the circular that the draft corrects.
+        """
         questions = self.entered_questions()
         unit = self.repeated_for.value if self.response.value == "reply" else "person"
-        is_unchanged = questions == list(saved) and unit == repeated_for(saved_slip)
+        is_unchanged = questions == [*map(_as_entered, saved)] and unit == repeated_for(saved_slip)
+        written = slip_text([*map(_as_worded, questions)], unit, corrected_slip)
         category, subcategory = split_category(self.category.value)
         needs_response = self.response.value != "none"
         return DraftInput(
@@ -203,7 +242,7 @@ class DraftForm(Form):
             audience=audience,
             acknowledgement_required=needs_response,
             acknowledge_by=self.acknowledge_by.optional if needs_response else None,
-            reply_slip=saved_slip if is_unchanged else slip_text(questions, unit) or None,
+            reply_slip=saved_slip if is_unchanged else written or None,
             mistake=self.mistake.value or None,
         )
 

@@ -91,8 +91,14 @@ async def change_circular(page: CurrentPage, id: str) -> Response:
     await _offer_choices(page, form, circular)
     if await form.is_valid() and (audience := await _audience_of(page, form)):
         saved = None
+        corrected = await page.api.circulars.get(circular.corrects) if circular.corrects else None
         with form.sending() as api:
-            draft = form.draft(audience, circular.reply_slip, preview.questions)
+            draft = form.draft(
+                audience,
+                circular.reply_slip,
+                preview.questions,
+                corrected.reply_slip if corrected else None,
+            )
             saved = await api.circulars.change(id, draft)
         if saved:
             for document_id in form.removed.value:

@@ -11,6 +11,7 @@ from services.portal.client.lookups import Upload
 from services.portal.client.matters import Attachment
 from services.portal.client.notices import Answers, Reply
 from services.portal.web.fields import (
+    CheckboxesField,
     ChosenFile,
     Field,
     IntegerField,
@@ -52,7 +53,7 @@ class ReplyForm(Form):
         first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
         return [self._answers_in(self) | first, *others]
 
-    def _answers_in(self, row: Row) -> dict[str, str | int]:
+    def _answers_in(self, row: Row) -> dict[str, str | int | list[str]]:
         return {
             one.text: field.attachments[-1].id if isinstance(field, UploadsField) else field.data
             for one, field in self._fields_in(row)
@@ -117,6 +118,10 @@ def _field(question: Question, is_first: bool) -> Field:
     """Only the first question is required. Optional choices are lists, because a radio button cannot be cleared."""
     label, required = question.text, is_first and not question.repeated
     match question.kind:
+        case "choice" if question.multiple:
+            hint = _("Select all that apply.") if question.needs_hint else ""
+            choices = {one: one for one in question.options}
+            return CheckboxesField(label, hint, required=required, choices=choices)
         case "choice":
             kind = RadioField if required else SelectField
             return kind(label, required=required, choices={one: one for one in question.options})
@@ -133,9 +138,14 @@ def _initial_values(questions: Sequence[Question], reply: Reply | None) -> dict[
         return {}
     files: dict[object, Any] = {f.id: [Attachment(id=f.id, title=f.title)] for f in reply.files}
 
+    def value(question: Question, answer: str | int) -> Any:
+        if question.kind == "file":
+            return files.get(answer)
+        return question.chosen_in(answer) if question.multiple else answer
+
     def values(row: Mapping[str, str | int], *, repeated: bool) -> dict[str, Any]:
         return {
-            f"q{n}": files.get(row[one.text]) if one.kind == "file" else row[one.text]
+            f"q{n}": value(one, row[one.text])
             for n, one in enumerate(questions)
             if one.repeated == repeated and one.text in row
         }

@@ -1,11 +1,11 @@
 """The replies to a circular as an Excel workbook."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from zoneinfo import ZoneInfo
 
 from services.portal.client.circulars import Question
 from services.portal.client.notices import MemberReply
-from services.portal.web.i18n import pgettext
+from services.portal.web.i18n import _, pgettext
 from shared.http.spreadsheet import as_xlsx
 
 
@@ -36,8 +36,14 @@ def _rows(
     answered_at = f"{reply.answered_at.astimezone(zone):%Y-%m-%d %H:%M}"
     for row in reply.answers:
         answers = {text: reply.answers[0].get(text) for text in leading} | row
-        cells = (titles.get(answers.get(one.text), answers.get(one.text)) for one in questions)
+        cells = (_cell(one, answers.get(one.text), titles) for one in questions)
         yield [member.legal_name_zh, *cells, answered_at, status]
+
+
+def _cell(question: Question, answer: str | int | None, titles: Mapping[object, str]) -> object:
+    if question.options and answer is not None:
+        return _("; ").join(question.chosen_in(answer))
+    return titles.get(answer, answer)
 
 
 def _status(member: MemberReply) -> str:

@@ -16,7 +16,10 @@ class ReplyForm:
 
     @classmethod
     async def issue(cls, office: Office, slip: str | None, **changes: Any) -> Self:
-        circular = await office.issue(reply_slip=slip, **changes)
+        return await cls.of(office, await office.issue(reply_slip=slip, **changes))
+
+    @classmethod
+    async def of(cls, office: Office, circular: dict[str, Any]) -> Self:
         (notice,) = await office.secretary.list_all(f"/v1/notices?about_id={circular['id']}")
         return cls(office, circular, notice["id"])
 

@@ -9,10 +9,14 @@ from services.notifications.circulars.domain.reply import (
     Answers,
     ReplyFile,
     build_reply,
+    can_keep_replies,
     check_can_add_file,
+    with_questions,
 )
 from services.notifications.circulars.errors import ReplyIncorrect, TooManyReplyFiles
-from services.notifications.notices.domain.reply_slip import AnswerKind, Question, parse_questions
+from services.notifications.notices.domain.notice import Wording
+from services.notifications.notices.domain.reply_slip import IssuedSlip, parse_questions
+from shared.kernel.slip_lines import AnswerKind, Question
 
 SLIP = "来否：来／不来\n人数：数字\n盖章/签字：文件\n发票抬头：____\n\n每人：\n姓名"
 CHOICE = AnswerKind.CHOICE
@@ -36,21 +40,6 @@ def test_each_line_is_a_question() -> None:
     )
 
 
-@pytest.mark.parametrize(
-    ("line", "question"),
-    [
-        ("Here by 9:30: yes/no", Question("Here by 9:30", CHOICE, ("yes", "no"))),
-        ("场次:9:30/14:00", Question("场次", CHOICE, ("9:30", "14:00"))),
-        ("住宿：□单住 □合住", Question("住宿", CHOICE, ("单住", "合住"))),
-        ("参会人员：姓名、职务", Question("参会人员：姓名、职务")),
-        ("意见：见 https://example.org/a", Question("意见：见 https://example.org/a")),
-        ('是否同意"草案"', Question("是否同意“草案”")),
-    ],
-)
-def test_common_question_formats_are_parsed(line: str, question: Question) -> None:
-    assert parse_questions(line) == (question,)
-
-
 def test_a_reply_drops_empty_rows_and_unreferenced_files() -> None:
     given: Answers = [{"来否": "来", "人数": "２", "盖章/签字": "doc_2"}, {}, {"姓名": "doc_1"}]
     reply = build_reply(QUESTIONS, given, FILES, NOW, by_office=False)
@@ -67,6 +56,8 @@ def test_a_reply_drops_empty_rows_and_unreferenced_files() -> None:
         ([{"来否": "来", "人数": -1}], "/answers/0/人数", "not_a_number"),
         ([{"来否": "来", "人数": "9" * 5000}], "/answers/0/人数", "not_a_number"),
         ([{"来否": "来", "盖章/签字": "doc_3"}], "/answers/0/盖章~1签字", "not_a_file"),
+        ([{"来否": ["来", "不来"]}], "/answers/0/来否", "one_answer_only"),
+        ([{"来否": "来\n不来"}], "/answers/0/来否", "not_a_choice"),
         ([{"来否": "来"}, {"人数": 2}], "/answers/1", "question_unknown"),
     ],
 )
@@ -83,3 +74,49 @@ def test_uploads_are_limited_in_number_and_require_a_file_question() -> None:
     for questions, count in ((QUESTIONS, MAX_REPLY_FILES), (QUESTIONS[:2], 0)):
         with pytest.raises(TooManyReplyFiles):
             check_can_add_file(questions, count)
+
+
+FORUMS = Question("分论坛", CHOICE, ("数据", "安全、合规", "出海"), multiple=True)
+
+
+@pytest.mark.parametrize(
+    ("given", "stored"),
+    [
+        (["出海", "数据", "出海"], "数据\n出海"),
+        ("出海\n安全、合规", "安全、合规\n出海"),
+        ("安全、合规", "安全、合规"),
+    ],
+)
+def test_several_options_are_stored_as_one_text_in_the_order_of_the_slip(given, stored):
+    reply = build_reply([FORUMS], [{"分论坛": given}], [], NOW, by_office=False)
+    assert reply.answers == [{"分论坛": stored}]
+
+
+@pytest.mark.parametrize(
+    ("given", "code"), [([], "answer_missing"), (["数据", "其他"], "not_a_choice")]
+)
+def test_a_required_multiple_choice_needs_options_of_the_slip(given, code):
+    with pytest.raises(ReplyIncorrect) as refused:
+        build_reply([FORUMS], [{"分论坛": given}], [], NOW, by_office=False)
+    assert refused.value.errors == [{"pointer": "/answers/0/分论坛", "code": code}]
+
+
+def test_the_notice_text_says_once_that_several_options_can_be_chosen():
+    questions = parse_questions("论坛：甲/乙（可多选）\n晚宴（多选）：丙/丁\n来否：是/否")
+    body = with_questions(Wording("正文", "Text"), questions)
+    assert body.zh.endswith("论坛（可多选）；晚宴（多选）；来否")
+    assert body.en.endswith("论坛 (select all that apply); 晚宴（多选）; 来否")
+
+
+def test_replies_survive_a_change_to_multiple_choice_but_not_the_reverse():
+    single, multiple = parse_questions("论坛：甲/乙"), parse_questions("论坛：甲/乙（可多选）")
+    assert can_keep_replies(single, multiple)
+    assert not can_keep_replies(multiple, single)
+    assert not can_keep_replies(single, (*single, Question("备注")))
+
+
+def test_only_the_unchanged_text_of_a_corrected_circular_keeps_its_questions():
+    issued = IssuedSlip("日期：3/15、\u200b3/16", (Question("日期", CHOICE, ("3", "15、3", "16")),))
+    assert parse_questions("日期：3/15、3/16", issued) == issued.questions
+    assert parse_questions("日期：3/15、3/17", issued)[0].options == ("3/15", "3/17")
+    assert parse_questions(None, issued) is None

@@ -1,0 +1,253 @@
+"""Reads and writes one line of a reply slip: a question, and after a colon its options or the type of its answer.
+
+The notifications service reads these lines, and the portal's form builder writes them. A question that would be
+misread in that form is written as a JSON object instead.
+"""
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import StrEnum
+
+from shared.kernel.slip_options import ANY_MARK, BOXES, find_marks, mask, split_options
+from shared.kernel.text import clean_text, is_invisible, normal_form
+
+
+class AnswerKind(StrEnum):
+    """The type of answer that a reply slip question expects."""
+
+    TEXT = "text"
+    NUMBER = "number"
+    CHOICE = "choice"
+    FILE = "file"
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """A question on a circular's reply slip.
+
+    A ``repeated`` question is answered once per person or comment. With ``multiple``, several ``options`` can be
+    chosen. That is a flag and not a kind, because earlier releases ignore an unknown field but fail on an unknown kind.
+    """
+
+    text: str
+    kind: AnswerKind = AnswerKind.TEXT
+    options: tuple[str, ...] = ()
+    repeated: bool = False
+    multiple: bool = False
+
+
+REPEAT_MARKERS = {"person": ("每人", "each person"), "comment": ("每条", "each comment")}
+"""The lines that precede the repeated questions, by what the questions are repeated for."""
+
+CHOICE_SEPARATOR = "\n"
+"""Joins the chosen options into one answer, because earlier releases and their clients cannot read a list.
+
+No option can contain it.
+"""
+
+_KINDS = {
+    **dict.fromkeys(("数字", "人数", "number"), AnswerKind.NUMBER),
+    **dict.fromkeys(("文件", "附件", "file"), AnswerKind.FILE),
+}
+_BLANKS = " \u3000_＿"
+_SYNTAX = re.compile(f"[:：]|{ANY_MARK.pattern}")
+"""A line without a colon or marks can only ask for text."""
+
+_COLON = re.compile(r"(?<!\d)[:：](?!//)|[:：](?!\d|//)")
+_BETWEEN_DIGITS = re.compile(r"(?<=\d)[:：](?=\d)")
+_TRAILING_COLON = re.compile(r"：|:\s|(?<!\d):(?!//)")
+_SEVERAL_BLANKS = re.compile(r"\s*[_＿]{2}[^:：]*[:：]")
+"""Matches the rest of a line such as 姓名：____ 职务/职称：____, which has no options."""
+
+_TIME = re.compile(r"(?<![\d.])(?:[01]?\d|2[0-4])：[0-5]\d(?![\d人位个名元万岁年月天间次%])")
+_BEFORE_TIME_OR_RATIO = re.compile(r"(?:[午晚早晨日比按照于]|晚上|早上|比例为?) ?\d+$")
+_NUMBERING = re.compile(
+    r"(?:问题|题目?|第|Q|Question)? ?[\d一二三四五六七八九十]+ ?题?", re.IGNORECASE
+)
+_INTRODUCTION = re.compile(r"(?:请|是否|please ).{2,}|.*[:：?？]|[（(][^）)]*[）)]", re.IGNORECASE)
+
+_PLAINLY_MULTIPLE = (
+    r"(?:可以?|允许)[多复]选|可选择?多[项个]|(?:select|choose|tick|check|mark) all that apply"
+    r"|multiple (?:answers|choices|selections)(?: allowed| possible)?"
+)
+_MULTIPLE_IN_BRACKETS = r"[多复]选题?|多项选择题?|不定项|multiple(?: choice)?|multi-?select"
+_MULTIPLE = re.compile(
+    rf"(?<![不否])(?<!no )(?:{_PLAINLY_MULTIPLE})"
+    rf"|(?:^|[（(【\[，,] ?)(?:{_MULTIPLE_IN_BRACKETS})(?= ?(?:$|[^\w\s/／]))"
+    r"|(?<![更很许众较太诸最至不非能得可以止持要])多选(?![择手项民框/／])"
+    r"|(?:[最至]多可?|[限可任请])选择?(?:[2-9两二三四五六七八九]|1\d|1[-~～至][2-9])[项个]"
+    r"|至少选择?[\d一两二三][项个]"
+    r"|(?:select|choose|tick|pick) (?:one or more|several|up to (?:[2-9]|two|three|four|five))",
+    re.IGNORECASE,
+)
+_ONLY_MULTIPLE = re.compile(
+    rf"\W*(?:{_PLAINLY_MULTIPLE}|{_MULTIPLE_IN_BRACKETS})\W*", re.IGNORECASE
+)
+_NOTE = r"[（(【\[][^（(【\[\]】)）]{2,60}[\]】)）]"
+_NOTES = (
+    re.compile(rf"^(?:{_NOTE}|(?:{_PLAINLY_MULTIPLE})(?! ?[/／]))[\s，,：:]*", re.IGNORECASE),
+    re.compile(
+        rf"(?:{_NOTE}|(?<![/／\s{BOXES}])[\s，,；;]{{1,9}}(?:{_PLAINLY_MULTIPLE}))[。.]?$",
+        re.IGNORECASE,
+    ),
+)
+"""Match a note before the first option, and after the last."""
+
+
+def allows_several(text: str) -> bool:
+    """Check whether ``text`` says that several options can be chosen, as （可多选） does."""
+    return _MULTIPLE.search(text) is not None
+
+
+def read_line(line: str) -> Question | str | None:
+    """Return the question on ``line``, the key of a repeat marker, or None if the line is blank.
+
+    Any text is accepted, so that authors do not have to learn a syntax. In doubt, the line asks for free text.
+    """
+    line = line.strip()
+    if exact := _from_json(line):
+        return exact
+    line = _curly_quotes(line)
+    for text, answer in _readings(line) if _SYNTAX.search(line) else ():
+        if question := _typed(text.strip(_BLANKS), answer.strip(_BLANKS)):
+            return question
+    text, answer, *_ = (
+        one.strip(_BLANKS) for one in (*_TRAILING_COLON.split(line, maxsplit=1), "")
+    )
+    text = line if answer else text
+    marker = next((key for key, words in REPEAT_MARKERS.items() if text.lower() in words), None)
+    return marker or (Question(text) if text else None)
+
+
+def _curly_quotes(text: str) -> str:
+    # Release 4706886b uses the question as the name of a form field, and browsers alter straight quotes in those.
+    return re.sub(r'"([^"]*)"', r"“\1”", text).replace('"', "”")
+
+
+def _readings(line: str) -> Iterator[tuple[str, str]]:
+    """Yield the ways to divide ``line`` into a question and its answer type, the most likely first."""
+    masked, marks = mask(line), find_marks(line)
+    colons = [found.start() for found in _COLON.finditer(masked)]
+    first = colons[0] if colons else len(line)
+    is_numbered = len(colons) == 2 and _NUMBERING.fullmatch(line[:first])
+    if is_numbered and not split_options(line[first + 1 : colons[1]]):
+        yield line[: colons[1]], line[colons[1] + 1 :]
+    if _SEVERAL_BLANKS.match(line, first + 1) and not marks:
+        return
+    if colons and not _is_within_options(line, first, marks):
+        yield line[:first], line[first + 1 :]
+    digits = re.search(r"(?<=\d)：(?=\d)", masked[:first])
+    if digits and _ends_question(line, digits.start(), marks):
+        yield line[: digits.start()], line[digits.end() :]
+    if len(marks) > 1 and marks[0] < first:
+        head = line[: marks[0]]
+        if marks[-1] == len(line) - 1:  # each box follows its option
+            head = re.sub(r"(?<=[\s?？])[^\s?？]+\s*$", "", head)
+            if len(head) < marks[0]:
+                yield head.strip(), line[len(head) :]
+        elif line[marks[0]] in BOXES or re.fullmatch(r"[\s?？。)）]", head[-1:]):
+            yield head.strip(), line[marks[0] :]
+
+
+def _is_within_options(line: str, colon: int, marks: list[int]) -> bool:
+    """Check whether the colon belongs to an option, as in 住宿 □单间：480元 □标间：260元."""
+    if len(marks) < 2 or marks[0] > colon or line[marks[0]] not in BOXES:
+        return False
+    return line[colon + 1 :].lstrip()[:1] != line[marks[0]]
+
+
+def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
+    """Check whether a colon between digits ends the question, as in 问题1：1人/2人, and is not in a time or ratio."""
+    if not (options := split_options(line[colon + 1 :])):
+        return False
+    if _NUMBERING.fullmatch(line[:colon]) and not line[0].isdigit():
+        return True
+    if marks and marks[-1] < len(line) - 1:
+        return False
+    first, *others = (bool(_BETWEEN_DIGITS.search(option)) for option in options)
+    if first:
+        return True
+    is_time = any(_TIME.match(line, at) for at in range(max(colon - 2, 0), colon))
+    return not (
+        any(others)
+        or _BEFORE_TIME_OR_RATIO.search(line, max(colon - 8, 0), colon)
+        or (is_time and not options[1][0].isdigit())
+    )
+
+
+def _typed(text: str, answer: str) -> Question | None:
+    """Return the question if ``answer`` names a type or lists options."""
+    if not text:
+        return None
+    if answer.lower() in _KINDS:
+        return Question(text, _KINDS[answer.lower()])
+    multiple = False
+    for pattern in _NOTES:
+        note = pattern.search(answer)
+        # In "A卷（单选）/B卷（多选）", the note describes one option.
+        if note and allows_several(note[0]) and "单选" not in answer.replace(note[0], ""):
+            answer, multiple = pattern.sub("", answer, count=1).strip(_BLANKS), True
+            if not _ONLY_MULTIPLE.fullmatch(note[0]):
+                text += note[0].strip()
+    if "是否" in text and re.fullmatch(_NOTE, answer):  # as in 是否参加：（是/否）
+        answer = answer[1:-1]
+    marks = find_marks(answer)
+    if len(marks) > 1 and marks[-1] < len(answer) - 1:
+        introduction = answer[: marks[0]].strip()
+        if _INTRODUCTION.fullmatch(introduction):
+            text, answer = f"{text}：{introduction.rstrip(':：')}", answer[marks[0] :]
+    multiple = multiple or allows_several(text)
+    options = split_options(answer, text, is_list=multiple)
+    return Question(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
+
+
+def clean_option(text: str) -> str:
+    """Normalize an option: one line, in NFC, without invisible characters or surrounding spaces."""
+    spaced = re.sub(r"[\t-\r\x1c-\x1e\x85\u2028\u2029]", " ", clean_text(text, keep_spaces=True))
+    return normal_form("NFC", "".join(one for one in spaced if not is_invisible(one))).strip()
+
+
+def clean_question(text: str) -> str:
+    """Normalize the text of a question like an option, and make its quotation marks curly."""
+    return _curly_quotes(clean_option(text))
+
+
+def _from_json(line: str) -> Question | None:
+    """Return the question if ``line`` is a JSON object that describes a valid one."""
+    if not line.startswith("{"):
+        return None
+    try:
+        fields = {"kind": "text", "options": [], "multiple": False} | json.loads(line)
+        text, kind = fields.pop("text"), AnswerKind(fields.pop("kind"))
+    except (ValueError, KeyError, RecursionError):
+        return None
+    options, multiple = fields.pop("options"), fields.pop("multiple")
+    if fields or not isinstance(options, list) or not isinstance(multiple, bool):
+        return None
+    if not all(isinstance(one, str) and clean_option(one) for one in (text, *options)):
+        return None
+    # JSON escapes can contain characters that the validation of the whole slip would have rejected.
+    distinct = tuple(dict.fromkeys(map(clean_option, options)))
+    is_valid = len(distinct) > 1 if kind is AnswerKind.CHOICE else not (distinct or multiple)
+    return Question(clean_question(text), kind, distinct, multiple=multiple) if is_valid else None
+
+
+def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool) -> str:
+    """Return the simplest line that ``read_line`` reads as this question, after normalizing its texts."""
+    question = Question(
+        clean_question(text), AnswerKind(kind), tuple(map(clean_option, options)), multiple=multiple
+    )
+    text, options = question.text, question.options
+    if options:
+        note = "（可多选）" if multiple and not allows_several(text) else ""
+        boxed = " ".join(f"□{option}" for option in options)
+        lines = [f"{text}：{'/'.join(options)}{note}", f"{text}：{boxed}{note}"]
+    else:
+        lines = [text, *(f"{text}：{word}" for word in _KINDS if _KINDS[word] == kind)]
+    for line in lines:
+        if read_line(line) == question:
+            return line
+    fields = {"text": text, "kind": kind, "options": options, "multiple": multiple}
+    return json.dumps({key: value for key, value in fields.items() if value}, ensure_ascii=False)

@@ -1,0 +1,60 @@
+"""Release 4706886b and today's code work on the same reply slips."""
+
+import json
+
+import httpx
+
+from deploy.demo.caller import Caller
+from shared.kernel.actor import Role
+from tests.e2e.released.programs import NO_BROKER, python_in
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
+from tests.integration.notifications.conftest import a_circular, office, service
+from tests.support.suite import issuer
+from tests.support.topologies import ServiceProcess, serving_jwks
+
+__all__ = ["office", "service"]
+
+SUMS_AND_WORKBOOK = """
+import json, sys, zoneinfo
+from services.portal.replies import sums_of, workbook_of
+from services.portal.words import Words
+
+replies = json.loads(sys.argv[1])
+assert workbook_of(replies, Words("zh", zoneinfo.ZoneInfo("Asia/Shanghai")))
+print(json.dumps(dict(sums_of(replies))))
+"""
+
+
+async def test_slips_and_replies_survive_a_downgrade_and_an_upgrade(office, service, code_of):
+    code = code_of("4706886b")
+    first, second = await office.add_member(), await office.add_member()
+    multiple = await ReplyForm.issue(office, "论坛：□数据/算法 □安全（可多选）")
+    await multiple.reply(first, {"论坛": ["数据/算法", "安全"]})
+
+    async with serving_jwks(issuer) as keys:
+        process = ServiceProcess(service, keys, NO_BROKER, "--parts", "api")
+        process.folder, process.probe = code, "/livez"
+        address = f"http://127.0.0.1:{process.port}"
+        async with process, httpx.AsyncClient(base_url=address, timeout=60) as http:
+            secretary = Caller(http, issuer.token(sub="secretary", roles=[Role.SECRETARY]))
+            member = Caller(http, issuer.token(sub=f"rep of {second}"), second)
+            reply = {"answers": [{"论坛": "安全"}]}
+            await member.request("PUT", f"/v1/inbox/{multiple.notice_id}/reply", reply, expect=200)
+            replies = await secretary.get(f"{multiple.path}/replies")
+            body = a_circular(reply_slip="上午9：00是否到场：是/否")
+            issued = await secretary.act(await secretary.post("/v1/circulars", body, 201), "issue")
+    status, output = await python_in(code, "-c", SUMS_AND_WORKBOOK, json.dumps(replies))
+    assert status == 0, output
+    assert json.loads(output) == {"论坛": "数据/算法 0 · 安全 1"}
+    answers = {one["member_id"]: one["reply"]["answers"] for one in replies["items"]}
+    assert answers == {first: [{"论坛": "数据/算法\n安全"}], second: [{"论坛": "安全"}]}
+    (total,) = (await office.secretary.get(f"{multiple.path}/reply-totals"))["questions"]
+    assert [one["count"] for one in total["options"]] == [1, 2]
+
+    misread = await ReplyForm.of(office, issued)
+    await misread.reply(first, {"上午9": "否"})
+    draft = await office.act(issued, "/correction", expect=201)
+    correction = await ReplyForm.of(office, await office.act(draft, "/issue"))
+    notice = await office.as_member(first).get(f"/v1/inbox/{correction.notice_id}")
+    assert notice["reply"]["answers"] == [{"上午9": "否"}]
+    assert notice["body"]["zh"].endswith("请填写回执：上午9")

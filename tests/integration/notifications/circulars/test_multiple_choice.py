@@ -1,0 +1,48 @@
+"""Multiple choice through the API, and the format in which it is stored."""
+
+import json
+
+from deploy.demo.caller import path_of
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
+
+SLIP = "参加的分论坛（可多选）：□数据 □安全 □出海\n每人\n餐次：午餐/晚餐（可多选）"
+FORUMS = "参加的分论坛（可多选）"
+
+
+async def test_several_options_are_counted_and_stored_as_a_release_can_read_them(office):
+    first, second = await office.add_member(), await office.add_member()
+    preview = await office.secretary.get(f"{path_of(await office.draft(reply_slip=SLIP))}/preview")
+    assert [(one["kind"], one["multiple"]) for one in preview["questions"]] == [
+        ("choice", True)
+    ] * 2
+    form = await ReplyForm.issue(office, SLIP)
+    await form.reply(first, {FORUMS: ["安全", "数据"], "餐次": []}, {"餐次": ["午餐", "晚餐"]})
+    by_phone = {"answers": [{FORUMS: "数据", "餐次": ["晚餐"]}]}
+    await office.secretary.request("PUT", f"{form.path}/replies/{second}", by_phone, expect=204)
+
+    reply = (await office.as_member(first).get(f"/v1/inbox/{form.notice_id}"))["reply"]
+    assert reply["answers"] == [{FORUMS: "数据\n安全"}, {"餐次": "午餐\n晚餐"}]
+    await form.reply(first, *reply["answers"])
+    totals = await office.secretary.get(f"{form.path}/reply-totals")
+    assert (totals["replied"], totals["people"], totals["by_first_answer"]) == (2, 2, [])
+    assert [
+        (one["answered"], [option["count"] for option in one["options"]])
+        for one in totals["questions"]
+    ] == [(2, [2, 1, 0]), (2, [1, 2])]
+
+    async with office.database.read() as db:
+        stored = await db.one(
+            """
+            SELECT CAST(questions -> 0 AS text) AS question, CAST(reply -> 'answers' AS text) AS answers
+            FROM notices JOIN replies ON notice_id = id WHERE member_id = :member
+            """,
+            member=first,
+        )
+    assert json.loads(stored.answers) == reply["answers"]
+    assert json.loads(stored.question) == {
+        "text": FORUMS,
+        "kind": "choice",
+        "options": ["数据", "安全", "出海"],
+        "repeated": False,
+        "multiple": True,
+    }
