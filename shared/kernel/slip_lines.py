@@ -147,8 +147,13 @@ def _readings(line: str) -> Iterator[tuple[str, str]]:
             head = re.sub(r"(?<=[\s?？])[^\s?？]+\s*$", "", head)
             if len(head) < marks[0]:
                 yield head.strip(), line[len(head) :]
-        elif line[marks[0]] in BOXES or re.fullmatch(r"[\s?？。)）]", head[-1:]):
+        elif _starts_options(line, marks[0]):
             yield head.strip(), line[marks[0] :]
+
+
+def _starts_options(text: str, mark: int) -> bool:
+    """Check that the mark is not just a reference within a sentence, as in 请就条款①和②提出意见."""
+    return text[mark] in BOXES or bool(re.fullmatch(r"[\s?？。:：)）]", text[mark - 1 : mark]))
 
 
 def _is_within_options(line: str, colon: int, marks: list[int]) -> bool:
@@ -164,12 +169,16 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
         return False
     if _NUMBERING.fullmatch(line[:colon]) and not line[0].isdigit():
         return True
-    if marks and marks[-1] < len(line) - 1:
+    is_time = any(_TIME.match(line, at) for at in range(max(colon - 2, 0), colon))
+    # Boxes that precede their options follow the whole question, as in 1：2是否合适 □是 □否.
+    has_leading_boxes = marks and marks[-1] < len(line) - 1
+    if has_leading_boxes and (
+        is_time or not options[1][0].isdigit() or line[marks[0] - 1].isspace()
+    ):
         return False
     first, *others = (bool(_BETWEEN_DIGITS.search(option)) for option in options)
     if first:
         return True
-    is_time = any(_TIME.match(line, at) for at in range(max(colon - 2, 0), colon))
     return not (
         any(others)
         or _BEFORE_TIME_OR_RATIO.search(line, max(colon - 8, 0), colon)
@@ -196,7 +205,7 @@ def _typed(text: str, answer: str) -> Question | None:
     marks = find_marks(answer)
     if len(marks) > 1 and marks[-1] < len(answer) - 1:
         introduction = answer[: marks[0]].strip()
-        if _INTRODUCTION.fullmatch(introduction):
+        if _INTRODUCTION.fullmatch(introduction) and _starts_options(answer, marks[0]):
             text, answer = f"{text}：{introduction.rstrip(':：')}", answer[marks[0] :]
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)

@@ -74,9 +74,7 @@ _DATE_QUESTION = re.compile(
     r"日期|生日|年月|哪一?天|(?:[到抵]达|报到|入住|离[会店开]|返程|出发|参会)时间|\bdate\b|which day",
     re.IGNORECASE,
 )
-_DATE_FORMAT = re.compile(
-    r"[\s_＿]*(?:[年月日]|yy|yyyy|mm|dd)(?:[/／][\s_＿]*(?:[年月日]|yy|yyyy|mm|dd))+", re.IGNORECASE
-)
+_DATE_PARTS = frozenset(("年", "月", "日", "yy", "yyyy", "mm", "dd"))
 _AFTER_DATE = re.compile(
     r" ?(?:[上中下]午|晚|全天|之?[前后]|起|截?止|周[一二三四五六日]|星期|\d\d?[:：]\d\d)"
 )
@@ -138,6 +136,9 @@ def split_options(text: str, question: str = "", *, is_list: bool = False) -> tu
     spaces also separate options, as a last resort.
     """
     options = _distinct(_split_at_marks(text)) or _distinct(_split_at_slashes(text, question))
+    words = {option.strip("_＿ ").lower() for option in options}
+    if words and words <= _DATE_PARTS and _DATE_QUESTION.search(question):
+        return ()  # as in "出生日期：年/月/日"
     for separator in ("[、；;]", "，|,(?!\\d{3})", r"\s") if is_list else ():
         options = options or _distinct(_split(text, mask(text), separator))
     return options
@@ -170,7 +171,7 @@ def _split_at_marks(text: str) -> list[str]:
 
 def _split_at_slashes(text: str, question: str) -> list[str]:
     masked, asks_date = mask(text), bool(_DATE_QUESTION.search(question))
-    if "://" in masked or (asks_date and _DATE_FORMAT.fullmatch(text)):
+    if "://" in masked:
         return [text]
     masked = _UNSPLITTABLE.sub(_hidden, masked)
     pairs = len(_PAIR.findall(masked))

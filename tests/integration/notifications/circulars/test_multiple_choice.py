@@ -1,4 +1,4 @@
-"""Multiple choice through the API, and the format in which it is stored."""
+"""Options and multiple choice through the API, and the format in which they are stored."""
 
 import json
 
@@ -9,12 +9,25 @@ SLIP = "参加的分论坛（可多选）：□数据 □安全 □出海\n每�
 FORUMS = "参加的分论坛（可多选）"
 
 
+async def test_the_preview_shows_choices_with_slashes_and_times_as_they_were_written(office):
+    lines = (
+        "住宿：□单间（480元/晚） □标间（260元/人/晚） □不住宿",
+        "参会日期：3/15、3/16",
+        "上午9：00是否到场：是/否",
+        "参加的分论坛（可多选）：□数据 □安全 □出海",
+    )
+    draft = await office.draft(reply_slip="\n".join(lines))
+    questions = (await office.secretary.get(f"{path_of(draft)}/preview"))["questions"]
+    assert [(one["text"], one["options"], one["multiple"]) for one in questions] == [
+        ("住宿", ["单间（480元/晚）", "标间（260元/人/晚）", "不住宿"], False),
+        ("参会日期", ["3/15", "3/16"], False),
+        ("上午9：00是否到场", ["是", "否"], False),
+        (FORUMS, ["数据", "安全", "出海"], True),
+    ]
+
+
 async def test_several_options_are_counted_and_stored_as_a_release_can_read_them(office):
     first, second = await office.add_member(), await office.add_member()
-    preview = await office.secretary.get(f"{path_of(await office.draft(reply_slip=SLIP))}/preview")
-    assert [(one["kind"], one["multiple"]) for one in preview["questions"]] == [
-        ("choice", True)
-    ] * 2
     form = await ReplyForm.issue(office, SLIP)
     await form.reply(first, {FORUMS: ["安全", "数据"], "餐次": []}, {"餐次": ["午餐", "晚餐"]})
     by_phone = {"answers": [{FORUMS: "数据", "餐次": ["晚餐"]}]}
@@ -23,6 +36,10 @@ async def test_several_options_are_counted_and_stored_as_a_release_can_read_them
     reply = (await office.as_member(first).get(f"/v1/inbox/{form.notice_id}"))["reply"]
     assert reply["answers"] == [{FORUMS: "数据\n安全"}, {"餐次": "午餐\n晚餐"}]
     await form.reply(first, *reply["answers"])
+    table = await office.secretary.request(
+        "GET", f"{form.path}/replies", headers={"Accept": "text/csv"}, expect=200
+    )
+    assert "数据\n安全" in table.text
     totals = await office.secretary.get(f"{form.path}/reply-totals")
     assert (totals["replied"], totals["people"], totals["by_first_answer"]) == (2, 2, [])
     assert [
