@@ -134,6 +134,11 @@ reasons:
       too_much_time: [extend_case, extend_dispute]
 
   - reason: >-
+      Corrects a wrong result: the parser skipped a word that changes the meaning of a line, and could record a day as its opposite.
+    codes:
+      days_ambiguous: [enter_days_off]
+
+  - reason: >-
       A size limit for spreadsheets, which 1e62f0d has too. JSON is not affected.
     codes:
       table_too_long: all

@@ -4,14 +4,14 @@ from datetime import date
 
 import pytest
 
-from services.amendments.overview.domain import (
+from services.amendments.overview.domain.calendar import (
     apply_day_entries,
     format_date_ranges,
     holidays_and_working_weekends,
     is_year_known,
     missing_year,
-    parse_days,
 )
+from services.amendments.overview.domain.parser import DayTexts, parse_days
 from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
@@ -25,8 +25,8 @@ TODAY = date(2039, 12, 5)
 FRIDAY, SATURDAY, SUNDAY, MONDAY = (date(2039, 12, day) for day in range(9, 13))
 
 
-def read(text: str) -> list[tuple[date, bool]]:
-    return list(parse_days(text, 2040, are_off=True, pointer="/days_off"))
+def read(text: str) -> list[tuple[date, bool | None]]:
+    return parse_days(DayTexts(2040, text)).entries
 
 
 def rulebook_with_holidays(days: CalendarOverrides) -> Rulebook:

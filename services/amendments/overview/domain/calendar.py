@@ -1,104 +1,12 @@
-"""Parsing, formatting and comparison of the holidays and working days that staff add to the built-in calendar.
+"""Formatting and comparison of the holidays and working days that staff add to the built-in calendar."""
 
-The parser accepts common date formats as well as the wording of the Chinese State Council's annual holiday notice.
-"""
-
-import re
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 
-from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
-from shared.kernel.names import normalize_pasted
+from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DayTooFar
 from shared.kernel.pending import Change
 from shared.kernel.text import Text
 from shared.kernel.time_limits import CalendarOverrides, is_day_off, official_holidays
-
-MAX_RANGE_DAYS = 31
-"""Maximum number of days in a date range. A longer range is assumed to be a typo."""
-
-_EIGHT_DIGITS = re.compile(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)")
-_ASIDES = re.compile(r"\([^()\d]*\)|\d+\s*天|^\s*\d+(?:\)|\.\s)|^\s*\d+[.、]\s*(?=[^\d\s])")
-_PARTS = re.compile(
-    r"""(?P<iso>\d{4})-(?P<iso_month>\d\d?)-(?P<iso_day>\d\d?)(?!\d)
-      | (?:(?P<year>\d{4})\s*[年./]\s*)?(?:(?P<month>\d\d?)\s*[月./]\s*)?(?P<day>\d\d?)(?![\d月])
-      | (?P<to>[至到~〜-]|\bto\b) | (?P<off>放假|休息) | (?P<work>上班|补班)
-      | (?P<of_year>\d{4})\s*年 | (?P<stop>[。;])
-      | (?P<unread>\d|[一二三四五六七八九十]月)""",
-    re.VERBOSE,
-)
-
-
-def parse_days(text: str, year: int, *, are_off: bool, pointer: str) -> Iterator[tuple[date, bool]]:
-    """Parse the dates in ``text`` and yield each with a flag that is True for a non-working day.
-
-    ``year`` and ``are_off`` are the defaults for lines that do not state the year or the kind of day. Raises
-    ``DaysUnreadable`` for a line that has no date or has a number that is not a date, so that nothing is skipped
-    silently.
-    """
-    for number, line in enumerate(
-        _EIGHT_DIGITS.sub(r"\1-\2-\3", normalize_pasted(text)).splitlines(), 1
-    ):
-        try:
-            yield from _parse_line(_ASIDES.sub(" ", line), year, are_off) if line.strip() else ()
-        except (ValueError, OverflowError):
-            raise DaysUnreadable(line=number, pointers=[pointer]) from None
-
-
-def _parse_line(line: str, year: int, are_off: bool) -> list[tuple[date, bool]]:
-    """Parse one line into ``(date, is_off)`` pairs.
-
-    A keyword such as 上班 (working day) applies to the dates before it or, if there are none, to the dates after it.
-    """
-    found: list[tuple[date, bool]] = []
-    days: list[date] = []
-    for part, is_range_end in _tokenize(line):
-        if part["of_year"]:
-            year = int(part["of_year"])
-        elif part["off"] or part["work"] or part["stop"]:
-            entered = are_off if part["stop"] else bool(part["off"])
-            found += [(day, entered) for day in days]
-            are_off, days = are_off if days else entered, []
-        else:
-            day = _day(part, days[-1] if days else None, year, is_range=is_range_end)
-            days += _after(days[-1], day) if is_range_end else [day]
-    found += [(day, are_off) for day in days]
-    if not found:
-        raise ValueError(line)
-    return found
-
-
-def _tokenize(line: str) -> Iterator[tuple[re.Match[str], bool]]:
-    """Tokenize a line into years, keywords and dates, and yield each token with whether it ends a date range.
-
-    Raises ``ValueError`` for an unrecognized number or an incomplete range.
-    """
-    has_days = is_range = False
-    for part in _PARTS.finditer(line):
-        is_day = bool(part["day"] or part["iso"])
-        if part["unread"] or (is_range and not (is_day or part["to"])):
-            raise ValueError(part[0])
-        if part["to"]:
-            is_range = has_days
-        else:
-            yield part, is_range
-            has_days, is_range = is_day or (has_days and bool(part["of_year"])), False
-    if is_range:
-        raise ValueError(line)
-
-
-def _day(part: re.Match[str], before: date | None, year: int, *, is_range: bool) -> date:
-    if part["iso"]:
-        return date(int(part["iso"]), int(part["iso_month"]), int(part["iso_day"]))
-    if before and (is_range or not part["month"]):
-        year = before.year
-    month = part["month"] or (before.month if before else 0)
-    return date(int(part["year"] or year), int(month), int(part["day"]))
-
-
-def _after(first: date, last: date) -> list[date]:
-    if not 0 <= (last - first).days < MAX_RANGE_DAYS:
-        raise ValueError(last)
-    return [first + timedelta(days=n + 1) for n in range((last - first).days)]
 
 
 def date_ranges(days: Iterable[date]) -> list[tuple[date, date]]:
@@ -177,7 +85,10 @@ def describe_day_changes(
 
 
 def changes_for_approval(before: CalendarOverrides, after: CalendarOverrides) -> tuple[Change, ...]:
-    """Describe the calendar changes for the second officer, who must approve them."""
+    """Describe the calendar changes for the second officer, who must approve them.
+
+    The portal draws its calendar from the English labels and dates.
+    """
     return tuple(Change(name, None, days) for name, days in describe_day_changes(before, after))
 
 

@@ -1,0 +1,1 @@
+"""Domain logic for the holiday calendar, and the parser of holiday notices."""

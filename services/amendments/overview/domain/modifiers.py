@@ -1,0 +1,95 @@
+"""Finds the words that could change the meaning of a date: negations, changes, open ranges and restrictions.
+
+Each ``check_`` function raises ``Ambiguous`` for the first such word.
+"""
+
+import re
+from collections.abc import Iterable
+from itertools import pairwise
+
+from services.amendments.overview.domain import words
+from services.amendments.overview.domain.tokens import Ambiguous, Token
+
+_SHORT = re.compile(rf"{words.HAN}|[a-z']+")
+MAX_SHORT_WORDS = 5
+"""A clause with more words or Chinese characters is prose, in which a word such as 不 need not refer to a date."""
+
+
+def of_kind(tokens: Iterable[Token], *kinds: str) -> list[Token]:
+    return [token for token in tokens if token.kind in kinds]
+
+
+def is_short(clause: list[Token]) -> bool:
+    return sum(len(_SHORT.findall(token.text)) for token in clause) <= MAX_SHORT_WORDS
+
+
+def find(pattern: re.Pattern[str], tokens: Iterable[Token]) -> tuple[Token, re.Match[str]] | None:
+    """Return the first unknown word that matches ``pattern`` outside the name of a holiday, and the match."""
+    for token in of_kind(tokens, "word"):
+        if match := pattern.search(words.NAME.sub(lambda name: "_" * len(name[0]), token.text)):
+            return token, match
+    return None
+
+
+def check_absent(pattern: re.Pattern[str], tokens: Iterable[Token], reason: words.Reason) -> None:
+    if found := find(pattern, tokens):
+        raise Ambiguous(found[0], reason, found[1])
+
+
+def check_reversing(tokens: list[Token]) -> None:
+    for token in of_kind(tokens, "word"):
+        for reason, pattern in words.REVERSING.items():
+            if match := pattern.search(token.text):
+                raise Ambiguous(token, reason, match)
+
+
+def check_modifying(tokens: list[Token]) -> None:
+    check_reversing(tokens)
+    for reason, pattern in words.MODIFYING.items():
+        check_absent(pattern, tokens, reason)
+    if not of_kind(tokens, "status"):
+        check_absent(words.SAME, tokens, "unclear")
+    for token in of_kind(tokens, "time", "count"):
+        if token.kind == "time" or "." in token.text:
+            raise Ambiguous(token, "partial")
+
+
+def check_range_ends(clause: list[Token]) -> None:
+    """Reject a date that is only one end of a period, as in "2月12日以后" and "10月1日放假3天"."""
+    outside = [t for t in clause if t.kind != "neutral" and (t.kind == "date" or not t.in_brackets)]
+    for first, second in pairwise(outside):
+        if first.kind == "word" and second.kind == "date" and words.BEFORE_DATE.search(first.text):
+            is_only = len(of_kind(clause, "date")) == 1
+            is_harmless = (first.text.endswith(("for", "of")) and is_only) or (
+                first.text.endswith("由") and len(second.days) > 2
+            )
+            if not is_harmless:
+                raise Ambiguous(
+                    first, "changed" if first.text[-1] in "补由与跟用" else "open_range"
+                )
+        is_day = first.kind == "date" and len(first.days) == 1
+        if is_day and second.kind == "word" and words.AFTER_DATE.match(second.text):
+            raise Ambiguous(second, "open_range")
+    if sum(len(token.days) for token in clause) == 1 and not any("连休" in t.text for t in clause):
+        for count in of_kind(clause, "count"):
+            if not re.match(r"[1一](?![\d十])", count.text):
+                raise Ambiguous(count, "open_range")
+
+
+def check_start(clause: list[Token]) -> None:
+    """Reject days off that have a first day but no last day, as in "2月5日起放假"."""
+    if sum(len(token.days) for token in clause) > 1 or of_kind(clause, "count"):
+        return
+    for token in of_kind(clause, "word"):
+        if (match := words.START.search(token.text)) and "起义" not in token.text:
+            raise Ambiguous(token, "open_range", match)
+
+
+def check_neighbors(status: Token, clause: list[Token]) -> None:
+    """Reject an unknown word that is attached to ``status``. It could be a negation that the vocabulary lacks."""
+    at = clause.index(status)
+    for token in of_kind(clause[max(at - 1, 0) : at + 2], "word"):
+        gap = max(token.start - status.end, status.start - token.end)
+        is_attached = gap <= (token.text.isascii() and status.text.isascii())
+        if is_attached and not words.HARMLESS.fullmatch(token.text):
+            raise Ambiguous(token, "unclear")
