@@ -1,5 +1,6 @@
 """The calendar of public holidays and working weekends."""
 
+from calendar import SATURDAY
 from datetime import date
 
 from services.portal.client.endpoints import Endpoints, given
@@ -28,13 +29,36 @@ class Calendar(Model):
     def editable_years(self) -> tuple[int, int]:
         return self.today.year, self.today.year + 1
 
+    def is_off(self, day: date) -> bool:
+        listed = (one.is_off for one in self.days if one.first_day <= day <= one.last_day)
+        return next(listed, day.weekday() >= SATURDAY)
+
+
+class DayChange(Model):
+    day: date
+    is_off: bool
+
+
+class DaysWarning(Model):
+    code: str
+    pointer: str
+    line: int
+    text: str
+
+
+class Preview(Model):
+    changes: list[DayChange]
+    warnings: list[DaysWarning]
+
 
 class DaysOffApi(Endpoints):
     async def calendar(self, year: int | None = None) -> Calendar:
         return await self._get(Calendar, "days-off", year=year)
 
-    async def record(self, year: int, days_off: str, working_days: str, removed: str) -> None:
+    async def record(
+        self, year: int, days_off: str, working_days: str, removed: str, *, dry_run: bool
+    ) -> Preview:
         body = given(
             year=year, days_off=days_off, working_days=working_days, days_taken_back=removed
         )
-        await self._request("POST", "days-off", body=body)
+        return await self._send("POST", Preview, "days-off", body=body, dry_run=dry_run)

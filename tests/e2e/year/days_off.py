@@ -18,6 +18,8 @@ async def paste_the_notice(they: People, year: int) -> date:
     saturday = after + timedelta(days=(5 - after.weekday()) % 7)
     await they.reads(f"{year}年的放假调休安排尚未录入")
     notice = "\n".join(lines) + f"10月{saturday.day}日（周六）上班。"
-    await they.do("录入节假日", {"days_off": notice})
+    await they.press("录入节假日", {"days_off": notice})
+    await they.reads("调整后的日历")
+    await they.do("保存日期")
     await they.reads(format_date(saturday))
     return saturday

@@ -1,10 +1,13 @@
 """The calendar of public holidays, and the form that records or removes days."""
 
 import asyncio
+import hashlib
 
 from fastapi import APIRouter, Response
 
-from services.portal.web.fields import RadioField, TextAreaField
+from services.portal.client.days_off import DaysWarning
+from services.portal.views.convention.months import months_of
+from services.portal.web.fields import HiddenField, RadioField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import Back, PublicPage
@@ -34,12 +37,15 @@ REMOVE = Action(
 
 
 class DaysForm(Form):
+    """``previewed`` is the digest of the input whose calendar the user has seen."""
+
+    previewed = HiddenField()
     year = RadioField(_l("Year"), _l("It applies to dates that are written without a year."))
     days_off = TextAreaField(
         _l("Holidays"),
         _l(
-            "For example, 2027-10-01 to 2027-10-07. You can also paste the lines about each holiday "
-            "from the State Council’s notice, including their working days."
+            "For example, 2027-10-01 to 2027-10-07. You can also paste the State Council’s whole "
+            "notice, including its working days."
         ),
         required=False,
     )
@@ -50,9 +56,40 @@ class DaysForm(Form):
         _l("Days to remove"), _l("Only days that were recorded by mistake."), required=False, rows=2
     )
 
+    @property
+    def texts(self) -> tuple[str, str, str]:
+        return self.days_off.value, self.working_days.value, self.days_taken_back.value
+
+    @property
+    def digest(self) -> str:
+        lines = [self.year.value, *(text.splitlines() for text in self.texts)]
+        return hashlib.sha256(repr(lines).encode()).hexdigest()
+
+    def describe(self, warning: DaysWarning) -> str:
+        problems = {
+            "weekday_differs": _(
+                "%(day)s is not the weekday that your text states. Check the date and the year.",
+                day=warning.text,
+            ),
+            "extension_filled": _(
+                "The text gives no first day, so the extension starts on %(day)s.", day=warning.text
+            ),
+            "extension_unknown": _(
+                "The text gives no first day, so only %(day)s is recorded. For more days, write the "
+                "first and the last.",
+                day=warning.text,
+            ),
+        }
+        return _(
+            "%(field)s, line %(line)s: %(text)s",
+            field=self[warning.pointer.removeprefix("/")].label.text,
+            line=warning.line,
+            text=problems.get(warning.code, warning.text),
+        )
+
     def has_days(self) -> bool:
         """Check that at least one of the lists is filled in."""
-        if not (self.days_off.value or self.working_days.value or self.days_taken_back.value):
+        if not any(self.texts):
             self.days_off.add_error(_("Enter at least one date."))
         return not self.days_off.errors
 
@@ -79,14 +116,24 @@ async def record_days(
     if days_taken_back:
         form.omit(form.days_off, form.working_days)
         form.days_taken_back.required = True
+    preview = None
     if await form.is_valid() and form.has_days():
+        # A text that was edited after the preview gets a new preview instead of being saved.
+        dry_run = form.pressed != "save" or form.previewed.value != form.digest
         with form.sending() as api:
-            await api.days_off.record(
-                int(form.year.value),
-                form.days_off.value,
-                form.working_days.value,
-                form.days_taken_back.value,
-            )
-            return page.redirect(f"days-off?year={form.year.value}", action.done)
-    back = Back("days-off", _("Public holidays"))
-    return await page.render_form(form, action, back, "days_off/form.html", calendar=calendar)
+            preview = await api.days_off.record(int(form.year.value), *form.texts, dry_run=dry_run)
+            if not dry_run:
+                return page.redirect(f"days-off?year={form.year.value}", action.done)
+            form.previewed.data = form.digest
+    doubts = preview.warnings if preview else []
+    return await page.render_form(
+        form,
+        action,
+        Back("days-off", _("Public holidays")),
+        "days_off/form.html",
+        calendar=calendar,
+        preview=preview,
+        months=await months_of(page, preview.changes) if preview else [],
+        warnings=[form.describe(one) for one in doubts if one.code != "text_skipped"],
+        skipped=[form.describe(one) for one in doubts if one.code == "text_skipped"],
+    )

@@ -116,6 +116,12 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         slip = await office.submit("/days-off/new", {"days_off": "1月1日\n2月30日"})
         assert "Line 2 contains no date" in slip.text
         assert "2月30日" in slip.text
+        released = await office.get_page("/days-off?do=new")
+        assert released.headers["location"].endswith("/days-off/new")
+        assert (
+            "Nothing has been saved yet"
+            in (await office.submit("/days-off/new", {"days_off": "8月16日"})).text
+        )
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
         )
