@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from services.amendments.proposals.domain.proposal import Roll
 from services.amendments.proposals.usecases.ballots import accept_roll
 from services.amendments.proposals.usecases.proposals import call_supported_ballots
-from services.amendments.text_import.usecases import mark_text_in_use
+from services.amendments.text_import.usecases.texts import mark_text_in_use
 from shared.contracts.base import RegisterChange
 from shared.contracts.cases import TextApplied
 from shared.contracts.membership import RollCertified

@@ -114,6 +114,8 @@ async def enter_text(industry: Industry, lin: Page, text: str, link: str) -> str
     await lin.fill("[name=title_zh]", "茶业自律公约")
     await lin.fill("[name=text]", text)
     await industry.click(lin, "Check the text")
+    await lin.get_by_label(division := "Our own sectors").check()
+    industry.clicked.add(division)
     for number, (_key, zh, en) in enumerate(SECTORS):
         await lin.fill(f"[name=sectors-{number}-name_zh]", zh)
         await lin.fill(f"[name=sectors-{number}-name_en]", en)

@@ -4,6 +4,7 @@ from itertools import count
 
 from deploy.demo.caller import path_of
 from tests.support.convention import convention_import_body
+from tests.support.data import DATA
 from tests.support.founding import an_initiating_unit
 from tests.support.world import Request, Who, World
 
@@ -37,6 +38,16 @@ async def read_redline(_: World) -> Request:
 
 async def read_sectors(_: World) -> Request:
     return Request("GET", "/v1/sectors", Who.PUBLIC)
+
+
+async def replace_sectors(world: World) -> Request:
+    present = await world.as_(Who.PUBLIC).get("/v1/sectors")
+    return Request("PUT", "/v1/sectors", Who.SECRETARY, {"items": present["items"]})
+
+
+async def extract_text(_: World) -> Request:
+    file = (DATA / "conventions" / "libreoffice.pdf").read_bytes()
+    return Request("POST", "/v1/convention/extractions", Who.SECRETARY, content=file)
 
 
 async def read_rulebook(_: World) -> Request:
@@ -108,6 +119,8 @@ TEXT_REQUESTS = (
     read_redline,
     read_rulebook,
     read_sectors,
+    replace_sectors,
+    extract_text,
     import_text,
     list_translations,
     translate,

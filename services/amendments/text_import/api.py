@@ -14,16 +14,18 @@ from services.amendments.convention.errors import (
 )
 from services.amendments.convention.schemas.texts import Translate, TranslationOut
 from services.amendments.convention.store import ALL_TRANSLATIONS
-from services.amendments.text_import import usecases
 from services.amendments.text_import.errors import (
     ConventionInUse,
     PublishedTextUnreadable,
+    TextFileUnreadable,
     TranslationNotPossible,
 )
-from services.amendments.text_import.schemas import ImportedOut, ImportText
+from services.amendments.text_import.schemas import ExtractionOut, ImportedOut, ImportText
+from services.amendments.text_import.usecases import files, texts
 from shared.http.access import PUBLIC_ACCESS
-from shared.http.bodies import LARGE_JSON
+from shared.http.bodies import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.declarations import declares
+from shared.http.files import FILE_BODY
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 
@@ -33,6 +35,28 @@ router = APIRouter(
     dependencies=[Depends(LARGE_JSON)],
     route_class=ServiceRoute,
 )
+files_router = APIRouter(prefix=router.prefix, tags=router.tags, route_class=ServiceRoute)
+
+
+@files_router.post(
+    "/extractions",
+    dependencies=[
+        Depends(SECRETARY),
+        Depends(BodyRule(files.MAX_FILE_BYTES, media_types=(), spooled=True)),
+    ],
+    summary="Read the text of the convention from a Word or PDF file",
+    openapi_extra=FILE_BODY,
+)
+@declares(TextFileUnreadable)
+async def extract_text(upload: CurrentUpload) -> ExtractionOut:
+    """Returns the text of a Word file (.docx), or of a PDF file with a text layer. Nothing is stored. Check the text,
+    and then send it to `POST /v1/convention/imports`.
+
+    Send the file, at most 20 MiB, as the request body. Its format is recognized by its content. Word's automatic
+    numbering is written out, and tracked changes are read as accepted. The lines of a PDF file are joined into
+    paragraphs.
+    """
+    return ExtractionOut.of(await files.extract_text(upload.file))
 
 
 @router.post(
@@ -58,7 +82,8 @@ async def import_text(
     """Imports a published text as version 1 of the convention.
 
     Put each paragraph on its own line, and one language after the other. The title determines which text is legally
-    binding: the Chinese one, or the English one if the title is only in English.
+    binding: the Chinese one, or the English one if the title is only in English. To import a Word or PDF file, get its
+    text from `POST /v1/convention/extractions` first.
 
     The response includes `marked`, which is your text with a mark before each line that shows how the line was read. If
     any line needs a decision or a correction, nothing is imported. The error `published_text_unreadable` then lists
@@ -68,7 +93,7 @@ async def import_text(
     or an interpretation refers to it. A dry run is always possible. Once there are members, another secretary or a
     registrar must approve an import that replaces a text or changes rules or sectors (house rule `organ.four_eyes`).
     """
-    imported = await usecases.import_text(ctx.tx, body.source(), dry_run=dry_run)
+    imported = await texts.import_text(ctx.tx, body.source(), dry_run=dry_run)
     response.headers["Location"] = f"{ctx.url}/v1/convention?version={imported.version.number}"
     return ImportedOut.of(imported, ctx.url, dry_run=dry_run)
 
@@ -98,7 +123,5 @@ async def translate(body: Translate, ctx: CurrentContext) -> TranslationOut:
     outdated translation is still correct, submit it unchanged.
     """
     return TranslationOut.from_row(
-        await usecases.translate(
-            ctx.tx, body.provision_id, body.text, body.reasons, ctx.own_subject
-        )
+        await texts.translate(ctx.tx, body.provision_id, body.text, body.reasons, ctx.own_subject)
     )

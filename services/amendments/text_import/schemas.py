@@ -1,23 +1,23 @@
 """Request and response models for importing the text of the convention."""
 
-import hashlib
-import re
 from typing import Annotated, Literal
 
 from pydantic import Field, StringConstraints
 
 from services.amendments.convention.domain.headings import PATTERN, Headings, ProvisionKind
-from services.amendments.convention.schemas.parts import RuleChangeIn, TitleIn
+from services.amendments.convention.schemas.parts import RuleChangeIn, TitleIn, WordingOut
+from services.amendments.convention.schemas.rulebook import SectorIn
 from services.amendments.convention.schemas.texts import VersionOut
+from services.amendments.text_import.domain.extraction import (
+    MAX_IMPORT_LENGTH,
+    WARNINGS,
+    Extraction,
+)
 from services.amendments.text_import.domain.text import LeftOutPlace
-from services.amendments.text_import.usecases import Imported, TextImport
-from shared.contracts.base import SectorKey
+from services.amendments.text_import.usecases.texts import Imported, TextImport
 from shared.http.strict import CLEANED, Body, Day, Flag, Line
 from shared.http.views import View, request_example
-from shared.kernel.rulebook import Sector
 from shared.kernel.text import Language
-
-MAX_IMPORT_LENGTH = 300_000
 
 HeadingPattern = Annotated[str, StringConstraints(pattern=PATTERN), CLEANED]
 
@@ -64,26 +64,6 @@ class RuleIn(RuleChangeIn):
     ] = None
 
 
-class SectorIn(Body):
-    """An industry sector to which members can belong."""
-
-    key: Annotated[
-        SectorKey | None,
-        Field(
-            description="Derived from the names by default. Pass the existing key when you rename a sector."
-        ),
-    ] = None
-    name_zh: Line
-    name_en: Line
-
-    def sector(self) -> Sector:
-        """Convert the input to a ``Sector``. A missing key is derived deterministically from the names."""
-        made = self.name_en.lower().replace(" ", "_")
-        if not re.fullmatch("[a-z][a-z0-9_]{0,39}", made):
-            made = f"sector_{hashlib.sha256(self.name_zh.encode()).hexdigest()[:8]}"
-        return Sector(self.key or made, self.name_zh, self.name_en)
-
-
 class ImportText(Body):
     """A request to import the published text of a convention, with its heading patterns, rules and sectors."""
 
@@ -115,7 +95,17 @@ class ImportText(Body):
             )
         ),
     ] = False
-    sectors: Annotated[list[SectorIn], Field(default_factory=list, max_length=50)]
+    sectors: Annotated[
+        list[SectorIn],
+        Field(
+            default_factory=list,
+            max_length=50,
+            description=(
+                "If empty, the sectors of the Internet industry apply. For an association without sectors, pass one"
+                " sector with the key `general`."
+            ),
+        ),
+    ]
     valid_on: Annotated[
         Day | None,
         Field(
@@ -146,6 +136,41 @@ class ImportText(Body):
             self.awaits_founding,
             self.states_rules,
         )
+
+
+class ExtractionWarningOut(View):
+    """Something in a file that a person should compare with the extracted text."""
+
+    code: Annotated[str, Field(description=f"One of {', '.join(f'`{c}`' for c in WARNINGS)}.")]
+    message: WordingOut
+
+
+class ExtractionOut(View):
+    """The text of a Word or PDF file."""
+
+    object: Literal["convention_extraction"] = "convention_extraction"
+    text: Annotated[
+        str,
+        Field(
+            description=(
+                "One paragraph on each line, to be sent as `text` of an import. Headers, footnotes and other lines"
+                " outside the text have the mark `//`."
+            )
+        ),
+    ]
+    title: Annotated[
+        str | None, Field(description="The line that seems to be the title, if there is one.")
+    ]
+    warnings: list[ExtractionWarningOut]
+
+    @classmethod
+    def of(cls, found: Extraction) -> "ExtractionOut":
+        warnings = [
+            ExtractionWarningOut(code=code, message=WordingOut(zh=text.zh, en=text.en))
+            for code, text in WARNINGS.items()
+            if code in found.warnings
+        ]
+        return cls(text=found.text, title=found.title, warnings=warnings)
 
 
 class SkippedLinesOut(View):

@@ -83,6 +83,18 @@ class CheckedText(Model):
     left_out: list[SkippedLines]
 
 
+class FileWarning(Model):
+    message: Text
+
+
+class Extraction(Model):
+    """The text of a Word or PDF file."""
+
+    text: str
+    title: str | None
+    warnings: list[FileWarning]
+
+
 class RuleInput(Input):
     """``article`` is the number of the article that states the rule."""
 
@@ -127,6 +139,12 @@ class ConventionApi(Endpoints):
 
     async def redline(self, old: int, new: int) -> Redline:
         return await self._get(Redline, "convention", "redline", **{"from": old, "to": new})
+
+    async def extract(self, file: bytes) -> Extraction:
+        return await self._send("POST", Extraction, "convention", "extractions", body=file)
+
+    async def replace_sectors(self, sectors: list[SectorInput]) -> None:
+        await self._request("PUT", "sectors", body={"items": sectors})
 
     async def check(self, title: TextInput, text: str, awaits_founding: bool) -> CheckedText:
         body = {"title": title, "text": text, "awaits_founding": awaits_founding}

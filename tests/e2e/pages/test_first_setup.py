@@ -63,7 +63,7 @@ async def set_up_the_office(they: Guest) -> None:
     text = convention_import_body()
     titles = {f"title_{language}": words for language, words in text["title"].items()}
     await they.press("Check the text", {**titles, "text": text["text"]})
-    await they.do("Import now")
+    await they.do("Import now", {"division": "The sectors of the Internet"})
     await take_step(they, "secretary", "Send the first circular")
     await they.do("Save and preview", A_CIRCULAR)
     await they.do("Send now")

@@ -3,16 +3,25 @@
 The summaries are shown to the approving officer and to members.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import date, timedelta
 
 from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.version import Version
+from services.amendments.convention.errors import SectorRepeated
+from shared.kernel.names import comparison_key
 from shared.kernel.pending import Change
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
-from shared.kernel.rulebook import HOLIDAYS_PREFIX, REFERENCE_RULEBOOK, RETENTION_PREFIX, Rulebook
+from shared.kernel.rulebook import (
+    HOLIDAYS_PREFIX,
+    REFERENCE_RULEBOOK,
+    RETENTION_PREFIX,
+    Rulebook,
+    Sector,
+    has_sectors,
+)
 from shared.kernel.text import Text
 from shared.kernel.time_limits import Term
 
@@ -54,9 +63,25 @@ def changes_of_import(
     ]
     if replaced:
         found += _reworded(replaced, version)
-    if before.sectors != after.sectors:
-        found.append(Change("sectors", _sector_names(before), _sector_names(after)))
-    return found
+    return found + changes_of_sectors(before, after)
+
+
+def changes_of_sectors(before: Rulebook, after: Rulebook) -> list[Change]:
+    """Return the old and the new list of sectors as one change, or nothing if they are the same."""
+    if before.sectors == after.sectors:
+        return []
+    return [Change("sectors", _sector_names(before), _sector_names(after))]
+
+
+def check_distinct(sectors: Sequence[Sector]) -> None:
+    """Raise ``SectorRepeated`` if a key or a name, as a member list would give it, could mean two sectors."""
+    names = [
+        name
+        for one in sectors
+        for name in {comparison_key(each) for each in (one.key, one.name_zh, one.name_en)}
+    ]
+    if len(set(names)) < len(names):
+        raise SectorRepeated
 
 
 def _reworded(replaced: Version, version: Version) -> Iterator[Change]:
@@ -102,6 +127,8 @@ def earliest_effective_date(in_force: Rulebook, after: Rulebook, today: date) ->
 
 def _sector_names(rulebook: Rulebook) -> Text:
     known = rulebook.sectors
+    if not has_sectors(sector.key for sector in known):
+        return Text("不分行业", "No sectors")
     return Text("、".join(s.name_zh for s in known), ", ".join(s.name_en for s in known))
 
 

@@ -1,29 +1,32 @@
 """The form that imports the text of the convention, with its rules and sectors."""
 
+import re
 from collections.abc import Sequence
-from dataclasses import asdict
 from http import HTTPStatus
 from typing import Any
 
 from services.portal.api import Refused
 from services.portal.client.convention import (
     Article,
+    Extraction,
     FullText,
     ImportInput,
     RuleInput,
-    SectorInput,
 )
 from services.portal.client.lookups import Rule, Rulebook
 from services.portal.client.proposal_drafts import TextInput
 from services.portal.views.convention.rule_fields import (
     TOPICS,
+    TWO_PERSON_APPROVAL,
     RuleFields,
     initial_values,
     topic_of,
 )
+from services.portal.views.convention.sector_fields import SectorFields, initial_sectors
 from services.portal.web.fields import (
     DateField,
     Field,
+    FileField,
     HiddenField,
     Option,
     RadioField,
@@ -31,13 +34,16 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
-from services.portal.web.forms import Form, Row, RowsField
+from services.portal.web.forms import Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.rules import rule_name
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.text import shortened
 
-BLANK_SECTORS = 3
+FILE_TYPES = ".docx,.pdf,.doc,.wps"
+"""The old formats can be chosen too, so that the page can explain how to convert them."""
+MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_APPROVAL, "holidays.CN")
+"""The rules that most associations must decide on. The form folds the others away."""
 
 
 class RuleRow(RuleFields):
@@ -69,13 +75,7 @@ class RuleRow(RuleFields):
         self.article.choices = {"": _("Not stated in the text"), **articles, **gone}
 
 
-class SectorRow(Row):
-    key = HiddenField()
-    name_zh = TextField(_l("Chinese name"))
-    name_en = TextField(_l("English name"), required=False)
-
-
-class ImportForm(Form):
+class ImportForm(SectorFields, Form):
     pointers = {"title": "title_zh"}
 
     title_zh = TextField(_l("Title of the convention"))
@@ -84,13 +84,24 @@ class ImportForm(Form):
         _l("If the convention exists only in English, fill in only this title."),
         required=False,
     )
+    file = FileField(
+        _l("Word or PDF file"),
+        _l("A .docx file, or a PDF file that is not a scan. It replaces the text below."),
+        accept=FILE_TYPES,
+        required=False,
+    )
+    translation = FileField(
+        _l("File with the English translation"),
+        _l("It is added after the text."),
+        accept=FILE_TYPES,
+        required=False,
+    )
     text = TextAreaField(
         _lp("convention", "Full text"),
         _l("Put each paragraph on its own line. Paste a translation after the original."),
         rows=18,
     )
     rule_changes = RowsField(RuleRow, _l("Rules of procedure"), required=False)
-    sectors = RowsField(SectorRow, _l("Sectors"), add_label=_l("Add a sector"), required=False)
     signing = RadioField(
         _l("Has the convention been signed?"),
         choices={
@@ -122,6 +133,17 @@ class ImportForm(Form):
             row.bind(rules[row.key.value])
         self.title_zh.required = not self.title_en.value
 
+    def take(self, found: Extraction, *, is_translation: bool) -> None:
+        """Put the text of a file into the form, and its title if none has been entered."""
+        self.text.data = f"{self.text.value}\n\n{found.text}" if is_translation else found.text
+        if found.title and not self.title_en.value:
+            is_english = not re.search("[\u4e00-\u9fff]", found.title)
+            if is_translation and is_english and self.title_zh.value:
+                self.title_en.data = found.title
+            elif not (is_translation or self.title_zh.value):
+                (self.title_en if is_english else self.title_zh).data = found.title
+        self.title_zh.required = not self.title_en.value
+
     def offer(self, outline: Sequence[Article]) -> None:
         articles = {one.number: f"{one.label} {shortened(one.text, 24)}" for one in outline}
         for row in self.rule_changes.all_rows:
@@ -129,13 +151,20 @@ class ImportForm(Form):
 
     def validate_text_fields(self) -> bool:
         """Validate only what the check of the text needs."""
-        results = [field.validate(self) for field in (self.title_zh, self.text)]
-        return all(results)
+        if self.text.is_empty:
+            self.text.add_error(_("Choose a file, or paste the text."))
+            return False
+        return self.title_zh.validate(self)
+
+    @property
+    def main_rules(self) -> list[RuleRow]:
+        rows = {row.rule.key: row for row in self.rule_changes.all_rows}
+        return [rows[key] for key in MAIN_RULES if key in rows]
 
     @property
     def topics(self) -> list[tuple[str, list[RuleRow]]]:
-        """The rules by topic, starting with ballots, which most conventions regulate."""
-        rows = self.rule_changes.all_rows
+        """The other rules by topic, starting with ballots, which most conventions regulate."""
+        rows = [row for row in self.rule_changes.all_rows if row.rule.key not in MAIN_RULES]
         return [
             (title, [row for row in rows if topic_of(row.rule.key) == topic])
             for topic, title in reversed(list(TOPICS.items()))
@@ -144,7 +173,15 @@ class ImportForm(Form):
     @property
     def later_values(self) -> list[tuple[str, str]]:
         """The names and values of the fields that are hidden until the text has passed the check."""
-        shown = (self.key, self.etag, self.title_zh, self.title_en, self.text)
+        shown = (
+            self.key,
+            self.etag,
+            self.title_zh,
+            self.title_en,
+            self.text,
+            self.file,
+            self.translation,
+        )
         fields = (one for one in self.walk() if isinstance(one, Field) and not one.is_omitted)
         return [(one.name, _input_of(one)) for one in fields if one not in shown]
 
@@ -162,14 +199,7 @@ class ImportForm(Form):
                 for row in self.rule_changes.rows
             ],
             states_rules=True,
-            sectors=[
-                SectorInput(
-                    key=row.key.value or None,
-                    name_zh=row.name_zh.value,
-                    name_en=row.name_en.value or row.name_zh.value,
-                )
-                for row in self.sectors.rows
-            ],
+            sectors=self.chosen_sectors,
             awaits_founding=self.signing.value == "unsigned",
             valid_on=self.valid_on.optional,
             in_force_on=self.in_force_on.optional,
@@ -178,15 +208,13 @@ class ImportForm(Form):
 
 def initial_import(text: FullText, rulebook: Rulebook) -> dict[str, Any]:
     """Start with the present rules and sectors, because an import replaces them all."""
-    sectors = [one.model_dump() for one in rulebook.sectors]
-    has_own_sectors = sectors != [asdict(one) for one in REFERENCE_RULEBOOK.sectors]
     titles = {} if text.is_summary else {"title_zh": text.titles.zh, "title_en": text.titles.en}
     return titles | {
         "rule_changes": [
             {"key": one.key, "article": stated_in(one), **initial_values(one)}
             for one in rulebook.entries
         ],
-        "sectors": sectors if has_own_sectors else [{}] * BLANK_SECTORS,
+        **initial_sectors(rulebook, is_chosen=False),
         "signing": "unsigned" if text.awaits_founding else "signed",
     }
 

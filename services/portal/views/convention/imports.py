@@ -3,24 +3,28 @@
 import asyncio
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from http import HTTPStatus
 
 from fastapi import APIRouter, Response
 from starlette.datastructures import FormData
 
 from services.portal.api import Refused
-from services.portal.client.convention import CheckedText
+from services.portal.client.convention import CheckedText, Extraction
 from services.portal.views.convention.doubts import Doubt, doubts_in, with_decisions
 from services.portal.views.convention.import_form import ImportForm, initial_import
 from services.portal.web.forms import FORM, Action
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, Page, PublicPage
+from services.portal.web.refusals import message_of
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 
 router = APIRouter(prefix="/convention")
 
 IMPORT = Action(
     _l("Import the text"),
-    _l("Paste the text and check it. Then confirm its rules and sectors, and import it."),
+    _l(
+        "Choose the file or paste the text, and check it. Then choose the sectors and rules, and import it."
+    ),
     _l("The text has been imported. Anybody can read it."),
     button=_l("Import now"),
 )
@@ -37,15 +41,17 @@ class Check:
 @router.api_route("/imports", methods=FORM)
 async def import_text(page: PublicPage) -> Response:
     page.require("secretary")
-    present, rulebook, _pending = await asyncio.gather(
+    present, rulebook, register, _pending = await asyncio.gather(
         page.api.convention.text(),
         page.api.lookups.rulebook(),
+        page.optional(page.api.lookups.register()),
         page.load_pending("amendments", "convention"),
     )
     form = await page.form(ImportForm, **initial_import(present, rulebook))
     form.bind(rulebook)
-    check = await _check(page, form, present.awaits_founding)
-    if check.text and form.pressed == "import" and await form.is_valid():
+    files = await _read_files(page, form)
+    check = Check() if files is None else await _check(page, form, present.awaits_founding)
+    if check.text and not files and form.pressed == "import" and await form.is_valid():
         with form.sending() as api:
             body = form.body
             await api.convention.import_text(body)
@@ -59,8 +65,30 @@ async def import_text(page: PublicPage) -> Response:
         present=present,
         checked=check.text,
         doubts=check.doubts,
-        default_sectors=REFERENCE_RULEBOOK.sectors,
+        files=files or {},
+        has_members=register is None or register.members_count > 0,
+        reference_sectors=REFERENCE_RULEBOOK.sectors,
     )
+
+
+async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction] | None:
+    """Put the text of the chosen files into the form, and return it by file name. None if a file cannot be read."""
+    found = {}
+    for chooser in (form.file, form.translation):
+        await chooser.prepare(page.api)
+        # The text replaces the file, so the form must not ask for the file again.
+        chosen, chooser.files = chooser.files, []
+        for file in chosen[:1]:
+            try:
+                found[file.name] = await page.api.convention.extract(file.content)
+                form.take(found[file.name], is_translation=chooser is form.translation)
+            except Refused as refusal:
+                if refusal.status == HTTPStatus.UNAUTHORIZED:
+                    raise
+                chooser.reject(message_of(refusal))
+        if not chooser.validate(form):
+            return None
+    return found
 
 
 async def _check(page: Page, form: ImportForm, awaits_founding: bool) -> Check:

@@ -25,17 +25,32 @@ from services.portal.views.convention.rule_fields import (
     is_switch,
     topic_of,
 )
+from services.portal.views.convention.sector_fields import SectorFields, initial_sectors
+from services.portal.views.convention.text import render_without_text
 from services.portal.web.citations import full_labels
 from services.portal.web.fields import DateField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, using_language
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.rules import describe_rule, rule_name
-from shared.kernel.rulebook import RETENTION_PREFIX
+from shared.kernel.rulebook import REFERENCE_RULEBOOK, RETENTION_PREFIX
 
 router = APIRouter(prefix="/rulebook")
 
 CHANGED = _l("The change has been issued as this interpretation. All members have been notified.")
+SECTORS = Action(
+    _l("Change the sectors"),
+    _l(
+        "A renamed sector keeps its members. Members that are left without a sector appear on the registrar’s "
+        "to-do list. Members get no message about this change."
+    ),
+    _l("The sectors have been changed."),
+    button=_l("Save the sectors"),
+)
+
+
+class SectorsForm(SectorFields, Form):
+    pointers = {"items": "sectors"}
 
 
 class HouseRuleForm(RuleFields, Form):
@@ -71,12 +86,38 @@ async def rulebook_page(page: PublicPage, rule: str = "") -> Response:
             str(title): [one for one in rulebook.entries if topic_of(one.key) == topic]
             for topic, title in TOPICS.items()
         },
-        sectors=rulebook.sectors,
+        sectors=rulebook.sector_names,
+        can_change_sectors=bool(
+            own_text and own_text.version.in_force_on and not own_text.is_summary
+        ),
         labels=full_labels(text.provisions) if text else {},
         can_change=can_change,
         text_not_in_force=None if can_change else own_text,
         rule_name=rule_name,
         describe_rule=describe_rule,
+    )
+
+
+@router.api_route("/sectors", methods=FORM)
+async def change_sectors(page: PublicPage) -> Response:
+    page.require("secretary")
+    rulebook, text, _pending = await asyncio.gather(
+        page.api.lookups.rulebook(),
+        page.api.convention.text(),
+        page.load_pending("amendments", "sectors"),
+    )
+    back = Back("rulebook", _("Rules of procedure"))
+    if text.is_summary or text.awaits_founding:
+        return await render_without_text(page, SECTORS.label, text, back)
+    form = await page.form(SectorsForm, **initial_sectors(rulebook, is_chosen=True))
+    form.division.description = ""
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.convention.replace_sectors(form.chosen_sectors)
+            page.site.texts.forget()
+            return page.redirect("rulebook", SECTORS.done)
+    return await page.render_form(
+        form, SECTORS, back, "rulebook/sectors.html", reference_sectors=REFERENCE_RULEBOOK.sectors
     )
 
 

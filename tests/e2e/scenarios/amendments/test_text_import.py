@@ -21,7 +21,7 @@ from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-PAGE, IMPORT = "/convention/imports", {"press": "import"}
+PAGE, IMPORT = "/convention/imports", {"press": "import", "division": "reference"}
 TEXT = """Rule 1 Members shall:
 (a) weigh all loads:
 (i) before the trip;

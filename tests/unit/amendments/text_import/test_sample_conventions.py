@@ -11,7 +11,7 @@ from tests.unit.amendments.text_import.test_outline import letters, mark_page, t
 
 DECISIONS = {
     "01-web": (2, 0),
-    "02-pdf": (13, 0),
+    "02-pdf": (0, 0),
     "03-yi-er-san": (3, 0),
     "04-decimal": (4, 2),
     "05-toc-sections": (1, 0),
@@ -22,7 +22,7 @@ DECISIONS = {
     "10-notice-anew": (3, 0),
     "11-us-bylaws": (3, 0),
     "12-uk-decimal": (2, 0),
-    "13-pdf": (11, 0),
+    "13-pdf": (5, 0),
     "14-no-numbers": (2, 0),
     "15-parts": (5, 12),
     "16-recitals": (8, 0),
@@ -45,6 +45,7 @@ def test_code_is_imported_completely_and_no_line_is_silently_included_or_dropped
     )
     proposed, doubts = mark_page(page)
     sure = [line.rstrip("-") for line in proposed.split("\n") if not line.startswith("?")]
+    final = final.replace("保存24 个月", "保存24个月")  # this space comes from the PDF file
     unasked = [line for line in sure if f"\n{line}" not in f"\n{final}"]
     assert (len(doubts), len(unasked)) == DECISIONS[name], proposed
     law = re.sub("(?m)^// .*", "", final)

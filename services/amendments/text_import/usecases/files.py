@@ -1,0 +1,44 @@
+"""Reading the text of the convention from an uploaded Word or PDF file."""
+
+import asyncio
+from typing import IO
+
+from services.amendments.text_import.domain.extraction import Extraction, Failure, format_of
+from services.amendments.text_import.errors import TextFileUnreadable
+from shared.isolation import LimitExceeded, Limits, ParserFailed, run_isolated
+
+MAX_FILE_BYTES = 20 * 1024 * 1024
+LIMITS = Limits(seconds=20)
+"""The request's transaction is idle meanwhile, which PostgreSQL allows for 30 seconds."""
+
+
+async def extract_text(file: IO[bytes]) -> Extraction:
+    """Read a file in a subprocess. Raises ``TextFileUnreadable``."""
+    found: Extraction | Failure
+    try:
+        found = await asyncio.to_thread(lambda: run_isolated(parse_file, file.read(), LIMITS))
+    except LimitExceeded:
+        found = "too_large"
+    except ParserFailed:
+        found = "damaged"
+    if not isinstance(found, Extraction):
+        raise TextFileUnreadable(reason=found)
+    return found
+
+
+def parse_file(data: bytes) -> Extraction | Failure:
+    """Return the text of a file, or the reason why it cannot be read."""
+    # Imported here, so that only the subprocess loads pypdf.
+    from services.amendments.text_import.usecases import pdf_files, word_files  # noqa: PLC0415
+
+    found = format_of(data)
+    try:
+        if found == "zip":
+            return word_files.read_word(data)
+        if found == "pdf":
+            return pdf_files.read_pdf(data)
+    except MemoryError:
+        return "too_large"
+    except Exception:  # damaged files make the libraries raise almost any exception
+        return "damaged"
+    return found

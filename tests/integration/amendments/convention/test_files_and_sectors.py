@@ -1,0 +1,47 @@
+"""Reading the text from a file, and changing the sectors after the import."""
+
+from datetime import timedelta
+
+import pytest
+
+from tests.support.data import DATA
+
+EXTRACTIONS, SECTORS = "/v1/convention/extractions", "/v1/sectors"
+ROAD = {"key": "road", "name_zh": "公路运输", "name_en": "Road"}
+
+
+@pytest.mark.slow
+async def test_the_text_of_a_file_can_be_imported_and_a_damaged_file_is_explained(empty):
+    file = (DATA / "conventions" / "chromium.pdf").read_bytes()
+    found = await empty.secretary.post(EXTRACTIONS, content=file, expect=200)
+    assert [warning["code"] for warning in found["warnings"]] == ["pdf_paragraphs"]
+    body = {"text": found["text"], "title": {"zh": found["title"]}}
+    imported = await empty.secretary.post("/v1/convention/imports", body, expect=201)
+    assert (imported["chapters"], imported["articles"], imported["items"]) == (3, 8, 3)
+    for cut in (file[:9000], b"PK\x03\x04"):
+        refused = await empty.secretary.post(EXTRACTIONS, content=cut, expect=422)
+        assert (refused["code"], refused["reason"]) == ("text_file_unreadable", "damaged")
+
+
+async def test_sectors_need_a_text(empty):
+    refused = await empty.secretary.request("PUT", SECTORS, {"items": [ROAD]}, expect=409)
+    assert refused.json()["code"] == "convention_not_imported"
+
+
+async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office):
+    repeated = {"items": [ROAD, ROAD | {"key": "other"}]}
+    refused = await office.secretary.request("PUT", SECTORS, repeated, expect=422)
+    assert refused.json()["code"] == "sector_repeated"
+    later = office.register.now + timedelta(days=20)
+    rule = {"key": "dispute.answer_term", "value": {"months": 0, "days": 20}}
+    words = {"text": {"zh": "二十日。"}, "reasons": {"zh": "从速。"}, "provision_id": "art_21"}
+    change = {**words, "rule_changes": [rule], "effective_on": later.date().isoformat()}
+    waiting = await office.secretary.post("/v1/interpretations", change, expect=409)
+    await office.second_secretary.approve(waiting)
+    for _ in range(2):
+        await office.secretary.request("PUT", SECTORS, {"items": [ROAD]}, expect=200)
+    for days in (30, 20):
+        rulebook = await office.public.get("/v1/rulebook")
+        (term,) = (one for one in rulebook["entries"] if one["key"] == rule["key"])
+        assert (rulebook["sectors"], term["value"]["days"]) == ([ROAD], days)
+        await office.at(later + timedelta(days=2))

@@ -1,0 +1,150 @@
+"""PDF files, and the errors for files that cannot be read."""
+
+import io
+from zipfile import ZipFile
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from pypdf import PdfWriter
+
+from services.amendments.text_import.domain.extraction import Extraction
+from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
+from services.amendments.text_import.errors import TextFileUnreadable
+from services.amendments.text_import.usecases.files import parse_file
+from tests.support.data import DATA
+from tests.support.word_files import paragraph, word_file
+from tests.unit.amendments.text_import.test_outline import mark_page
+from tests.unit.amendments.text_import.test_word_files import OUTLINE
+from tests.unit.amendments.text_import.test_wrapped_lines import RIGHT
+
+PDF = (DATA / "conventions" / "libreoffice.pdf").read_bytes()
+SEEDED = settings(max_examples=40, derandomize=True, database=None, deadline=None)
+HEADER = "\n// 示例茶叶协会文件"
+OLD_FORMAT = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+
+
+def changed_pdf(change):
+    writer, file = PdfWriter(clone_from=io.BytesIO(PDF)), io.BytesIO()
+    change(writer)
+    writer.write(file)
+    return file.getvalue()
+
+
+def zipped(parts):
+    file = io.BytesIO()
+    with ZipFile(file, "w") as archive:
+        for name, content in parts.items():
+            archive.writestr(name, content)
+    return file.getvalue()
+
+
+def page(*lines):
+    """Each line is its text and its indent in characters."""
+    return PdfPage([Row(text, 70 + 16 * x, 700 - 29 * n, 16) for n, (text, x) in enumerate(lines)])
+
+
+@pytest.fixture(scope="module")
+def word_parts():
+    with ZipFile(io.BytesIO(word_file([paragraph("守法。", 1, 1)], OUTLINE))) as archive:
+        needed = (
+            "_rels/.rels",
+            "word/_rels/document.xml.rels",
+            "word/document.xml",
+            "word/numbering.xml",
+        )
+        return {name: archive.read(name) for name in needed} | {"word/styles.xml": b"<styles/>"}
+
+
+def test_a_pdf_from_chromium_has_its_paragraphs_and_no_radicals():
+    found = parse_file((DATA / "conventions" / "chromium.pdf").read_bytes())
+    assert (found.text, found.title) == (RIGHT + HEADER, "示例茶叶行业自律公约")
+
+
+def test_quotation_marks_that_are_drawn_separately_return_to_their_place():
+    assert parse_file(PDF).text == f"{RIGHT}第九条 本公约所称“茶叶”，不包括“代用茶”。\n{HEADER}"
+
+
+def test_only_an_indent_starts_a_paragraph():
+    lines = [
+        ("第一条 成员单位应当如实标注产地，遵守", 2),
+        ("第二条的规定，并且保存进货和销售的记录。", 0),
+    ]
+    lines += [("记录应当真实。", 0), ("违反规定的，予以通报。", 2), ("第 二 条 保 存 2 年。", 2)]
+    assert read_pages([page(*lines)]).text.split("\n") == [
+        "第一条 成员单位应当如实标注产地，遵守第二条的规定，并且保存进货和销售的记录。记录应当真实。",
+        "违反规定的，予以通报。",
+        "第二条 保存2年。",
+    ]
+
+
+def test_a_page_without_text_blocks_the_import_until_somebody_decides():
+    found = parse_file(changed_pdf(lambda pdf: pdf.insert_blank_page(index=1)))
+    marked, doubts = mark_page(found.text)
+    assert "pages_without_text" in found.warnings
+    assert any("page 2" in marked.split("\n")[line - 1] for line in doubts)
+
+
+def test_a_scan_and_a_garbled_text_layer_are_refused():
+    stamp = PdfPage([Row("扫描全能王 创建", 400, 20, 9)], has_graphics=True)
+    assert read_pages([stamp]) == read_pages([stamp] * 3) == "scan"
+    assert read_pages([page(("\ue021\x03\ue044" * 9, 0))]) == "garbled"
+    assert read_pages([page(*[(f"犐狀狋犲狉ঈ௹{n}" * 5, 0) for n in range(9)])]) == "garbled"
+
+
+def test_only_a_password_for_opening_is_an_obstacle():
+    assert parse_file(changed_pdf(lambda pdf: pdf.encrypt("secret"))) == "password"
+    assert parse_file(changed_pdf(lambda pdf: pdf.encrypt("", "owner"))) == parse_file(PDF)
+
+
+@pytest.mark.parametrize(
+    ("file", "reason"),
+    [
+        (OLD_FORMAT, "old_word_file"),
+        (OLD_FORMAT + "EncryptedPackage".encode("utf-16-le"), "password"),
+        (b"\xff\xd8\xff\xe0", "picture"),
+        (b"{\\rtf1", "other_format"),
+        (zipped({"OFD.xml": "<a/>"}), "other_format"),
+        (PDF[:-5000], "damaged"),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_a_format_is_recognized_by_its_content(file, reason):
+    assert parse_file(file) == reason
+
+
+def damaged(data, draw):
+    start = draw(st.integers(0, len(data) - 1))
+    length = draw(st.sampled_from([1, 8, 500, len(data)]))
+    return data[:start] + draw(st.binary(max_size=8)) + data[start + length :]
+
+
+def assert_text_or_clear_error(file):
+    found = parse_file(file)
+    if isinstance(found, Extraction):
+        assert found.text.encode()
+    else:
+        assert found in TextFileUnreadable.reasons
+    return found
+
+
+@SEEDED
+@given(st.data())
+def test_a_damaged_word_file_gives_its_whole_text_or_an_error(word_parts, data):
+    found = assert_text_or_clear_error(damaged(zipped(word_parts), data.draw))
+    assert not isinstance(found, Extraction) or found.text == "第一条 守法。"
+
+
+@SEEDED
+@given(st.data())
+def test_damaged_xml_in_a_word_file_gives_a_text_or_an_error(word_parts, data):
+    name = data.draw(st.sampled_from(sorted(word_parts)))
+    assert_text_or_clear_error(zipped(word_parts | {name: damaged(word_parts[name], data.draw)}))
+
+
+@settings(SEEDED, max_examples=20)
+@given(st.data())
+def test_a_damaged_pdf_gives_an_error_or_a_text_that_hides_no_loss(data):
+    found = assert_text_or_clear_error(damaged(PDF, data.draw))
+    if isinstance(found, Extraction) and not {"pages_without_text", "repaired"} & found.warnings:
+        assert found == parse_file(PDF)

@@ -1,0 +1,120 @@
+"""Word files are read as Word displays them."""
+
+import pytest
+
+from services.amendments.text_import.usecases.files import parse_file
+from tests.support.word_files import definition, instance, level, paragraph, run, table, word_file
+
+CHAPTERS = level(0, "chineseCountingThousand", "第%1章")
+ARTICLES = level(1, "japaneseCounting", "第%2条", '<w:lvlRestart w:val="0"/>')
+ITEMS = level(2, "chineseCounting", "（%3）")
+OUTLINE = [definition(1, CHAPTERS, ARTICLES, ITEMS), instance(1, 1)]
+
+
+def numbers(numbering, *paragraphs):
+    """Return the numbers of paragraphs that are given as their list and level."""
+    found = parse_file(word_file([paragraph("x", *one) for one in paragraphs], numbering))
+    return found.text.replace("x", "").split()
+
+
+def test_articles_run_on_across_chapters_and_items_restart():
+    found = numbers(OUTLINE, *((1, depth) for depth in (0, 1, 2, 2, 1, 2, 0, 1)))
+    assert found == ["第一章", "第一条", "（一）", "（二）", "第二条", "（一）", "第二章", "第三条"]
+
+
+def test_each_number_format():
+    expected = {
+        "chineseCountingThousand": (110, "一百一十"),
+        "chineseLegalSimplified": (12, "壹拾贰"),
+        "ideographTraditional": (3, "丙"),
+        "ideographDigital": (10, "一〇"),
+        "decimalEnclosedCircle": (12, "⑫"),
+        "decimalEnclosedCircleChinese": (2, "②"),
+        "decimalFullWidth": (10, "１０"),
+        "decimalZero": (7, "07"),
+        "lowerLetter": (28, "bb"),
+        "upperRoman": (14, "XIV"),
+        "ordinal": (22, "22nd"),
+    }
+    lists = list(enumerate(expected.items(), start=1))
+    numbering = [definition(n, level(0, name, "%1", start=one[0])) for n, (name, one) in lists]
+    numbering += [instance(n, n) for n, _ in lists]
+    assert numbers(numbering, *((n,) for n, _ in lists)) == [one[1] for one in expected.values()]
+
+
+def test_lists_with_one_definition_continue_each_other_unless_they_restart():
+    restart = '<w:lvlOverride w:ilvl="0"><w:startOverride w:val="7"/></w:lvlOverride>'
+    other = f'<w:lvlOverride w:ilvl="0">{level(0, "decimal", "附件%1")}</w:lvlOverride>'
+    numbering = [*OUTLINE, instance(2, 1), instance(3, 1, restart), instance(4, 1, other)]
+    found = numbers(numbering, (1,), (2,), (3,), (3,), (4,))
+    assert found == ["第一章", "第二章", "第七章", "第八章", "附件9"]
+
+
+def test_legal_numbering_is_arabic_and_a_level_can_restart_after_an_outer_one():
+    legal = level(1, "decimal", "%1.%2", "<w:isLgl/>")
+    letters = level(2, "lowerLetter", "(%3)", '<w:lvlRestart w:val="1"/>')
+    numbering = [definition(1, CHAPTERS, legal, letters), instance(1, 1)]
+    found = numbers(numbering, *((1, depth) for depth in (0, 1, 2, 1, 2, 0, 1, 2)))
+    assert found == ["第一章", "1.1", "(a)", "1.2", "(b)", "第二章", "2.1", "(a)"]
+
+
+def test_a_style_inherits_its_number_and_a_paragraph_can_switch_it_off():
+    linked = level(1, "chineseCounting", "第%2条", '<w:pStyle w:val="Article"/>')
+    blocks = [paragraph("甲。", style="Child"), paragraph("乙。", 0, style="Article")]
+    styles = {"Article": ("Normal", 1), "Child": ("Article", None)}
+    file = word_file(blocks, [definition(1, CHAPTERS, linked), instance(1, 1)], styles)
+    assert parse_file(file).text == "第一条 甲。\n乙。"
+
+
+def test_tracked_changes_are_read_as_accepted():
+    deleted = "<w:del><w:r><w:delText>三</w:delText></w:r></w:del>"
+    blocks = [
+        paragraph(deleted, 1, 1, more="<w:rPr><w:del/></w:rPr>"),
+        paragraph(f"{run('保存')}{deleted}<w:ins>{run('五')}</w:ins>{run('年。')}", 1, 1),
+    ]
+    found = parse_file(word_file(blocks, OUTLINE))
+    assert (found.text, found.warnings) == ("第一条 保存五年。", {"tracked_changes"})
+
+
+def test_text_outside_ordinary_paragraphs_is_read_or_listed_as_left_out():
+    blocks = [
+        paragraph("示例公约"),
+        paragraph(f'<w:hyperlink w:anchor="_Toc1">{run("第一章 总则 1")}</w:hyperlink>'),
+        f"<w:sdt><w:sdtContent>{paragraph('总则', 1)}</w:sdtContent></w:sdt>",
+        paragraph(
+            f"{run('守法。')}{run('待定', '<w:vanish/>')}<w:r><w:br/></w:r>{run('会费：')}", 1, 1
+        ),
+        table(["理事", "2000元"]),
+        table(["第二条", "诚信。"]),
+        paragraph(
+            f"<w:r><w:pict><w:txbxContent>{paragraph('公平。')}</w:txbxContent></w:pict></w:r>"
+        ),
+    ]
+    found = parse_file(word_file(blocks, OUTLINE, header="协会文件"))
+    assert [line for line in found.text.split("\n") if line] == [
+        *(
+            "示例公约",
+            "// 第一章 总则 1",
+            "第一章 总则",
+            "第一条 守法。",
+            "会费：",
+            "+ 理事 | 2000元",
+        ),
+        *("第二条 诚信。", "公平。", "// 待定", "// 协会文件"),
+    ]
+    assert (found.title, found.warnings) == ("示例公约", {"hidden_text", "tables", "text_boxes"})
+
+
+@pytest.mark.parametrize(
+    ("block", "warning"),
+    [
+        (paragraph(run("守法。", "<w:strike/>")), "struck_text"),
+        (paragraph("守法。", 1), "unknown_numbering"),
+    ],
+)
+def test_doubtful_text_is_read_with_a_warning(block, warning):
+    found = parse_file(
+        word_file([block], [definition(1, level(0, "hebrew1", "%1.")), instance(1, 1)])
+    )
+    assert found.text.endswith("守法。")
+    assert found.warnings == {warning}

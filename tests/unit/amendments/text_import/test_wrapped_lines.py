@@ -1,0 +1,69 @@
+"""Text that was copied from a PDF file, with a line break at the end of each printed line."""
+
+import pytest
+
+from services.amendments.text_import.domain.proposed_marks import BROKEN
+from services.amendments.text_import.domain.text import read_published_text
+from tests.support.data import DATA
+from tests.unit.amendments.text_import.test_outline import mark_page
+
+COPIED, RIGHT = (
+    (DATA / "conventions" / f"copied-from-pdf{end}").read_text("utf-8")
+    for end in (".txt", ".right.txt")
+)
+QUOTED = "第一条 成员单位应当在每年第一季度结束以前向协会报告上一年度执行本公约“自律”"
+LAST = "第二条 本公约自公布之日起施行。"
+
+
+def text_of(page):
+    return read_published_text(page, {"zh": "公约", "en": None}).text
+
+
+def wrapped(page, width):
+    """Wrap each paragraph after an indent of two characters, and never before punctuation."""
+    lines = []
+    for paragraph in page.splitlines():
+        rest, room = paragraph, width - 2
+        while rest:
+            room -= rest[room : room + 1] in ("，", "。", "、", "；")
+            lines.append(rest[:room])
+            rest, room = rest[room:], width
+    return "\n".join(lines)
+
+
+def test_an_official_paper_with_28_characters_a_line_needs_no_correction():
+    assert text_of(COPIED) == text_of(RIGHT)
+
+
+@pytest.mark.parametrize("width", [22, 25, 28, 36, 42])
+def test_lines_are_judged_by_the_texts_own_width(width):
+    assert text_of(wrapped(RIGHT, width)) == text_of(RIGHT)
+
+
+@pytest.mark.parametrize("number", ["- 3 -", "第 3 页 共 4 页", "\n—3—\n\n示例茶叶行业自律公约\n"])
+def test_a_sentence_continues_after_a_page_break(number):
+    assert text_of(COPIED.replace("健康发\n", f"健康发\n{number}\n")) == text_of(RIGHT)
+
+
+def test_a_header_that_appears_once_is_not_joined_into_a_sentence():
+    marked, doubts = mark_page(COPIED.replace("健康发\n", "健康发\n— 3 —\n茶叶协会文件\n"))
+    assert doubts
+    assert " 茶叶协会文件\n" in marked
+
+
+def test_a_line_that_ends_with_a_quotation_mark_is_joined_or_questioned():
+    assert mark_page(f"{QUOTED}\n条款的情况。\n{LAST}")[1] == {2: BROKEN}
+    marked, doubts = mark_page(COPIED.replace("标注为本\n", "标注“本”\n"))
+    assert "标注“本”产区的茶叶。" in marked
+    assert not doubts
+
+
+@pytest.mark.parametrize("end", ["条款。（2020年修订）", "条款，并注明“已报告。”"])
+def test_a_bracket_or_quotation_mark_after_a_full_stop_ends_the_paragraph(end):
+    marked, doubts = mark_page(f"{QUOTED}{end}\n报告应当盖章。\n{LAST}")
+    assert "\n+ 报告应当盖章。" in marked
+    assert not doubts
+
+
+def test_radicals_are_read_as_the_characters_that_they_look_like():
+    assert text_of(RIGHT.replace("一", "\u2f00").replace("行", "\u2f8f")) == text_of(RIGHT)
