@@ -1,8 +1,8 @@
-"""Chinese and English display names of officer roles."""
+"""Chinese and English display names of officers' roles and of the scopes of mandates."""
 
 from collections.abc import Collection
 
-from shared.kernel.actor import Role
+from shared.kernel.actor import Role, Scope
 from shared.kernel.text import Text
 
 _LABELS = {
@@ -14,6 +14,19 @@ _LABELS = {
     Role.OPERATOR: Text("系统管理员", "system administrator"),
     Role.AUTHORITY: Text("主管部门", "supervising authority"),
 }
+
+_SCOPES = {
+    Scope.ALL: Text("全部", "all"),
+    Scope.CIRCULARS: Text("通知和回执", "circulars and replies"),
+    Scope.VOTE: Text("提案表决", "proposals and voting"),
+    Scope.CASES: Text("案件和争议", "cases and disputes"),
+}
+
+
+def format_scopes(scopes: Collection[str]) -> Text:
+    """Return the display names of ``scopes`` as a comma-separated text in both languages."""
+    labels = [label for scope, label in _SCOPES.items() if scope in scopes]
+    return Text("、".join(one.zh for one in labels), ", ".join(one.en for one in labels))
 
 
 def format_roles(roles: Collection[str] | None) -> Text | None:

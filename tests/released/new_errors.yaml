@@ -22,6 +22,14 @@ reasons:
       subject_has_mandate: [release_claim_codes]
 
   - reason: >-
+      Arises only when approving a request to a new operation: inviting members, or recording an instrument on paper.
+    codes:
+      email_sign_in_disabled: [agree_in_membership]
+      nobody_to_invite: [agree_in_membership]
+      paper_dated_in_future: [agree_in_membership]
+      periods_would_overlap: [agree_in_membership]
+
+  - reason: >-
       All releases had this rate limit, and all operations now list it.
     codes:
       too_often: all

@@ -41,6 +41,10 @@ async def read_mailbox(_: World) -> Request:
     return Request("GET", "/v1/mailbox", Who.PUBLIC)
 
 
+async def read_invitation_email(_: World) -> Request:
+    return Request("GET", "/v1/mailbox/invitation?name_zh=示例公司", Who.REGISTRAR)
+
+
 async def report_mailbox(_: World) -> Request:
     return Request("POST", "/v1/mailbox/reports", Who.OPERATOR, {"fault": None})
 
@@ -52,5 +56,6 @@ ASSOCIATION_REQUESTS = (
     remove_seal,
     read_seal,
     read_mailbox,
+    read_invitation_email,
     report_mailbox,
 )

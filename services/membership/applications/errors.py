@@ -115,3 +115,19 @@ class HandledByRepresentative(Forbidden):
         "承办人不得代表申请单位",
         "A registrar who handled the application cannot represent the organization",
     )
+
+
+class PaperDatedInFuture(Invalid):
+    """The date on the instrument of accession cannot be later than today."""
+
+    zh = "加入书的签署日期不得晚于今天。"
+    title = Text("签署日期晚于今天", "The instrument is dated in the future")
+    places = ("/signed_on",)
+
+
+class PaperNotAttached(Invalid):
+    """The signed copy must be one of this application's documents. Upload it first."""
+
+    zh = "签字盖章的加入书须是本申请的材料，请先上传。"
+    title = Text("本申请没有这份材料", "The document is not part of this application")
+    places = ("/document_id",)

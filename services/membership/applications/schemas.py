@@ -2,12 +2,13 @@
 
 from dataclasses import asdict
 from datetime import date, datetime
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
-from pydantic import Field, JsonValue
+from pydantic import Field, JsonValue, model_validator
 
 from services.membership.applications.domain.application import (
     ApplicationKind,
+    Clerk,
     ClosingReason,
     EntrustedMandate,
     RefusalGround,
@@ -27,7 +28,9 @@ from shared.contracts.base import SectorKey
 from shared.http.strict import (
     AddedBody,
     Body,
+    Choice,
     Copied,
+    Day,
     Email,
     Flag,
     Line,
@@ -47,7 +50,7 @@ from shared.http.views import (
     response_example,
 )
 from shared.http.withheld_actions import WithheldActions
-from shared.kernel.actor import Issuer, Subject
+from shared.kernel.actor import Issuer, Scope, Subject
 
 APPLICATION_ID = "app_019a0c5e11f07a3c9b42d1c3e4f5a6b7"
 
@@ -82,6 +85,9 @@ _APPLICATION: dict[str, JsonValue] = {
     "accepts_rules": True,
     "remark": None,
     "entrusted": [],
+    "applicant": {**SUBJECT},
+    "clerk": None,
+    "paper": None,
     "member_id": None,
     "missing": [],
     "ground": None,
@@ -152,6 +158,16 @@ class EntrustedMandateIn(Body):
         )
 
 
+class ClerkIn(Body):
+    """The mandate that an instrument of accession on paper gives the applicant's account."""
+
+    name: Annotated[Line, NAME, Field(description="The applicant's name.")]
+    scopes: Annotated[list[Choice[Scope]], Field(min_length=1, max_length=4)]
+
+    def clerk(self) -> Clerk:
+        return Clerk(self.name, frozenset([Scope.ALL] if Scope.ALL in self.scopes else self.scopes))
+
+
 class ResubmitApplication(Body):
     """The completed details with which a returned application is resubmitted."""
 
@@ -160,7 +176,15 @@ class ResubmitApplication(Body):
     particulars: ParticularsIn
     legal_representative_subject: Annotated[
         SubjectBody | None,
-        Field(description="The legal representative's account. Defaults to the applicant."),
+        Field(
+            description="The legal representative's account. Defaults to the applicant, unless `clerk` is set."
+        ),
+    ] = None
+    clerk: Annotated[
+        ClerkIn | None,
+        Field(
+            description="Set this if the applicant is not the legal representative, and the instrument of accession will be signed on paper. The legal representative then needs no account. The printed instrument names this mandate."
+        ),
     ] = None
     accepts_rules: Flag
     remark: Annotated[
@@ -169,9 +193,15 @@ class ResubmitApplication(Body):
     ] = None
 
     def representative_subject(self, issuer: Issuer, applicant: Subject) -> Subject:
-        """Return the legal representative's account, which defaults to the applicant."""
-        given = self.legal_representative_subject
-        return given.within(issuer) if given else applicant
+        """Return the legal representative's account: the given one, none for a clerk, or else the applicant's."""
+        if self.legal_representative_subject or self.clerk:
+            return account_of(self.legal_representative_subject, issuer)
+        return applicant
+
+
+def account_of(given: SubjectBody | None, issuer: Issuer) -> Subject:
+    """Convert a legal representative's account. Earlier releases require one, so no account is an empty ``sub``."""
+    return given.within(issuer) if given else issuer.subject("")
 
 
 class SubmitApplication(ResubmitApplication):
@@ -183,6 +213,12 @@ class SubmitApplication(ResubmitApplication):
         Copied, IDENTIFIER, Field(description="Unified social credit code, 18 characters.")
     ]
     entrusted: list[EntrustedMandateIn] = Field(default_factory=list, max_length=20)
+
+    @model_validator(mode="after")
+    def _signatories_need_an_account(self) -> Self:
+        if self.entrusted and self.clerk and not self.legal_representative_subject:
+            raise ValueError("`entrusted` signs online, which needs `legal_representative_subject`")
+        return self
 
 
 class NameSuccessor(Body):
@@ -196,7 +232,10 @@ class NameSuccessor(Body):
     )
 
     legal_representative: Line
-    subject: SubjectBody
+    subject: Annotated[
+        SubjectBody | None,
+        Field(description="Null if the successor has no account, and signs on paper."),
+    ]
 
 
 class ReturnApplication(Body):
@@ -239,6 +278,74 @@ class CloseApplication(Body):
     model_config = request_example({"reasons": "该单位来函称未委托申请人。"})
 
     reasons: Prose
+
+
+class SubmitPaper(Body):
+    """How the applicant has sent the signed and stamped instrument of accession."""
+
+    model_config = request_example({"document_id": None})
+
+    document_id: Annotated[
+        Line | None,
+        Field(
+            description="The application's document that is the copy, or null if the paper was posted."
+        ),
+    ]
+
+
+class ReturnPaper(Body):
+    """Why another copy of the instrument of accession is needed. The applicant can read this."""
+
+    model_config = request_example({"reasons": "加入书未加盖公章。"})
+
+    reasons: Prose
+
+
+class RecordPaper(Body):
+    """What the signed and stamped instrument of accession says."""
+
+    model_config = request_example(
+        {"signed_on": "2026-03-10", "clerk": {"name": "李敏", "scopes": ["circulars"]}}
+    )
+
+    signed_on: Annotated[Day, Field(description="The date on the paper.")]
+    clerk: Annotated[
+        ClerkIn | None,
+        Field(
+            description="The mandate that the paper gives the applicant, or null if it names none."
+        ),
+    ]
+
+
+class ClerkOut(View):
+    """The mandate that an instrument of accession on paper gives the applicant's account."""
+
+    name: str
+    scopes: list[Scope]
+
+
+class PaperOut(View):
+    """The progress of an instrument of accession on paper."""
+
+    sent_at: Annotated[
+        datetime | None,
+        Field(
+            description="When the applicant uploaded or posted it. `signature_due_on` then no longer applies."
+        ),
+    ]
+    document_id: Annotated[
+        str | None, Field(description="The uploaded copy. Null if the paper was posted.")
+    ]
+    due_on: Annotated[date | None, Field(description="The registrars' deadline for recording it.")]
+    returned_because: Annotated[
+        str | None, Field(description="Why a registrar has asked for another copy.")
+    ]
+    signed_on: Annotated[
+        date | None,
+        Field(
+            description="The date on the paper, once it is recorded. The membership begins at the application's `signed_at`."
+        ),
+    ]
 
 
 class ParticularsOut(View):
@@ -305,7 +412,12 @@ class ApplicationOut(View):
     kind: ApplicationKind
     identifier: str
     particulars: ParticularsOut
-    legal_representative_subject: SubjectOut
+    legal_representative_subject: Annotated[
+        SubjectOut,
+        Field(
+            description="Its `sub` is empty if the legal representative has no account, and signs on paper."
+        ),
+    ]
     accepts_rules: bool
     remark: str | None
     entrusted: Annotated[
@@ -354,3 +466,15 @@ class ApplicationOut(View):
     created_at: datetime
     updated_at: datetime
     earlier_refusals: list[EarlierRefusalOut]
+    applicant: Annotated[
+        SubjectOut, Field(description="The account that submitted the application.")
+    ]
+    clerk: Annotated[
+        ClerkOut | None,
+        Field(
+            description="The applicant's mandate for an instrument on paper: as applied for, and later as recorded."
+        ),
+    ]
+    paper: Annotated[
+        PaperOut | None, Field(description="Null until an instrument on paper is sent or recorded.")
+    ]

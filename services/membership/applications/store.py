@@ -20,6 +20,7 @@ from sqlalchemy import (
     bindparam,
     case,
     cast,
+    exists,
     func,
     or_,
     select,
@@ -44,11 +45,13 @@ from services.membership.register.store.rows import row_or_404
 from services.membership.register.tables import members
 from shared.db.files import FileStore, StoredFile, Upload
 from shared.db.pagination import paginated
+from shared.db.pending import pending_acts
 from shared.db.rows import from_row, from_rows, to_row
 from shared.db.searching import has_all_words
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
+from shared.kernel.pending import PendingStatus
 
 _other = applications.alias("other")
 _OTHERS = func.array(
@@ -130,9 +133,21 @@ _REMINDED_ON: Any = case(
     (_IS_APPROVED, applications.c.signature_due_on - REMINDER_DAYS),
     else_=applications.c.review_due_on + 1,
 )
+IS_BEING_RECORDED = and_(
+    _IS_APPROVED,
+    exists().where(
+        pending_acts.c.status == PendingStatus.WAITING,
+        func.concat("applications/", applications.c.id) == any_(pending_acts.c.about),
+    ),
+)
+"""SQL condition that the recording of an application's paper instrument is pending a second registrar's approval."""
+
+_AWAITS_SIGNATURE = and_(
+    _IS_APPROVED, cast(applications.c.paper, JSONB)["sent_at"].astext.is_(None), ~IS_BEING_RECORDED
+)
 _AWAITS_REMINDER = and_(
     applications.c.reminded_at.is_(None),
-    applications.c.status.in_([ApplicationStatus.SUBMITTED, ApplicationStatus.APPROVED]),
+    or_(applications.c.status == ApplicationStatus.SUBMITTED, _AWAITS_SIGNATURE),
 )
 
 
@@ -193,13 +208,16 @@ async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
     return count
 
 
+_UNSIGNED = (
+    select(applications.c.id)
+    .where(_AWAITS_SIGNATURE, applications.c.signature_due_on < TODAY)
+    .order_by(applications.c.id)
+)
+
+
 async def ids_past_signing_deadline(tx: Transaction) -> Sequence[str]:
-    """Return the ids of the approved applications whose signing deadline has passed."""
-    rows = await tx.rows(
-        "SELECT id FROM applications WHERE status = 'approved' AND signature_due_on < :today ORDER BY id",
-        today=tx.today,
-    )
-    return [row.id for row in rows]
+    """Return the ids of the approved applications that were neither signed nor sent on paper by their deadline."""
+    return [row.id for row in await tx.rows(_UNSIGNED)]
 
 
 _TO_REMIND = (
@@ -226,11 +244,12 @@ async def next_reminder_on(tx: Transaction) -> date | None:
     return day
 
 
+_FIRST_DUE = select(func.min(applications.c.signature_due_on)).where(_AWAITS_SIGNATURE)
+
+
 async def first_signature_due_on(tx: Transaction) -> date | None:
-    """Return the earliest signing deadline of any approved application, or None if there is none."""
-    day: date | None = await tx.value(
-        "SELECT min(signature_due_on) FROM applications WHERE status = 'approved'"
-    )
+    """Return the earliest signing deadline that is running, or None if there is none."""
+    day: date | None = await tx.value(_FIRST_DUE)
     return day
 
 
@@ -296,17 +315,17 @@ async def save_version_copy(
     await tx.save(convention_versions, row)
 
 
-async def find_text_to_sign(tx: Transaction) -> SignedText | None:
-    """Return the convention version that applicants sign today, or None if no text has been published.
+async def find_text_to_sign(tx: Transaction, on: date) -> SignedText | None:
+    """Return the convention version that applicants sign on a day, or None if no text has been published.
 
     This is the version in force, or the first version if that has not yet taken effect.
     """
     row = await tx.row(
         """
         SELECT number, text_digest FROM convention_versions
-        WHERE in_force_on <= :today OR number = :first ORDER BY number DESC LIMIT 1
+        WHERE in_force_on <= :on OR number = :first ORDER BY number DESC LIMIT 1
         """,
-        today=tx.today,
+        on=on,
         first=FOUNDING_VERSION,
     )
     return SignedText(*row) if row else None

@@ -15,9 +15,11 @@ from sqlalchemy import (
 
 from services.membership.applications.domain.application import (
     ApplicationKind,
+    Clerk,
     ClosingReason,
     EarlierRefusal,
     EntrustedMandate,
+    Paper,
     RefusalGround,
     SignedText,
 )
@@ -66,6 +68,8 @@ applications = Table(
         nullable=False,
         server_default="[]",
     ),
+    Column("clerk", ValueJson(Clerk)),
+    Column("paper", ValueJson(Paper), nullable=False, server_default="{}"),
     Column("reminded_at", Instant),
     Column("version", Integer, nullable=False),
     Column("updated_at", Instant, nullable=False),

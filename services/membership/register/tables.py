@@ -170,6 +170,8 @@ mandates = Table(
     Column("revocation", ValueJson(Revocation)),
     Column("took_over_at", Instant),
     Column("reads_all", Boolean, nullable=False, server_default=text("false")),
+    Column("is_contact", Boolean, nullable=False, server_default=text("false")),
+    Column("first_used_at", Instant),
     Column("announced_at", Instant),  # when the last expiry notice was sent
     search_column("searched_person", "name", "substr(subject, strpos(subject, ' ') + 1)"),
 )

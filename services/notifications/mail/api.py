@@ -4,7 +4,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Any
 
-from fastapi import APIRouter, Depends
+from fastapi import APIRouter, Depends, Query
 from fastapi import Path as InPath
 from fastapi.responses import HTMLResponse
 from jinja2 import Environment, FileSystemLoader
@@ -16,6 +16,7 @@ from services.notifications.mail.store.mailbox import (
     find_mailbox_failure,
     record_mailbox_status,
 )
+from services.notifications.mail.usecases.mandate_emails import invitation_text
 from services.notifications.mail.usecases.unsubscription import (
     UnsubscribeTarget,
     apply_unsubscription,
@@ -23,10 +24,12 @@ from services.notifications.mail.usecases.unsubscription import (
 )
 from shared.http.access import PUBLIC_ACCESS, role
 from shared.http.route import ServiceRoute
-from shared.http.strict import Body, Choice
+from shared.http.strict import Body, Choice, Line
 from shared.http.views import View, request_example, response_example
+from shared.http.withheld_actions import SentenceOut
 from shared.kernel.actor import Role
 from shared.kernel.mailbox import MailboxFault
+from shared.kernel.text import Text
 
 TEMPLATES = Path(__file__).parents[1] / "templates"
 HEADERS = {
@@ -153,6 +156,44 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
         since=known.since,
         emails_waiting=waiting,
         refuses_content=known.refuses_content,
+    )
+
+
+class InvitationEmailOut(View):
+    """The subject and text of an invitation. The link and the association's signature follow the text."""
+
+    model_config = response_example(
+        {
+            "subject": {
+                "zh": "您已成为示例公司的授权代表",
+                "en": "You are now a representative of Example Ltd.",
+            },
+            "body": {
+                "zh": "请打开下方链接，用本邮箱登录。",
+                "en": "Follow the link below and sign in.",
+            },
+        }
+    )
+
+    subject: SentenceOut
+    body: SentenceOut
+
+
+@mailbox_router.get(
+    "/invitation",
+    dependencies=[Depends(role(Role.REGISTRAR))],
+    summary="Preview the e-mail that invites a member",
+)
+async def read_invitation_email(
+    ctx: CurrentContext,
+    name_zh: Annotated[Line, Query(description="The member's Chinese name.")],
+    name_en: Annotated[Line | None, Query(description="Defaults to the Chinese name.")] = None,
+) -> InvitationEmailOut:
+    """Returns the e-mail that `POST /v1/member-access/invitations` sends to a contact address. Nothing is sent."""
+    name, now = Text(name_zh, name_en or name_zh), await ctx.db.value("SELECT procedure_now()")
+    zh, en = invitation_text(name, now, ctx.db.zone, ctx.settings.mail_from)
+    return InvitationEmailOut(
+        subject=SentenceOut(zh=zh[0], en=en[0]), body=SentenceOut(zh=zh[1], en=en[1])
     )
 
 

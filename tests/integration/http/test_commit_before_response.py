@@ -17,6 +17,7 @@ from sqlalchemy.ext.asyncio import AsyncConnection
 
 from shared.http.problems import MEDIA_TYPE
 from shared.service import Part
+from tests.support.joining_requests import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.postgres import TestPostgres
 from tests.support.requests import READS, REQUESTS, Operation
 from tests.support.text_requests import FOUNDING_OPERATIONS
@@ -28,7 +29,11 @@ in_module_loop = pytest.mark.asyncio(loop_scope="module")
 
 ROOT = Path(__file__).parents[3]
 READ_BY_POST = {("cases", "read_oversight_answers")}  # POST keeps the code out of the URL
-WRITES = [operation for operation in REQUESTS if operation not in READS | FOUNDING_OPERATIONS]
+WRITES = [
+    operation
+    for operation in REQUESTS
+    if operation not in READS | FOUNDING_OPERATIONS | EMAIL_SIGN_IN_OPERATIONS
+]
 ONE_OF_EACH = {service: (service, name) for service, name in reversed(WRITES)}.values()
 """One write operation per service. This is enough because all operations use the same route class."""
 

@@ -18,6 +18,7 @@ from shared.http.access import Access
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
+from tests.support.joining_requests import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.openapi_checks import document_of
 from tests.support.requests import REQUESTS, Operation
 from tests.support.text_requests import FOUNDING_OPERATIONS
@@ -111,7 +112,7 @@ async def test_callers_get_the_status_in_the_table_and_the_documented_response(
     if operation in MEMBER_OPERATIONS:
         await check_former_member(world, operation, request)
     accepted = {status: who for who, status in expected.items() if status < 400}
-    if operation not in FOUNDING_OPERATIONS:
+    if operation not in FOUNDING_OPERATIONS | EMAIL_SIGN_IN_OPERATIONS:
         answer = await world.send(request)
         assert answer.is_success, answer.text
         check_response(documents, operation, answer)

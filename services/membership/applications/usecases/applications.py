@@ -2,13 +2,15 @@
 
 from collections.abc import Sequence
 from dataclasses import asdict
-from datetime import datetime
+from datetime import date, datetime
 
 from services.membership.applications import store
 from services.membership.applications.domain.application import (
     REVIEW_TERM,
     SIGNATURE_TERM,
+    Accession,
     Application,
+    Clerk,
     ClosingReason,
     EntrustedMandate,
 )
@@ -27,7 +29,7 @@ from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.domain.rules import checked_identifier
 from services.membership.register.store import members
-from services.membership.register.usecases import lock_register
+from services.membership.register.usecases import LockedRegister, lock_register
 from shared.db.files import StoredFile, Upload
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
@@ -48,6 +50,7 @@ async def submit_application(
     accepts_rules: bool,
     entrusted: Sequence[EntrustedMandate],
     remark: str | None = None,
+    clerk: Clerk | None = None,
     most: int,
 ) -> Application:
     """Submit a membership application and notify the registrars (Art. 28).
@@ -69,6 +72,7 @@ async def submit_application(
         accepts_rules=accepts_rules,
         entrusted=entrusted,
         remark=remark,
+        clerk=clerk,
         former=await members.lock_member_by_identifier(tx, checked),
         rulebook=rulebook,
         now=tx.now,
@@ -85,12 +89,13 @@ async def return_application(
     registrar: Actor,
     missing: Sequence[str],
     expected: Expected,
+    issuer: Issuer | None = None,
 ) -> Application:
     """Send an application back to the applicant with a list of missing items."""
-    application = await _locked_application(tx, application_id, registrar, expected)
+    application = await locked_application(tx, application_id, registrar, expected)
     application.return_to_applicant(subject_of(registrar), missing)
     await store.save_application(tx, application)
-    await notify_applicant(tx, application, "returned")
+    await notify_applicant(tx, application, "returned", issuer)
     return application
 
 
@@ -103,10 +108,11 @@ async def resubmit_application(
     legal_representative_subject: Subject,
     accepts_rules: bool,
     remark: str | None,
+    clerk: Clerk | None,
     expected: Expected,
 ) -> Application:
     """Resubmit a returned application with completed details, and notify the registrars."""
-    application = await _locked_application(tx, application_id, applicant, expected)
+    application = await locked_application(tx, application_id, applicant, expected)
     (await rulebook_in_force(tx)).check_sectors(particulars.sectors, "/particulars/sectors")
     application.resubmit(
         subject_of(applicant),
@@ -114,6 +120,7 @@ async def resubmit_application(
         legal_representative_subject=legal_representative_subject,
         accepts_rules=accepts_rules,
         remark=remark,
+        clerk=clerk,
     )
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "resubmitted")
@@ -129,7 +136,7 @@ async def name_successor(
     expected: Expected,
 ) -> Application:
     """Replace the legal representative in an unsigned application, and ask the registrars to review it again."""
-    application = await _locked_application(tx, application_id, applicant, expected)
+    application = await locked_application(tx, application_id, applicant, expected)
     checked = Particulars.checked(
         **asdict(application.particulars) | {"legal_representative": name}
     )
@@ -148,7 +155,7 @@ async def file_mandate(
     expected: Expected,
 ) -> Application:
     """Add a mandate to an application, authorizing a person to sign the instrument of accession."""
-    application = await _locked_application(tx, application_id, applicant, expected)
+    application = await locked_application(tx, application_id, applicant, expected)
     application.file_mandate(subject_of(applicant), mandate)
     await store.save_application(tx, application)
     return application
@@ -158,7 +165,7 @@ async def add_document(
     tx: Transaction, application_id: str, applicant: Actor, title: str, upload: Upload
 ) -> StoredFile:
     """Attach an uploaded document to an application in progress and return the document's metadata."""
-    application = await _locked_application(tx, application_id, applicant, ANY_VERSION)
+    application = await locked_application(tx, application_id, applicant, ANY_VERSION)
     count = await store.count_documents(tx, application_id)
     application.check_accepts_document(subject_of(applicant), count)
     return await store.add_document(tx, application_id, title, upload)
@@ -179,7 +186,7 @@ async def approve_application(
     second registrar's approval. ``is_confirmed`` allows the unit to have the same name as another unit.
     """
     await lock_register(tx)  # prevents another unit from taking the name concurrently
-    application = await _locked_application(tx, application_id, registrar, expected)
+    application = await locked_application(tx, application_id, registrar, expected)
     last_day = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
     application.approve(subject_of(registrar), tx.now, last_day)
     if not is_confirmed:
@@ -199,35 +206,41 @@ async def refuse_application(
     ground: str,
     reasons: str,
     expected: Expected,
+    issuer: Issuer | None = None,
 ) -> Application:
     """Refuse an application on one of the two lawful grounds, with reasons (Art. 28)."""
-    application = await _locked_application(tx, application_id, registrar, expected)
+    application = await locked_application(tx, application_id, registrar, expected)
     application.refuse(subject_of(registrar), ground, reasons, tx.now)
     await store.save_application(tx, application)
-    await notify_applicant(tx, application, "refused")
+    await notify_applicant(tx, application, "refused", issuer)
     return application
 
 
 async def close_application(
-    tx: Transaction, application_id: str, registrar: Actor, reasons: str, expected: Expected
+    tx: Transaction,
+    application_id: str,
+    registrar: Actor,
+    reasons: str,
+    expected: Expected,
+    issuer: Issuer | None = None,
 ) -> Application:
     """Close an application because the applicant is not authorized to act for the unit."""
-    application = await _locked_application(tx, application_id, registrar, expected)
+    application = await locked_application(tx, application_id, registrar, expected)
     application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
     await store.save_application(tx, application)
-    await notify_applicant(tx, application, "closed")
+    await notify_applicant(tx, application, "closed", issuer)
     return application
 
 
-async def close_unsigned_applications(tx: Transaction) -> int:
+async def close_unsigned_applications(tx: Transaction, issuer: Issuer | None = None) -> int:
     """Close the approved applications that were not signed by the deadline, and return how many there were."""
     ids = await store.ids_past_signing_deadline(tx)
     for application_id in ids:
         application = await store.lock_application(tx, application_id)
-        if application.waiting_for is not None:
+        if application.waiting_for is not None and not application.awaits_recording:
             application.close(ClosingReason.NOT_SIGNED)
             await store.save_application(tx, application)
-            await notify_applicant(tx, application, "lapsed")
+            await notify_applicant(tx, application, "lapsed", issuer)
     return len(ids)
 
 
@@ -240,7 +253,7 @@ async def next_unsigned_at(tx: Transaction) -> datetime | None:
 async def retract_application(
     tx: Transaction, application_id: str, applicant: Actor, expected: Expected
 ) -> Application:
-    application = await _locked_application(tx, application_id, applicant, expected)
+    application = await locked_application(tx, application_id, applicant, expected)
     application.retract(subject_of(applicant), tx.now)
     await store.save_application(tx, application)
     return application
@@ -251,9 +264,21 @@ async def sign_instrument(
 ) -> Application:
     """Sign the instrument of accession, which makes the unit a member (Art. 26)."""
     register = await lock_register(tx)
-    application = await _locked_application(tx, application_id, signatory, expected)
+    application = await locked_application(tx, application_id, signatory, expected)
     accession = application.sign(subject_of(signatory), tx.now, new_id("mem"))
-    application.signed_text = await find_text_to_sign(tx)
+    await admit(tx, register, application, accession, tx.today)
+    return application
+
+
+async def admit(
+    tx: Transaction,
+    register: LockedRegister,
+    application: Application,
+    accession: Accession,
+    signed_on: date,
+) -> None:
+    """Add the unit of a signed application to the register, with its first mandate, and save the application."""
+    application.signed_text = await find_text_to_sign(tx, signed_on)
     member = await members.lock_member_by_identifier(tx, application.identifier) or Member(
         accession.member_id, application.identifier
     )
@@ -266,15 +291,16 @@ async def sign_instrument(
             particulars=application.particulars,
         )
     )
-    member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
+    if accession.appointment:
+        member_facts += member.appoint(new_id("rep"), accession.appointment, tx.now)
     await register.record_changes((member, member_facts))
     await store.save_application(tx, application)
-    return application
 
 
-async def _locked_application(
+async def locked_application(
     tx: Transaction, application_id: str, actor: Actor, expected: Expected
 ) -> Application:
+    """Lock and return an application. Raises ``NotFound`` unless ``actor`` is a party or a registrar."""
     application = await store.lock_application(tx, application_id)
     if not actor.has(Role.REGISTRAR) and actor.subject not in application.parties:
         raise NotFound

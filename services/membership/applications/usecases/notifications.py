@@ -2,17 +2,17 @@
 registrars.
 """
 
-from collections.abc import Sequence
-from datetime import datetime
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime
 from typing import Any, Literal
 
 from services.membership.applications import store
 from services.membership.applications.domain.application import Application, ClosingReason
 from services.membership.members.domain.lifecycle import ApplicationStatus
 from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
+from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Issuer
-from shared.kernel.addresses import is_mail_address
+from shared.kernel.actor import Issuer, Subject
 from shared.kernel.time_limits import start_of
 
 ApplicantStage = Literal[
@@ -26,18 +26,48 @@ async def notify_applicant(
 ) -> None:
     """Publish the events that e-mail the applicant about the application's new stage.
 
-    The e-mail goes to the application's contact address. The signatories also get it if ``issuer`` identifies accounts
-    by e-mail address.
+    The signatories also get the e-mails that ask for a signature.
     """
-    contact, due_on = application.particulars.contact_email, application.signature_due_on
-    signatories = application.signatories(tx.now) if issuer and issuer.names_addresses else ()
-    others = {s.sub for s in signatories if issuer and s.issuer == issuer.known_as}
-    for email in (contact, *filter(is_mail_address, sorted(others - {contact.lower()}))):
+    due_on = application.signature_due_on
+    signatories = application.signatories(tx.now) if stage in ("approved", "unsigned") else ()
+    for email in addresses_of(application, issuer, signatories):
         await tx.publish(
             ApplicationAdvanced(
                 **_event_fields(application), email=email, stage=stage, due_on=due_on
             )
         )
+
+
+async def notify_applicant_of_paper(
+    tx: Transaction, application: Application, issuer: Issuer
+) -> None:
+    """E-mail the applicant that the instrument on paper has been recorded, or that another copy is needed."""
+    is_recorded = application.status is ApplicationStatus.ACCEDED
+    on = tx.today if is_recorded else application.signature_due_on or tx.today
+    for email in addresses_of(application, issuer):
+        fields = _event_fields(application)
+        await tx.publish(PaperDecided(**fields, email=email, is_recorded=is_recorded, on=on))
+
+
+def addresses_of(
+    application: Application, issuer: Issuer | None, others: Iterable[Subject] = ()
+) -> list[str]:
+    """Return the application's contact address, followed by the addresses of the applicant and ``others``.
+
+    People's addresses are known only if ``issuer`` identifies accounts by e-mail address.
+    """
+    contact = application.particulars.contact_email
+    own = {issuer.email_of(one) for one in (application.applicant, *others)} if issuer else set()
+    return [contact, *sorted(filter(None, own - {contact.lower()}))]
+
+
+async def notify_registrars_of_paper(
+    tx: Transaction, application: Application, due_on: date
+) -> None:
+    is_posted = application.paper.document_id is None
+    await tx.publish(
+        PaperSubmitted(**_event_fields(application), is_posted=is_posted, due_on=due_on)
+    )
 
 
 async def notify_registrars_of_application(

@@ -3,32 +3,46 @@
 from services.membership.applications import store
 from services.membership.applications.domain import refusals
 from services.membership.applications.domain.application import REVIEW_TERM, Application
-from services.membership.applications.usecases.notifications import notify_registrars_of_application
+from services.membership.applications.usecases.notifications import (
+    addresses_of,
+    notify_registrars_of_application,
+)
 from services.membership.register.store import members
 from shared.contracts.membership import RefusalCorrected
 from shared.db.pending import require_approval
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Role, Subject
+from shared.kernel.actor import Issuer, Role, Subject
 from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.text import Text
 from shared.kernel.versions import Expected
 
 
 async def correct_refusal(
-    tx: Transaction, application_id: str, by: Subject, ground: str, reasons: str, expected: Expected
+    tx: Transaction,
+    application_id: str,
+    by: Subject,
+    ground: str,
+    reasons: str,
+    expected: Expected,
+    issuer: Issuer,
 ) -> Application:
     """Replace the ground and reasons of an application's refusal."""
     application = await store.lock_application(tx, application_id)
     expected.check(application.version)
     refusals.correct_refusal(application, by, ground, reasons, tx.now)
     title = Text("更正对{}不予批准的理由", "Correct the reasons for refusing {}")
-    await _approve_and_save(tx, application, title)
+    await _approve_and_save(tx, application, title, issuer)
     return application
 
 
 async def reopen_application(
-    tx: Transaction, application_id: str, by: Subject, reasons: str, expected: Expected
+    tx: Transaction,
+    application_id: str,
+    by: Subject,
+    reasons: str,
+    expected: Expected,
+    issuer: Issuer,
 ) -> Application:
     """Revoke an application's refusal and restart the full review period."""
     application = await store.lock_application(tx, application_id)
@@ -38,12 +52,14 @@ async def reopen_application(
     refusals.reopen(application, by, reasons, unit, due_on, tx.now)
     await notify_registrars_of_application(tx, application, "submitted")
     await _approve_and_save(
-        tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}")
+        tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}"), issuer
     )
     return application
 
 
-async def _approve_and_save(tx: Transaction, application: Application, title: Text) -> None:
+async def _approve_and_save(
+    tx: Transaction, application: Application, title: Text, issuer: Issuer
+) -> None:
     """Require a second registrar's approval of a corrected or revoked refusal, then save it and e-mail the applicant.
 
     ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
@@ -62,12 +78,13 @@ async def _approve_and_save(tx: Transaction, application: Application, title: Te
     if second := await require_approval(tx, question):
         application.handlers |= {second}
     await store.save_application(tx, application)
-    await tx.publish(
-        RefusalCorrected(
-            application_id=application.id,
-            email=unit.contact_email,
-            legal_name_zh=unit.legal_name_zh,
-            legal_name_en=unit.legal_name_en,
-            is_reopened=application.ground is None,
+    for email in addresses_of(application, issuer):
+        await tx.publish(
+            RefusalCorrected(
+                application_id=application.id,
+                email=email,
+                legal_name_zh=unit.legal_name_zh,
+                legal_name_en=unit.legal_name_en,
+                is_reopened=application.ground is None,
+            )
         )
-    )

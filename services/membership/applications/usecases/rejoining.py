@@ -33,7 +33,7 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     if former is None:
         return
     was, becomes = _last_particulars(former), application.particulars
-    account = application.legal_representative_subject.sub
+    account = application.legal_representative_subject.sub or None
     question = ApprovalQuestion(
         title=Text(f"批准{was.legal_name_zh}重新加入", f"Readmit {was.legal_name_en}"),
         changes=(

@@ -7,6 +7,7 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.mandates import store
+from services.membership.mandates.api.first_use import CurrentNoteUse
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes
@@ -60,13 +61,14 @@ class MeOut(View):
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Get your identity and permissions")
-async def read_me(ctx: CurrentContext) -> MeOut:
+async def read_me(ctx: CurrentContext, note_use: CurrentNoteUse) -> MeOut:
     """Returns your name, officer roles and mandates, for example for a portal's home page.
 
     The actions that you can currently take on a specific object are listed in that object's `allowed_actions`.
     """
     me = ctx.own_subject
     held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
+    note_use(held)
     in_office = await ctx.db.value(
         "SELECT name FROM officers WHERE subject = :subject", subject=str(me)
     )

@@ -15,7 +15,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Scope
 
 _refused = particulars.alias("refused")
-_EMAIL_REFUSED = exists().where(
+EMAIL_REFUSED = exists().where(
     _refused.c.member_id == particulars.c.member_id,
     _refused.c.contact_email == particulars.c.contact_email,
     _refused.c.email_refused,
@@ -31,7 +31,7 @@ _HAD_REPRESENTATIVE = exists().where(
 _IS_PRESENT = and_(periods.c.ended_on.is_(None), DAY == TODAY)
 
 CAUSES = (
-    and_(_IS_PRESENT, _EMAIL_REFUSED).label("email_refused"),
+    and_(_IS_PRESENT, EMAIL_REFUSED).label("email_refused"),
     and_(_IS_PRESENT, members.c.post_returned).label("post_returned"),
     and_(_IS_PRESENT, _HAD_REPRESENTATIVE, ~HAS_REPRESENTATIVE).label("mandates_ended"),
 )

@@ -316,6 +316,23 @@ class Member:
         kind, scopes = MandateKind.LEGAL_REPRESENTATIVE, frozenset({Scope.ALL})
         return self.appoint(mandate_id, Appointment(kind, subject, name, scopes, now), now)
 
+    def appoint_contact(
+        self, mandate_id: str, appointment: Appointment, now: datetime
+    ) -> tuple[Fact, ...]:
+        """Grant a mandate to the unit's contact address, for as long as it is the contact address."""
+        happened = self.appoint(mandate_id, appointment, now)
+        self.mandates[-1].is_contact = True
+        return happened
+
+    def end_former_contacts(self, address: str, now: datetime) -> tuple[Fact, ...]:
+        """End the mandates that were granted to a contact address other than the present one, ``address``."""
+        former = (
+            mandate
+            for mandate in self.mandates_at(now)
+            if mandate.is_contact and mandate.subject.sub != address.lower()
+        )
+        return tuple(_end_mandate(mandate, now) for mandate in former)
+
     def remove(self, mandate_id: str, now: datetime, by: Subject | None = None) -> tuple[Fact, ...]:
         """End a mandate of the current membership period immediately. Actions already taken under it remain valid.
 

@@ -5,9 +5,10 @@ They are sent only to representatives who sign in with their e-mail address.
 
 from collections.abc import Sequence
 from dataclasses import asdict
-from datetime import timedelta
+from datetime import datetime, timedelta
 from email.utils import parseaddr
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from services.notifications.mail.store import emails
 from services.notifications.mail.store.mandates import MandateCopy, find_mandate
@@ -16,8 +17,9 @@ from services.notifications.notices.wording import MANDATE_EMAIL, MANDATE_ENDED,
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import MandateKind, RepresentativeAppointed, RepresentativeRemoved
 from shared.db.transaction import Transaction
-from shared.kernel.actor import Issuer, Subject
+from shared.kernel.actor import Issuer, Scope, Subject
 from shared.kernel.errors import NotFound
+from shared.kernel.text import Text
 
 MAX_CHANGE_AGE = timedelta(days=3)
 """Maximum age of a register change that still triggers an e-mail.
@@ -80,6 +82,15 @@ async def _email_mandate_started(tx: Transaction, representative_id: str, sender
     await queue_urgent_email(
         tx, representative_id, mandate.subject.sub, texts, HOME_LINK, **columns
     )
+
+
+def invitation_text(
+    name: Text, now: datetime, zone: ZoneInfo, sender: str
+) -> list[tuple[str, str]]:
+    """Render the e-mail that the contact address of the member ``name`` gets when it is invited."""
+    mandate = {"scopes": [Scope.CIRCULARS.value], "valid_from": now, "valid_until": None}
+    names = {"legal_name_zh": name.zh, "legal_name_en": name.en}
+    return email_parts(MANDATE_EMAIL, zone, {**mandate, **names, "contact": parseaddr(sender)[1]})
 
 
 def _fields(mandate: MandateCopy, sender: str) -> dict[str, Any]:

@@ -8,7 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.membership.applications.domain.application import Application, EntrustedMandate
+from services.membership.applications.domain import paper
+from services.membership.applications.domain.application import Application, EntrustedMandate, Paper
 from services.membership.applications.domain.lifecycle import APPLICATION, ApplicationAction
 from services.membership.applications.domain.refusals import correct_refusal, reopen
 from services.membership.endings.domain.entering import RegisteredAct, dissolve, merge
@@ -62,7 +63,7 @@ def in_state(status: ApplicationStatus, *, accepts_rules: bool = True) -> Applic
     """Return an application in ``status`` whose registrar took part in an earlier cancellation."""
     applied = application(accepts_rules=accepts_rules)
     applied.cancellation_deciders = frozenset({REGISTRAR})
-    applied.status = status
+    applied.status, applied.paper = status, Paper(sent_at=NOW)
     return applied
 
 
@@ -94,6 +95,13 @@ APPLICATION_VERBS: dict[ApplicationAction, ApplicationVerb] = {
     A.APPROVAL: lambda applied, by, data: applied.approve(by, NOW, TODAY),
     A.REFUSAL: _refuse,
     A.INSTRUMENT: lambda applied, by, data: applied.sign(by, data.draw(INSTANTS), "mem_1"),
+    A.PAPER_SUBMISSION: lambda applied, by, _: paper.submit_paper(applied, by, None, NOW, TODAY),
+    A.PAPER_RETURN: lambda applied, by, data: paper.return_paper(
+        applied, by, data.draw(TEXTS), TODAY
+    ),
+    A.PAPER_SIGNATURE: lambda applied, by, data: paper.record_paper(
+        applied, by, data.draw(DAYS), None, now=NOW, today=TODAY, new_member_id="mem_1"
+    ),
     A.RETRACTION: lambda applied, by, data: applied.retract(by, NOW),
     A.CLOSING: lambda applied, by, data: applied.close_as_not_authorised(by, data.draw(TEXTS), NOW),
     A.CORRECTION: lambda applied, by, data: correct_refusal(

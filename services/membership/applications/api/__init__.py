@@ -1,0 +1,1 @@
+"""The routes under ``/v1/applications`` (Art. 26, 28)."""

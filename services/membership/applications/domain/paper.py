@@ -1,0 +1,88 @@
+"""Joining on paper: the applicant sends the signed and stamped instrument of accession, and a registrar records it.
+
+This path never appoints a legal representative. The applicant gets the mandate that the paper names, if any.
+"""
+
+from dataclasses import replace
+from datetime import date, datetime
+
+from services.membership.applications.domain.application import (
+    HANDLING_RULES,
+    Accession,
+    Application,
+    Clerk,
+    Paper,
+    check_is_applicant,
+)
+from services.membership.applications.domain.lifecycle import APPLICATION, ApplicationAction
+from services.membership.applications.errors import PaperDatedInFuture, ReasonsMissing
+from services.membership.register.domain.mandate import Appointment, MandateKind
+from shared.kernel.actor import Subject
+from shared.kernel.lifecycle import NotAllowedNow
+
+
+def submit_paper(
+    application: Application, by: Subject, document_id: str | None, now: datetime, due_on: date
+) -> None:
+    """Note that the applicant has uploaded the signed instrument, or posted it if ``document_id`` is None.
+
+    The signing deadline stops, and the registrars have until ``due_on``. Sending another copy does not move that
+    date. Raises ``NotTheApplicant``.
+    """
+    APPLICATION.after(application.status, ApplicationAction.PAPER_SUBMISSION)
+    check_is_applicant(application, by)
+    due_on = application.paper.due_on or due_on
+    application.paper = Paper(sent_at=now, document_id=document_id, due_on=due_on)
+    application.version += 1
+
+
+def return_paper(application: Application, by: Subject, reasons: str, due_on: date) -> None:
+    """Ask the applicant for another copy, because this one is not valid or has not arrived.
+
+    The applicant then has until ``due_on``. Raises ``NotAllowedNow`` if no copy was sent, ``ReasonsMissing``, or an
+    error from ``HANDLING_RULES``.
+    """
+    APPLICATION.after(application.status, ApplicationAction.PAPER_RETURN)
+    if not application.awaits_recording:
+        raise NotAllowedNow(state=application.status.value, allowed_actions=[])
+    for rule in HANDLING_RULES:
+        rule(application, by)
+    if not reasons.strip():
+        raise ReasonsMissing
+    application.paper = Paper(returned_because=reasons.strip())
+    application.signature_due_on, application.reminded_at = due_on, None
+    application.handlers |= {by}
+    application.version += 1
+
+
+def record_paper(
+    application: Application,
+    by: Subject,
+    signed_on: date,
+    clerk: Clerk | None,
+    *,
+    now: datetime,
+    today: date,
+    new_member_id: str,
+) -> Accession:
+    """Record that the instrument was signed on paper. The membership begins ``now``, not on ``signed_on``.
+
+    ``clerk`` is the applicant's mandate as the paper states it, which can differ from the one applied for. Raises
+    ``PaperDatedInFuture`` or an error from ``HANDLING_RULES``.
+    """
+    status = APPLICATION.after(application.status, ApplicationAction.PAPER_SIGNATURE)
+    for rule in HANDLING_RULES:
+        rule(application, by)
+    if signed_on > today:
+        raise PaperDatedInFuture
+    application.status, application.signed_at, application.clerk = status, now, clerk
+    application.paper = replace(application.paper, signed_on=signed_on, returned_because=None)
+    application.member_id = application.member_id or new_member_id
+    application.handlers |= {by}
+    application.version += 1
+    appointment = clerk and Appointment(
+        MandateKind.ENTRUSTED, application.applicant, clerk.name, clerk.scopes, now
+    )
+    return Accession(
+        application.id, application.member_id, application.kind, None, now, appointment
+    )

@@ -1,0 +1,121 @@
+"""Use cases for an instrument of accession that is signed and stamped on paper (Art. 26)."""
+
+from datetime import date
+
+from services.membership.applications import store
+from services.membership.applications.domain import paper
+from services.membership.applications.domain.application import (
+    REVIEW_TERM,
+    SIGNATURE_TERM,
+    Application,
+    Clerk,
+)
+from services.membership.applications.errors import PaperNotAttached
+from services.membership.applications.usecases.applications import admit, locked_application
+from services.membership.applications.usecases.notifications import (
+    notify_applicant_of_paper,
+    notify_registrars_of_paper,
+)
+from services.membership.register.usecases import lock_register
+from shared.db.pending import require_approval
+from shared.db.rulebooks import rulebook_in_force
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Actor, Issuer, Role, subject_of
+from shared.kernel.ids import new_id
+from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.roles import format_scopes
+from shared.kernel.text import Text
+from shared.kernel.versions import Expected
+
+
+async def submit_paper(
+    tx: Transaction,
+    application_id: str,
+    applicant: Actor,
+    document_id: str | None,
+    expected: Expected,
+) -> Application:
+    """Note that the applicant has uploaded or posted the signed instrument, and notify the registrars once."""
+    application = await locked_application(tx, application_id, applicant, expected)
+    is_repeated = application.awaits_recording
+    due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
+    paper.submit_paper(application, subject_of(applicant), document_id, tx.now, due_on)
+    attached = await store.list_documents(tx, application_id)
+    if document_id not in (None, *(document.id for document in attached)):
+        raise PaperNotAttached
+    await store.save_application(tx, application)
+    if not is_repeated:
+        await notify_registrars_of_paper(tx, application, due_on)
+    return application
+
+
+async def return_paper(
+    tx: Transaction,
+    application_id: str,
+    registrar: Actor,
+    reasons: str,
+    expected: Expected,
+    issuer: Issuer,
+) -> Application:
+    """Ask the applicant for another copy of the instrument, and restart the period for signing."""
+    application = await locked_application(tx, application_id, registrar, expected)
+    due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
+    paper.return_paper(application, subject_of(registrar), reasons, due_on)
+    await store.save_application(tx, application)
+    await notify_applicant_of_paper(tx, application, issuer)
+    return application
+
+
+async def record_paper(
+    tx: Transaction,
+    application_id: str,
+    registrar: Actor,
+    signed_on: date,
+    clerk: Clerk | None,
+    *,
+    expected: Expected,
+    issuer: Issuer,
+) -> Application:
+    """Record the signed instrument, which makes the unit a member and gives the applicant the mandate ``clerk``.
+
+    A second registrar approves both, because one registrar could otherwise invent a member and act for it.
+    """
+    register = await lock_register(tx)
+    application = await locked_application(tx, application_id, registrar, expected)
+    accession = paper.record_paper(
+        application,
+        subject_of(registrar),
+        signed_on,
+        clerk,
+        now=tx.now,
+        today=tx.today,
+        new_member_id=new_id("mem"),
+    )
+    if second := await require_approval(tx, _question(application, signed_on)):
+        application.handlers |= {second}
+    await admit(tx, register, application, accession, signed_on)
+    await notify_applicant_of_paper(tx, application, issuer)
+    return application
+
+
+def _question(application: Application, signed_on: date) -> ApprovalQuestion:
+    unit, clerk = application.particulars, application.clerk
+    changes = [
+        Change("signed_on", None, signed_on.isoformat()),
+        Change("legal_representative", None, unit.legal_representative),
+        Change("representative", None, clerk and clerk.name),
+    ]
+    if clerk:
+        changes.append(Change("account", None, application.applicant.sub))
+        changes.append(Change("scopes", None, format_scopes(clerk.scopes)))
+    is_returning = application.kind == "return" and application.member_id
+    return ApprovalQuestion(
+        title=Text(
+            f"登记{unit.legal_name_zh}的纸质加入书",
+            f"Record the signed instrument of accession of {unit.legal_name_en}",
+        ),
+        changes=tuple(changes),
+        roles=frozenset({Role.REGISTRAR}),
+        members=(is_returning,) if is_returning else (),
+        parties=application.parties | application.cancellation_deciders,
+    )

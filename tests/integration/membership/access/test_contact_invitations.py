@@ -1,0 +1,168 @@
+"""Inviting members' contact addresses, and seeing who has signed in."""
+
+from dataclasses import replace
+
+import pytest
+
+from deploy.demo.caller import Caller, path_of
+from services.membership.officers.usecases import sync_officers_from_settings
+from services.membership.service import membership
+from shared.contracts.membership import ApplicationAdvanced
+from shared.kernel.actor import Role
+from shared.settings import OWN_ISSUER
+from tests.integration.membership.conftest import ALONE
+from tests.integration.membership.office import Json, Office, Unit, an_application, particulars_of
+from tests.support.eventually import eventually
+from tests.support.suite import ISSUER
+
+FIRST, SECOND = "first@association.example", "second@association.example"
+INVITATIONS = "/v1/member-access/invitations"
+
+
+@pytest.fixture
+async def service(service):
+    """The membership service with sign-in by e-mail. Its accounts keep the issuer of the test tokens."""
+    officers = f"{FIRST} registrar, {SECOND} registrar"
+    by_mail = {"issuer": OWN_ISSUER, "former_issuer": ISSUER, "officers": officers}
+    return membership(service.settings, ALONE.model_copy(update=by_mail))
+
+
+@pytest.fixture
+async def office(office):
+    async with office.database.begin() as tx:
+        named = {address: frozenset({Role.REGISTRAR}) for address in (FIRST, SECOND)}
+        await sync_officers_from_settings(tx, named, office.service.suite.trusted_issuer)
+    office.registrar = office.app.as_(FIRST, Role.REGISTRAR)
+    return office
+
+
+def second(office: Office) -> Caller:
+    return office.app.as_(SECOND, Role.REGISTRAR)
+
+
+async def imported(office: Office, *addresses: str) -> list[Unit]:
+    units = [office.unit() for _ in addresses]
+    rows = (f"{u.name},{u.identifier},{a}\n" for u, a in zip(units, addresses, strict=True))
+    job = await office.import_file(
+        ("单位名称,统一社会信用代码,联系邮箱\n" + "".join(rows)).encode(), query="&with_extras=true"
+    )
+    assert job["status"] == "done"
+    ids = {one["legal_name_zh"]: one["member_id"] for one in await access(office)}
+    return [replace(unit, member_id=ids[unit.name]) for unit in units]
+
+
+async def access(office: Office, query: str = "") -> list[Json]:
+    return (await office.registrar.get(f"/v1/member-access{query}"))["items"]
+
+
+async def invite(office: Office, **body) -> None:
+    await second(office).approve(await office.registrar.post(INVITATIONS, body, 202))
+
+
+async def scopes_of(office: Office, address: str) -> list[list[str]]:
+    return [one["scopes"] for one in (await office.app.as_(address).get("/v1/me"))["mandates"]]
+
+
+async def claim(office: Office, unit: Unit) -> Caller:
+    """Give the member a legal representative, who signs in."""
+    code = await office.registrar.post(f"{unit.path}/claim-code", expect=201)
+    await second(office).post(f"/v1/claim-codes/{code['batch_id']}/release")
+    chair = office.app.as_(unit.chair)
+    await chair.post("/v1/claims", {"code": code["code"], "name": "张磊"}, 201)
+    await chair.get("/v1/mandates")
+    return chair
+
+
+async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(office: Office):
+    used, idle = await imported(office, "Info@a.example", "info@b.example")
+    preview = await access(office, "?can_be_invited=true")
+    assert [one["contact_email"] for one in preview] == ["Info@a.example", "info@b.example"]
+
+    waiting = await office.registrar.post(INVITATIONS, {}, 202)
+    assert [one["new"] for one in waiting["changes"]] == ["Info@a.example", "info@b.example"]
+    assert await scopes_of(office, "info@a.example") == []
+    await office.registrar.approve(waiting, expect=403)
+    await second(office).approve(waiting)
+    assert await scopes_of(office, "info@a.example") == [["circulars"]]
+
+    async def has_signed_in():
+        return await access(office, "?status=signed_in")
+
+    (shown,) = await eventually(has_signed_in)
+    assert (shown["member_id"], shown["has_full_rights"]) == (used.member_id, False)
+    assert shown["first_used_on"] == (await office.today()).isoformat()
+    assert [one["member_id"] for one in await access(office, "?status=invited")] == [idle.member_id]
+    assert await office.registrar.get("/v1/member-access/summary") == {
+        "signed_in": 1,
+        "invited": 1,
+        "no_access": 0,
+        "can_be_invited": 0,
+        "without_full_rights": 2,
+    }
+    assert (await office.registrar.post(INVITATIONS, {}, 409))["code"] == "nobody_to_invite"
+
+
+async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(office: Office):
+    *_, managed, _open = await imported(office, "", FIRST, "info@c.example", "info@d.example")
+    await claim(office, managed)
+
+    reasons = [one["not_invitable_because"] for one in await access(office)]
+
+    assert reasons == ["no_address", "officer", "manages_itself", None]
+    waiting = await office.registrar.post(INVITATIONS, {}, 202)
+    assert [one["new"] for one in waiting["changes"]] == ["info@d.example"]
+    await office.registrar.post(INVITATIONS, {"member_id": managed.member_id}, 409)
+
+
+async def test_an_approval_does_not_cover_an_address_that_was_changed_afterwards(office: Office):
+    (unit,) = await imported(office, "info@a.example")
+    waiting = await office.registrar.post(INVITATIONS, {}, 202)
+    await change_address(office, unit, "own@private.example")
+
+    assert (await second(office).approve(waiting, expect=409))["code"] == "changed_since"
+    assert await scopes_of(office, "own@private.example") == []
+
+
+async def change_address(office: Office, unit: Unit, address: str) -> None:
+    body, headers = {"contact_email": address}, {"If-Match": "*"}
+    await office.registrar.request("PATCH", unit.path, body, headers=headers, expect=200)
+
+
+async def test_a_replaced_address_loses_its_mandate_and_returns_only_if_named(office: Office):
+    (unit,) = await imported(office, "old@a.example")
+    await invite(office)
+
+    await change_address(office, unit, "new@a.example")
+    assert await scopes_of(office, "old@a.example") == []
+    assert await scopes_of(office, "new@a.example") == []
+    assert len(await access(office, "?can_be_invited=true")) == 1
+
+    await change_address(office, unit, "old@a.example")
+    await office.registrar.post(INVITATIONS, {}, 409)
+    await invite(office, member_id=unit.member_id)
+    assert await scopes_of(office, "old@a.example") == [["circulars"]]
+
+
+async def test_the_member_can_give_its_contact_more_permissions_which_then_stay(office: Office):
+    (unit,) = await imported(office, "info@a.example")
+    await invite(office)
+    chair = await claim(office, unit)
+    offer = {"kind": "entrusted", "name": "李敏", "scopes": ["all"]}
+    invitation = await chair.post(f"{unit.path}/invitations", offer, 201)
+
+    await office.app.as_("info@a.example").post("/v1/claims", {"code": invitation["code"]}, 201)
+    await change_address(office, unit, "new@a.example")
+
+    assert await scopes_of(office, "info@a.example") == [["all"]]
+
+
+async def test_an_applicant_who_signs_in_by_email_is_told_of_the_decision(office: Office):
+    unit = office.unit()
+    body = an_application(unit, particulars=particulars_of(unit, contact_email="boss@a.example"))
+    application = await office.app.as_("clerk@a.example").post("/v1/applications", body, 201)
+
+    refusal = {"ground": "not_a_practitioner", "reasons": "经营范围不符。"}
+    await office.handle(await office.registrar.get(path_of(application)), "refusal", refusal)
+
+    told = [event.data["email"] for event in await office.published_events(ApplicationAdvanced)]
+    assert told == ["boss@a.example", "clerk@a.example"]

@@ -1,0 +1,177 @@
+"""Joining on paper: a clerk applies and sends the signed instrument, and two registrars record it."""
+
+from datetime import date
+
+from deploy.demo.caller import if_match, path_of
+from shared.contracts.membership import ApplicationAdvanced
+from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
+from shared.kernel.actor import Role
+from tests.integration.membership.office import DAY, Json, Office, Unit, an_application
+
+CLERK = {"name": "李敏", "scopes": ["circulars", "vote"]}
+ON_PAPER = {"legal_representative_subject": None, "clerk": CLERK}
+POSTED = {"document_id": None}
+SIGNED_ON = "2026-03-10"
+
+
+async def record(office: Office, application: Json, clerk=CLERK, expect=202, on=SIGNED_ON) -> Json:
+    body = {"signed_on": on, "clerk": clerk}
+    return await office.registrar.act(application, "paper-signature", body, expect)
+
+
+async def confirm(office: Office, waiting: Json) -> None:
+    await office.app.as_("second registrar", Role.REGISTRAR).approve(waiting)
+
+
+async def mandates_of(office: Office, sub: str) -> list[tuple[str, list[str]]]:
+    held = await office.app.as_(sub).get("/v1/mandates")
+    return [(one["kind"], one["scopes"]) for one in held["items"]]
+
+
+async def tasks(office: Office, unit: Unit) -> tuple[list[str], list[str]]:
+    """Return the rules of the clerk's and of the registrar's own deadlines."""
+    path = "/v1/membership-agenda?mine=true&overdue=true&days=366"
+    agendas = [await caller.get(path) for caller in (office.liaison(unit), office.registrar)]
+    return tuple([one["rule"] for one in agenda["items"]] for agenda in agendas)
+
+
+async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree(office: Office):
+    unit = office.unit()
+    approved = await office.approved(unit, **ON_PAPER)
+    clerk, path = office.liaison(unit), path_of(approved)
+    assert approved["legal_representative_subject"]["sub"] == ""
+    shown = await clerk.get(path)
+    assert shown["allowed_actions"] == ["succession", "retraction", "paper-submission"]
+    assert await tasks(office, unit) == (["application.signature_term"], [])
+
+    scan = await clerk.post(f"{path}/documents?title=a.pdf", content=b"%PDF-1.7", expect=201)
+    await clerk.post(f"{path}/paper-submission", {"document_id": scan["id"]})
+    assert await tasks(office, unit) == ([], ["paper_instrument"])
+
+    on_the_paper = {"name": "李敏", "scopes": ["circulars"]}
+    waiting = await record(office, approved, on_the_paper)
+    assert {one["name"]: one["new"] for one in waiting["changes"]} == {
+        "signed_on": SIGNED_ON,
+        "legal_representative": "张磊",
+        "representative": "李敏",
+        "account": unit.liaison,
+        "scopes": {"zh": "通知和回执", "en": "circulars and replies"},
+    }
+    assert await mandates_of(office, unit.liaison) == []
+    assert await tasks(office, unit) == ([], [])
+    await confirm(office, waiting)
+
+    joined, today = await clerk.get(path), (await office.today()).isoformat()
+    assert (joined["status"], joined["clerk"]) == ("acceded", on_the_paper)
+    assert joined["paper"]["signed_on"] == SIGNED_ON
+    assert (await office.public.get(f"/v1/members/{joined['member_id']}"))["member_since"] == today
+    assert await mandates_of(office, unit.liaison) == [("entrusted", ["circulars"])]
+    (told,) = await office.published_events(PaperDecided)
+    assert (told.data["is_recorded"], told.data["on"]) == (True, today)
+
+
+async def test_recording_never_appoints_the_legal_representative_of_the_application(office: Office):
+    """Without `clerk`, the API still takes the applicant for the legal representative, who can sign online."""
+    unit = office.unit()
+    approved = await office.approved(unit, legal_representative_subject=None)
+    assert approved["legal_representative_subject"]["sub"] == unit.liaison
+
+    await confirm(office, await record(office, approved, clerk=None))
+
+    assert (await office.registrar.get(path_of(approved)))["status"] == "acceded"
+    assert await mandates_of(office, unit.liaison) == []
+
+
+async def test_a_clerk_cannot_avoid_the_paper_by_signing_online(office: Office):
+    unit = office.unit()
+    clerk, path = office.liaison(unit), path_of(await office.approved(unit, **ON_PAPER))
+    own = {"name": "李敏", "subject": {"sub": unit.liaison}, "valid_from": "2026-01-01T00:00:00Z"}
+
+    assert (await clerk.post(f"{path}/instrument", expect=403))["code"] == "not_entitled_to_sign"
+    assert (await clerk.post(f"{path}/mandate", own, expect=409))["code"] == "not_allowed_now"
+    await office.apply(office.unit(), **ON_PAPER, entrusted=[own], expect=422)
+
+
+async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(office: Office):
+    units = [office.unit() for _ in range(3)]
+    sent, recorded, idle = [await office.approved(unit, **ON_PAPER) for unit in units]
+    await office.skip(date.fromisoformat(idle["signature_due_on"]) - await office.today())
+    await office.liaison(units[0]).post(f"{path_of(sent)}/paper-submission", POSTED)
+    waiting = await record(office, recorded)
+
+    await office.skip(2 * DAY)
+    await office.run_timer("remind_of_applications")
+    await office.run_timer("close_unsigned_applications")
+
+    shown = [await office.registrar.get(path_of(one)) for one in (sent, recorded, idle)]
+    assert [one["status"] for one in shown] == ["approved", "approved", "closed"]
+    reminded = [
+        e
+        for e in await office.published_events(ApplicationAdvanced)
+        if e.data["stage"] == "unsigned"
+    ]
+    assert [event.subject for event in reminded] == [idle["id"]]
+    await confirm(office, waiting)
+
+
+async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: Office):
+    unit = office.unit()
+    approved = await office.approved(unit, **ON_PAPER)
+    why, sending = {"reasons": "未加盖公章。"}, f"{path_of(approved)}/paper-submission"
+    await office.registrar.act(approved, "paper-return", why, 409)
+    for _ in range(2):
+        await office.liaison(unit).post(sending, POSTED)
+    assert len(await office.published_events(PaperSubmitted)) == 1
+    await office.skip(100 * DAY)
+
+    returned = await office.registrar.act(approved, "paper-return", why)
+
+    assert returned["paper"]["returned_because"] == why["reasons"]
+    assert date.fromisoformat(returned["signature_due_on"]) > await office.today()
+    assert await tasks(office, unit) == (["application.signature_term"], [])
+    (told,) = await office.published_events(PaperDecided)
+    assert (told.data["is_recorded"], told.data["on"]) == (False, returned["signature_due_on"])
+
+
+async def test_wrong_dates_documents_and_registrars_are_rejected(office: Office):
+    unit = office.unit()
+    approved = await office.approved(unit, **ON_PAPER)
+    tomorrow = (await office.today() + DAY).isoformat()
+    assert (await record(office, approved, expect=422, on=tomorrow))[
+        "code"
+    ] == "paper_dated_in_future"
+    unknown = {"document_id": "doc_" + "0" * 32}
+    refused = await office.liaison(unit).post(f"{path_of(approved)}/paper-submission", unknown, 422)
+    assert refused["code"] == "paper_not_attached"
+
+    clerk_as_registrar = office.app.as_(unit.liaison, Role.REGISTRAR)
+    body = {"signed_on": SIGNED_ON, "clerk": CLERK}
+    await clerk_as_registrar.act(approved, "paper-signature", body, 403)
+    refused = await clerk_as_registrar.approve(await record(office, approved), expect=403)
+    assert refused["code"] == "officer_is_concerned"
+
+
+async def test_a_new_legal_representative_needs_no_account_but_a_new_paper(office: Office):
+    unit = office.unit()
+    clerk, path = office.liaison(unit), path_of(await office.approved(unit))
+    await clerk.post(f"{path}/paper-submission", POSTED)
+
+    again = await clerk.post(
+        f"{path}/succession", {"legal_representative": "王强", "subject": None}
+    )
+
+    assert (again["status"], again["paper"]) == ("submitted", None)
+    await office.chair(unit).get(path, expect=404)
+
+
+async def test_a_returned_application_can_change_to_paper(office: Office):
+    unit = office.unit()
+    returned = await office.handle(await office.apply(unit), "returning", {"missing": ["执照"]})
+    body = an_application(unit, **ON_PAPER)
+    del body["identifier"]
+
+    again = await office.liaison(unit).post(
+        f"{path_of(returned)}/resubmission", body, headers=if_match(returned)
+    )
+
+    assert (again["clerk"], again["legal_representative_subject"]["sub"]) == (CLERK, "")
