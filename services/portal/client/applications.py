@@ -57,6 +57,21 @@ class SignedText(Model):
     convention_version: int
 
 
+class Clerk(Model):
+    """The mandate that an instrument on paper gives the applicant."""
+
+    name: str
+    scopes: list[str]
+
+
+class Paper(Model):
+    sent_at: datetime | None
+    document_id: str | None
+    due_on: date | None
+    returned_because: str | None
+    signed_on: date | None
+
+
 class Application(Record):
     id: str
     status: str
@@ -85,6 +100,13 @@ class Application(Record):
     earlier_refusals: list[EarlierRefusal]
     created_at: datetime
     updated_at: datetime
+    applicant: Subject
+    clerk: Clerk | None
+    paper: Paper | None
+
+    @property
+    def is_paper_sent(self) -> bool:
+        return bool(self.paper and self.paper.sent_at)
 
 
 class Document(Model):
@@ -122,11 +144,17 @@ class ParticularsInput(Input):
     group: str | None
 
 
+class ClerkInput(Input):
+    name: str
+    scopes: list[str]
+
+
 class ApplicationInput(Input):
-    """Without ``legal_representative_subject``, the applicant is the legal representative."""
+    """Without ``legal_representative_subject`` or ``clerk``, the applicant is the legal representative."""
 
     particulars: ParticularsInput
     legal_representative_subject: AccountInput | None
+    clerk: ClerkInput | None
     accepts_rules: bool
     remark: str | None
 
@@ -155,11 +183,13 @@ class ApplicationsApi(Endpoints):
     async def resubmit(self, id: str, details: ApplicationInput) -> None:
         await self._request("POST", "applications", id, "resubmission", body=details)
 
-    async def add_document(self, id: str, title: str, content: bytes) -> None:
-        await self._request("POST", "applications", id, "documents", body=content, title=title)
+    async def add_document(self, id: str, title: str, content: bytes) -> Document:
+        return await self._send(
+            "POST", Document, "applications", id, "documents", body=content, title=title
+        )
 
     async def name_successor(self, id: str, name: str, account: str) -> None:
-        body = {"legal_representative": name, "subject": {"sub": account}}
+        body = {"legal_representative": name, "subject": {"sub": account} if account else None}
         await self._request("POST", "applications", id, "succession", body=body)
 
     async def authorize_signatory(
@@ -185,6 +215,17 @@ class ApplicationsApi(Endpoints):
         self, id: str, action: Literal["closing", "reopening"], reasons: str
     ) -> None:
         await self._request("POST", "applications", id, action, body={"reasons": reasons})
+
+    async def send_paper(self, id: str, document_id: str | None) -> None:
+        body = {"document_id": document_id}
+        await self._request("POST", "applications", id, "paper-submission", body=body)
+
+    async def return_paper(self, id: str, reasons: str) -> None:
+        await self._request("POST", "applications", id, "paper-return", body={"reasons": reasons})
+
+    async def record_paper(self, id: str, signed_on: date, clerk: ClerkInput | None) -> None:
+        body = {"signed_on": signed_on, "clerk": clerk}
+        await self._request("POST", "applications", id, "paper-signature", body=body)
 
     async def retract(self, id: str) -> None:
         await self._request("POST", "applications", id, "retraction")

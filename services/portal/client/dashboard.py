@@ -25,6 +25,7 @@ class Application(Model):
     status: str
     particulars: Named
     created_at: datetime
+    updated_at: datetime
 
 
 class OwnMember(Member):

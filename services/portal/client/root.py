@@ -22,6 +22,7 @@ from services.portal.client.inspections import InspectionsApi
 from services.portal.client.interpretations import InterpretationsApi
 from services.portal.client.lookups import LookupsApi
 from services.portal.client.mandates import MandatesApi
+from services.portal.client.member_access import MemberAccessApi
 from services.portal.client.member_record import MemberRecordApi
 from services.portal.client.members import MembersApi
 from services.portal.client.notices import NoticesApi
@@ -66,6 +67,7 @@ class Client:
         self.inspections = InspectionsApi(api)
         self.interpretations = InterpretationsApi(api)
         self.mandates = MandatesApi(api)
+        self.member_access = MemberAccessApi(api)
         self.member_record = MemberRecordApi(api)
         self.members = MembersApi(api)
         self.notices = NoticesApi(api)

@@ -48,10 +48,13 @@ class Accession:
             convention=self._text(),
         )
         body: list[Block] = [salutation(self.office.name), Paragraph(declaration), self._details()]
+        body += self._authorization()
         if signed_at:
+            paper = self.application.paper
+            signed_on = (paper and paper.signed_on) or signed_at
             body.append(
                 Paragraph(
-                    _("This instrument was signed on %(date)s.", date=self.office.day(signed_at))
+                    _("This instrument was signed on %(date)s.", date=self.office.day(signed_on))
                 )
             )
         else:
@@ -66,6 +69,28 @@ class Accession:
         return self._signed(
             _("Instrument of accession"), signed_at or self.application.updated_at, body
         )
+
+    def _authorization(self) -> list[Block]:
+        """State the applicant's mandate. If none was applied for, the signer can fill it in by hand."""
+        application, clerk = self.application, self.application.clerk
+        if application.signed_at and not clerk:
+            return []
+        scopes = {
+            "all": pgettext("permission", "All"),
+            "circulars": pgettext("permission", "Circulars and replies"),
+            "vote": pgettext("permission", "Proposals and voting"),
+            "cases": pgettext("permission", "Cases and disputes"),
+        }
+        permissions = "  ".join(f"□ {label}" for label in scopes.values())
+        if clerk:
+            permissions = _(", ").join(scopes.get(scope, scope) for scope in clerk.scopes)
+        rows = [
+            (_("Authorized person"), clerk.name if clerk else ""),
+            (_("Sign-in account"), application.applicant.sub),
+            (_("Permissions"), permissions),
+        ]
+        opening = _("We authorize this person to act for us under the convention:")
+        return [Paragraph(opening), Table(rows)]
 
     def _text(self) -> str:
         title, version = title_of(self.convention), self.convention.version.version

@@ -19,7 +19,7 @@ CHAPTERS = {
     "/help": "/association /founding",
     "/help/daily": "/inbox /agenda /search /menu /petitions /receivers /mandates /webhook-endpoints /deliveries",
     "/help/officers": "/officers /pending-acts",
-    "/help/members": "/members /imports /claim-codes",
+    "/help/members": "/members /imports /member-access /claim-codes",
     "/help/applications": "/applications /deletion-requests /my-data /join /endings /bulletins",
     "/help/circulars": "/circulars /notices",
     "/help/cases": (

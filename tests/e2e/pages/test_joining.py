@@ -10,13 +10,14 @@ from deploy.demo.member_list import invented_identifier, invented_member_list
 from services.portal.views import joining
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.support.data import read_data_file
 from tests.support.scenario import Scenario
 from tests.support.unrepresented import revoke_test_accounts
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def apply(they: CoveringVisitor, name: str) -> str:
+async def apply(they: CoveringVisitor, name: str, **changes: str) -> str:
     await they.open("/applications")
     fields: dict[str, str | bool] = {
         "legal_name_zh": name,
@@ -27,7 +28,7 @@ async def apply(they: CoveringVisitor, name: str) -> str:
         "contact_email": "office@xinghe.example",
         "accepts_rules": True,
     }
-    await they.do("Apply to join", fields)
+    await they.do("Apply to join", fields | changes)
     return they.path
 
 
@@ -64,6 +65,42 @@ async def join(they: CoveringVisitor) -> None:
     await they.keep_snapshot("joined")
 
 
+async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
+    await they.become("applicant-3")
+    clerk = {"clerk_name": "李敏", "clerk_scopes": "Circulars"}
+    name, on_paper = "云川北辰软件有限公司", "No, they will sign on paper"
+    path = await apply(they, name, is_legal_representative=on_paper, **clerk)
+    await they.become("registrar")
+    await they.open(path)
+    await they.do("Approve the application")
+    await they.become("applicant-3")
+    await they.open("/")
+    await they.sees("Send the signed and stamped instrument")
+    await they.follow(name)
+    await they.keep_snapshot("to be signed on paper")
+    await they.do("Sign on paper", {"how": "I have posted"})
+    await they.become("registrar")
+    await they.open(path)
+    await they.do("Ask for another copy", {"reasons": "未加盖公章。"})
+    await they.become("applicant-3")
+    await they.open(path)
+    await they.sees("未加盖公章。")
+    await they.do("Sign on paper", {"how": "Upload", "copy": "加入书.pdf"})
+    await they.become("registrar")
+    await they.open("/")
+    await they.sees("Record a signed instrument")
+    await they.follow(name)
+    await they.keep_snapshot("paper to be recorded")
+    await they.do("Record the signed paper", {"signed_on": "2026-03-10", "has_clerk": "Yes"})
+    await they.keep_snapshot("paper")
+    await approve_pending(they, office)
+    await they.become("applicant-3")
+    await they.open(path)
+    await they.sees("The paper is dated")
+    await they.open("/violation-cases")
+    await they.sees("Need more permissions?")
+
+
 async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
     await they.become("applicant-2")
     await apply(they, "云川远帆数据服务有限公司")
@@ -86,27 +123,48 @@ async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
     await they.keep_snapshot("filled")
 
 
+async def answer_questions(they: CoveringVisitor) -> None:
+    await they.open("/imports")
+    file = read_data_file("spreadsheets/marked.xls")
+    await they.attach("Import", "名册.xls", "application/vnd.ms-excel", file)
+    await they.sees("Answer the questions below")
+    await they.keep_snapshot("questions")
+    await they.refused("Import", {}, "Hidden rows: what should be done?")
+    answers = dict.fromkeys(("hidden_column", "has_left", "status", "hidden"), "Leave these") | {
+        "sheet": "Import all",
+        "crossed_out": "Choose one by one",
+        "crossed_out_chosen": "Row 11",
+        "namesake": "They are different",
+        "crossed_out_cell": "Treat these",
+        "month_only": "Treat them",
+        "odd_cell": "Import these",
+    }
+    await they.do("Check again", answers)
+    await they.sees("Rows without problems\n7")
+    await they.keep_snapshot("answered")
+
+
 async def import_members(they: CoveringVisitor) -> str:
     """Import a list, and return an approved access code."""
     members = invented_member_list(4, seed=68)
     await they.become("registrar")
+    await answer_questions(they)
     await they.open("/imports")
     wrong = members + "云川示例有限公司,,9111,,,,\n".encode()
     await they.attach("Check the list first", "名单.csv", "text/csv", wrong)
     await they.sees("Nothing was imported")
     await they.keep_snapshot("refused")
-    await they.follow("Upload again")
-    await they.attach("Check the list first", "名单.csv", "text/csv", members)
+    await they.do("Leave these rows out")
     await they.sees("No errors were found")
     await they.keep_snapshot("checked")
-    await they.follow("Continue to the import")
-    await they.keep_snapshot("checked")
-    await they.attach("Import", "名单.csv", "text/csv", members)
+    await they.do("Import")
     await they.sees("Imported members")
     await they.keep_snapshot("done")
     await revoke_test_accounts(they.suite, they.path)
     await they.download("Issue access codes")
-    await they.open("/claim-codes")
+    await they.open("/member-access")
+    await they.sees("No access yet")
+    assert await they.page.get_by_role("link", name="Invite").count() == 0
     letters = await they.download("Issue access codes", {"earlier_codes": "Replace"})
     await they.become("registrar-2")
     await they.open("/claim-codes")
@@ -158,6 +216,8 @@ EXEMPT = {
     "registrar /applications/new": SAME_FOR_EVERYBODY,
     "guest /claims/new": SAME_FOR_EVERYBODY,
     "registrar /claims/new": SAME_FOR_EVERYBODY,
+    "/member-access/invitations": "It needs sign-in by e-mail: see test_first_setup.py.",
+    "member /applications/{id}/paper-submission": SAME_FOR_EVERYBODY,
     "guest /applications/{id}/instrument": "A guest sends it, but counts as a member by then.",
 }
 
@@ -168,6 +228,7 @@ async def test_organizations_join_and_people_control_their_data(
 ):
     async with covering(browser, suite, joining.ROUTERS, screenshots, EXEMPT) as they:
         await join(they)
+        await join_on_paper(they, office)
         await apply_in_vain(they, office)
         await choose_an_organization(they, await import_members(they))
         await delete_personal_data(they, office)

@@ -62,6 +62,9 @@ SHEETS = {
     ),
     "inspections": Sheet(_l("Inspections"), "id title status deadlines created_at"),
     "interpretations": Sheet(_l("Interpretations"), "number citation text reasons effective_on"),
+    "member-access": Sheet(
+        _l("Member sign-in"), "legal_name_zh contact_email status first_used_on has_full_rights"
+    ),
     "members": Sheet(
         _l("Register of members"),
         "legal_name_zh legal_name_en identifier sectors member_since ceased_on group "
@@ -147,6 +150,8 @@ HEADINGS = {
     "kind": Text("种类", "Kind"),
     "last_outcome": Text("最近结果", "Last result"),
     "last_refusal": Text("最近一次拒收的理由", "Latest refusal"),
+    "first_used_on": Text("首次登录日期", "First sign-in"),
+    "has_full_rights": Text("拥有全部权限", "Full permissions"),
     "last_status_code": Text("最近的状态码", "Latest status code"),
     "legal_name": Text("单位", "Unit"),
     "legal_name_en": Text("英文名称", "Name in English"),

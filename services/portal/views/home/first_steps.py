@@ -22,11 +22,13 @@ class Step:
     path: str
     role: str
     is_done: bool | None
+    hint: str = ""
 
 
 async def association_steps(
     page: Page, register: Register, text: Convention, circulars: Sequence[ListedCircular]
 ) -> list[Step]:
+    """List the steps in the order of Help, for as long as the visitor can take one of them."""
     has_members = register.members_count > 0
     has_name, has_staff, has_people, has_circular = await asyncio.gather(
         _has_name(page),
@@ -34,20 +36,48 @@ async def association_steps(
         _has_representatives(page),
         _has_sent_a_circular(page, circulars),
     )
+    notifies = _("All members are notified by e-mail.")
     steps = [
         Step(_("Enter the association’s name and logo"), "association", "secretary", has_name),
         Step(
-            _("Import the text of the convention"),
+            _("Import the convention and choose the sectors"),
             "convention/imports",
             "secretary",
             not text.is_summary,
+            notifies
+            if has_members
+            else _("Do this before there are members, so that nobody gets an e-mail about it."),
         ),
-        Step(_("Enter your staff"), "officers", "secretary", has_staff),
+        Step(
+            _("Enter your staff"),
+            "officers",
+            "registrar" if page.has_role("registrar") else "secretary",
+            has_staff,
+            _(
+                "Enter your names and add your colleagues. Two-person approval needs two registrars."
+            ),
+        ),
         Step(_("Import the list of members"), "imports", "registrar", has_members),
-        Step(_("Let members sign in"), "claim-codes", "registrar", has_members and has_people),
-        Step(_("Send the first circular"), "circulars/new", "secretary", has_circular),
+        Step(
+            _("Invite the members"),
+            "member-access",
+            "registrar",
+            has_members and has_people,
+            _("This sends e-mail to members. You see a preview first.")
+            if page.site.signs_in_by_mail
+            else "",
+        ),
+        Step(
+            _("Send the first circular"),
+            "circulars/new",
+            "secretary",
+            has_circular,
+            _("This sends e-mail to members. You see a preview first."),
+        ),
     ]
-    return _unless_done(page, steps)
+    if not any(step.is_done is False and page.has_role(step.role) for step in steps):
+        return []
+    return _unless_done(page, [step for step in steps if step.is_done is not None])
 
 
 async def member_steps(page: Page, register: Register, member: OwnMember) -> list[Step]:
@@ -100,7 +130,10 @@ async def _has_staff(page: Page) -> bool:
 async def _has_representatives(page: Page) -> bool | None:
     if not page.has_role("registrar"):
         return None
-    return bool(await page.optional.items(page.api.dashboard.members(1, represented=True)))
+    if await page.optional.items(page.api.dashboard.members(1, represented=True)):
+        return True
+    summary = await page.optional(page.api.member_access.summary())
+    return bool(summary and summary.signed_in + summary.invited)
 
 
 async def _has_sent_a_circular(page: Page, latest: Sequence[ListedCircular]) -> bool | None:

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.dashboard import DeletionRequest, OwnMember
+from services.portal.client.dashboard import Application, DeletionRequest, OwnMember
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
@@ -26,7 +26,8 @@ router = APIRouter()
 
 ROWS = 5
 ANSWER_SHOWN_FOR = timedelta(days=90)
-"""A person without a member has no inbox, so the home page shows the answer to their deletion request."""
+"""A person without a member has no inbox, so the home page shows the answer to their application or deletion request."""
+IN_PROGRESS = ("submitted", "returned", "approved")
 
 
 @router.get("/")
@@ -48,7 +49,7 @@ async def home(page: CurrentPage) -> Response:
         asyncio.gather(
             _list_for(page, {"secretary"}, lambda: api.circulars(ROWS)),
             _list_for(page, {"secretary", "ballot_officer"}, lambda: api.proposals(ROWS)),
-            _list_for(page, {"registrar"}, lambda: api.applications(ROWS)),
+            _list_for(page, {"registrar", "guest"}, lambda: api.applications(ROWS)),
             _list_for(
                 page, {"case_officer", "authority"}, lambda: api.matters("violation-cases", ROWS)
             ),
@@ -58,7 +59,7 @@ async def home(page: CurrentPage) -> Response:
     )
     circulars, proposals, applications, cases, disputes = in_progress
     steps = []
-    if register and text and page.has_role(*STAFF):
+    if register and text and page.has_role("secretary", "registrar"):
         steps = await first_steps.association_steps(page, register, text, circulars)
     elif register and member:
         steps = await first_steps.member_steps(page, register, member)
@@ -78,6 +79,8 @@ async def home(page: CurrentPage) -> Response:
         circulars=[circular for circular in circulars if circular.status != "discarded"],
         proposals=proposals,
         applications=applications,
+        has_applied=any(one.status in IN_PROGRESS for one in applications),
+        decided=[one for one in applications if _is_news(page, one, register)],
         cases=cases,
         case_statuses=CASE_STATUSES,
         disputes=disputes,
@@ -130,6 +133,13 @@ async def _list_for(
     page: Page, roles: set[str], read: Callable[[], Awaitable[Items[T]]]
 ) -> list[T]:
     return await page.optional.items(read()) if page.has_role(*roles) else []
+
+
+def _is_news(page: Page, application: Application, register: Register | None) -> bool:
+    if not page.has_role("guest") or application.status in (*IN_PROGRESS, "retracted"):
+        return False
+    decided_on = page.formats.local_date(application.updated_at)
+    return register is None or register.as_of - decided_on <= ANSWER_SHOWN_FOR
 
 
 def _is_recent(page: Page, request: DeletionRequest, register: Register | None) -> bool:

@@ -18,6 +18,7 @@ TASKS = {
     "erasure": _lp("task", "Approve deleting a file"),
     "founding.publication_term": _lp("task", "Publish the convention"),
     "inspection.answer_term": _lp("task", "Submit a self-assessment"),
+    "paper_instrument": _lp("task", "Record a signed instrument of accession"),
     "pending_act": _lp("task", "Approve or decline"),
     "promulgation.publication_term": _lp("task", "Publish the amendment"),
     "proposal.objection_term": _lp("task", "You can object to a change"),
@@ -37,6 +38,7 @@ TASKS = {
 
 _DEADLINES = {
     "circular.issue": _lp("deadline", "Scheduled circular"),
+    "paper_instrument": _lp("deadline", "Recording of the signed instrument"),
     "particulars": _lp("deadline", "Change of details"),
     "pending_act": _lp("deadline", "Approval"),
     "proposal.objection_term": _lp("deadline", "Objection period"),

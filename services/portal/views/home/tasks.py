@@ -9,7 +9,7 @@ from services.portal.client.endpoints import path_of
 from services.portal.client.inbox import Heading
 from services.portal.client.models import Text
 from services.portal.views.home.labels import TASKS, WAITING_FOR, deadline_name
-from services.portal.web.i18n import _
+from services.portal.web.i18n import _, pgettext
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
 
@@ -21,6 +21,7 @@ CALLS_TO_ACT = (
     "_overdue.v1",
     ".waits.v1",
     ".submitted.v1",
+    ".paper_submitted.v1",
     ".proposal.opened.v1",
     ".inspection.announced.v1",
 )
@@ -69,8 +70,11 @@ def overflow(path: str, principal: Principal | None = None) -> Task:
 
 
 def task_of(due: Due) -> Task:
-    is_mine = due.is_mine and not due.waits_for
+    """Turn a deadline into a task. It counts as waiting if the visitor cannot take its action."""
+    is_mine = due.is_mine and not due.waits_for and not due.withheld_actions
     label = TASKS.get(due.rule) if is_mine else WAITING_FOR.get(due.waits_for or "")
+    if is_mine and due.binds == ["applicant"]:
+        label = pgettext("task", "Send the signed and stamped instrument of accession")
     return Task(
         path_of(due.url),
         str(label or deadline_name(due.rule)),

@@ -8,14 +8,18 @@ from services.portal.views.joining import (
     claim_codes,
     imports,
     mandates,
+    member_access,
+    paper,
     personal_data,
 )
 
 ROUTERS: list[APIRouter] = [
     mandates.router,
+    paper.router,
     application_actions.router,
     applications.router,
     imports.router,
     claim_codes.router,
+    member_access.router,
     personal_data.router,
 ]

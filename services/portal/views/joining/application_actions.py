@@ -8,7 +8,7 @@ from typing import Any, Literal
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.applications import Application
+from services.portal.client.applications import Application, Document
 from services.portal.client.root import Client
 from services.portal.views.joining.application_forms import (
     ACTIONS,
@@ -78,7 +78,7 @@ async def add_documents(page: PublicPage, id: str) -> Response:
     form = await page.form(DocumentsForm, application, "retraction")
     if await form.is_valid():
         with form.sending():
-            await _upload(page, id, form.documents.files)
+            await upload_documents(page, id, form.documents.files)
             return page.redirect(f"applications/{id}", DOCUMENTS.done)
     return await page.render_form(form, DOCUMENTS, _back_to(application))
 
@@ -88,12 +88,13 @@ async def name_successor(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(SuccessionForm, application, "succession")
     _adapt_to_sign_in(page, form.account)
+    form.account.description = _("Leave blank if they will sign on paper.")
     if await form.is_valid():
         with form.sending() as api:
             name = form.legal_representative.value
             await api.applications.name_successor(id, name, form.account.value)
             return _done(page, id, "succession")
-    return await _render_form(page, form, "succession", application)
+    return await render_application_form(page, form, "succession", application)
 
 
 @router.api_route("/{id}/mandate", methods=FORM)
@@ -111,7 +112,7 @@ async def authorize_signatory(page: PublicPage, id: str) -> Response:
                 id, form.name.value, form.account.value, start, end
             )
             return _done(page, id, "mandate")
-    return await _render_form(page, form, "mandate", application)
+    return await render_application_form(page, form, "mandate", application)
 
 
 @router.api_route("/{id}/returning", methods=FORM)
@@ -122,7 +123,7 @@ async def return_application(page: PublicPage, id: str) -> Response:
         with form.sending() as api:
             await api.applications.send_back(id, form.missing.lines)
             return _done(page, id, "returning")
-    return await _render_form(page, form, "returning", application)
+    return await render_application_form(page, form, "returning", application)
 
 
 @router.api_route("/{id}/approval", methods=FORM)
@@ -135,7 +136,7 @@ async def approve_application(page: PublicPage, id: str) -> Response:
             return _done(page, id, "approval")
     is_name_taken = form.refusal and form.refusal.code == "name_taken"
     form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)
-    return await _render_form(page, form, "approval", application)
+    return await render_application_form(page, form, "approval", application)
 
 
 @router.api_route("/{id}/refusal", methods=FORM)
@@ -160,7 +161,7 @@ async def sign_instrument(page: PublicPage, id: str) -> Response:
                 return redirect_as_representative(page, signed.member_id, path, done)
             return _done(page, id, "instrument")
     text = await page.api.applications.text_to_sign()
-    return await _render_form(
+    return await render_application_form(
         page,
         form,
         "instrument",
@@ -179,7 +180,7 @@ async def withdraw_application(page: PublicPage, id: str) -> Response:
         with form.sending() as api:
             await api.applications.retract(id)
             return _done(page, id, "retraction")
-    return await _render_form(page, form, "retraction", application)
+    return await render_application_form(page, form, "retraction", application)
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
@@ -192,7 +193,7 @@ async def act_with_reasons(
         with form.sending() as api:
             await api.applications.act_with_reasons(id, action, form.reasons.value)
             return _done(page, id, action)
-    return await _render_form(page, form, action, application)
+    return await render_application_form(page, form, action, application)
 
 
 async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"]) -> Response:
@@ -204,7 +205,7 @@ async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"])
         with form.sending() as api:
             await api.applications.refuse(id, action, form.ground.value, form.reasons.value)
             return _done(page, id, action)
-    return await _render_form(page, form, action, application)
+    return await render_application_form(page, form, action, application)
 
 
 async def _prepare(page: Page, form: ApplicationForm) -> None:
@@ -220,7 +221,7 @@ def _adapt_to_sign_in(page: Page, field: AccountField) -> None:
 async def _attach_and_redirect(page: Page, id: str, form: ApplicationForm, done: str) -> Response:
     """Upload the documents of a submitted application. If that fails, the application still stands."""
     try:
-        await _upload(page, id, form.documents.files)
+        await upload_documents(page, id, form.documents.files)
     except Refused:
         done = _(
             "The application was submitted, but some documents were not. Add them again below."
@@ -228,12 +229,15 @@ async def _attach_and_redirect(page: Page, id: str, form: ApplicationForm, done:
     return page.redirect(f"applications/{id}", done)
 
 
-async def _upload(page: Page, id: str, files: Sequence[ChosenFile]) -> None:
+async def upload_documents(page: Page, id: str, files: Sequence[ChosenFile]) -> list[Document]:
     """Each file has its own idempotency key, so that neither a double click nor a retry adds it twice."""
+    added = []
     for file in files:
         key = sha256(f"{id} {file.name} ".encode() + file.content).hexdigest()
         api = Client(page.connection.with_headers({"Idempotency-Key": key}))
-        await api.applications.add_document(id, file.name[-MAX_TITLE_LENGTH:], file.content)
+        title = file.name[-MAX_TITLE_LENGTH:]
+        added.append(await api.applications.add_document(id, title, file.content))
+    return added
 
 
 def _done(page: Page, id: str, action: str) -> Response:
@@ -244,7 +248,7 @@ def _back_to(application: Application) -> Back:
     return Back(f"applications/{application.id}", application.particulars.name)
 
 
-async def _render_form(
+async def render_application_form(
     page: Page,
     form: Form,
     action: str,

@@ -10,12 +10,16 @@ from services.portal.client.applications import (
     AccountInput,
     Application,
     ApplicationInput,
+    ClerkInput,
     ParticularsInput,
 )
+from services.portal.views.members.representatives import KINDS, SCOPES
 from services.portal.web.fields import (
+    CheckboxesField,
     CheckboxField,
     DateField,
     FileField,
+    Option,
     RadioField,
     TextAreaField,
     TextField,
@@ -59,6 +63,32 @@ ACTIONS = {
         _l("When you sign, the organization becomes a member and appears in the public register."),
         _l("Signed. The organization is now a member of the convention."),
         button=_l("Sign and join"),
+    ),
+    "paper-submission": Action(
+        _l("Sign on paper"),
+        _l(
+            "The organization becomes a member when a registrar has checked and recorded the paper."
+        ),
+        _l("The registrars have been notified. You will get an e-mail when they have recorded it."),
+        button=_l("Send to the association"),
+    ),
+    "paper-signature": Action(
+        _l("Record the signed paper"),
+        _l(
+            "The organization becomes a member on the day this takes effect, whatever the date on the paper. With "
+            "two-person approval, a second registrar must confirm it first. The applicant is notified, and does not "
+            "become the legal representative."
+        ),
+        _l("Recorded. The organization is now a member of the convention."),
+        button=_l("Record as signed"),
+    ),
+    "paper-return": Action(
+        _l("Ask for another copy"),
+        _l(
+            "Use this if the paper lacks a signature or seal, or has not arrived. The applicant can read your "
+            "reasons, and gets a new deadline."
+        ),
+        _l("The applicant has been asked for another copy."),
     ),
     "returning": Action(
         _l("Return for completion"),
@@ -133,6 +163,14 @@ GROUNDS = {
     "rules_not_accepted": _l("The organization does not accept the convention"),
 }
 
+CLERK_SCOPES = {
+    "all": Option(_lp("permission", "All"), KINDS["all"].hint),
+    "circulars": Option(_lp("permission", "Circulars and replies"), SCOPES["circulars"].hint),
+    "vote": Option(_lp("permission", "Proposals and voting"), SCOPES["vote"].hint),
+    "cases": Option(_lp("permission", "Cases and disputes"), SCOPES["cases"].hint),
+}
+"""The labels are those on the printed instrument."""
+
 
 class AccountField(TextField):
     """The account of a person who is to sign."""
@@ -149,9 +187,9 @@ class AccountField(TextField):
 
 
 class DocumentsField(FileField):
-    def __init__(self, **options: Any) -> None:
-        hint = _l("For example, the business licence. Each file can be up to 5 MB.")
-        label = _lp("application", "Documents")
+    def __init__(self, label: str = "", hint: str = "", **options: Any) -> None:
+        hint = hint or _l("For example, the business licence. Each file can be up to 5 MB.")
+        label = label or _lp("application", "Documents")
         super().__init__(label, hint, multiple=True, validators=[_is_small], **options)
 
 
@@ -167,7 +205,10 @@ def _is_small(_form: BaseForm, field: FileField) -> None:
 
 
 class ApplicationForm(Form):
-    pointers: ClassVar[Mapping[str, str]] = {"legal_representative_subject": "account"}
+    pointers: ClassVar[Mapping[str, str]] = {
+        "legal_representative_subject": "account",
+        "clerk": "clerk_name",
+    }
 
     legal_name_zh = TextField(_l("Name of the organization"), _l("As on its business licence."))
     identifier = TextField(
@@ -178,12 +219,33 @@ class ApplicationForm(Form):
     group = TextField(_l("Corporate group"), _l("If it belongs to one."), required=False)
     legal_representative = TextField(
         _l("Name of the legal representative"),
-        _l("This person signs the instrument of accession, and then acts for the organization."),
+        _l("As on the business licence. This person signs the instrument of accession."),
     )
     # There is no default, because the API would make a lawyer or an employee the legal representative.
     is_legal_representative = RadioField(
         _l("Are you the legal representative?"),
-        choices={"true": _l("Yes, I am"), "false": _l("No, I am applying on their behalf")},
+        choices={
+            "true": _l("Yes, I am"),
+            "paper": Option(
+                _l("No, they will sign on paper"),
+                _l(
+                    "After the approval, you print the instrument and upload or post it. They need no account."
+                ),
+            ),
+            "false": Option(
+                _l("No, they will sign online"),
+                _l("They then act for the organization, and can invite you."),
+            ),
+        },
+    )
+    clerk_name = TextField(_l("Your name"), when=("is_legal_representative", "paper"))
+    clerk_scopes = CheckboxesField(
+        _l("What will you do here for the organization?"),
+        _l(
+            "The printed instrument states this, so that the legal representative’s signature covers it."
+        ),
+        choices=CLERK_SCOPES,
+        when=("is_legal_representative", "paper"),
     )
     account = AccountField(when=("is_legal_representative", "false"))
     contact_email = TextField(
@@ -198,6 +260,7 @@ class ApplicationForm(Form):
         known = earlier.legal_representative_subject if earlier else None
         issuer = known.issuer if known and known.sub == self.account.value else None
         account = AccountInput(sub=self.account.value, issuer=issuer)
+        clerk = ClerkInput(name=self.clerk_name.value, scopes=self.clerk_scopes.value)
         return ApplicationInput(
             particulars=ParticularsInput(
                 legal_name_zh=self.legal_name_zh.value,
@@ -209,6 +272,7 @@ class ApplicationForm(Form):
                 group=self.group.value or None,
             ),
             legal_representative_subject=account if account.sub else None,
+            clerk=clerk if clerk.name else None,
             accepts_rules=self.accepts_rules.value,
             remark=self.remark.value or None,
         )
@@ -218,9 +282,12 @@ def initial_values(application: Application, visitor: str) -> dict[str, Any]:
     """Fill the form from a returned application. ``visitor`` is the applicant's account."""
     particulars, account = application.particulars, application.legal_representative_subject.sub
     has_english_name = particulars.legal_name_en != particulars.legal_name_zh
+    clerk = application.clerk
     return dict(particulars) | {
         "legal_name_en": particulars.legal_name_en if has_english_name else "",
-        "is_legal_representative": "true" if account == visitor else "false",
+        "is_legal_representative": {visitor: "true", "": "paper"}.get(account, "false"),
+        "clerk_name": clerk.name if clerk else "",
+        "clerk_scopes": clerk.scopes if clerk else [],
         "account": "" if account == visitor else account,
         "remark": application.remark,
         "accepts_rules": application.accepts_rules,
@@ -235,7 +302,7 @@ class SuccessionForm(Form):
     pointers: ClassVar[Mapping[str, str]] = {"subject": "account"}
 
     legal_representative = TextField(_l("Name of the new legal representative"))
-    account = AccountField()
+    account = AccountField(required=False)
 
 
 class SignatoryForm(Form):

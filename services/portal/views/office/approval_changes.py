@@ -32,7 +32,10 @@ LABELS = {
     "name": _lp("person", "Name"),
     "only_case": _l("Access to one case only"),
     "reasons": _l("Reasons"),
+    "representative": _l("Authorized person"),
     "roles": _l("Roles"),
+    "scopes": _l("Permissions"),
+    "signed_on": _l("Date on the paper"),
     "sectors": _l("Sectors"),
     "tally": _l("Votes at the meeting"),
 }
@@ -101,7 +104,7 @@ def _value(change: Change, value: Text | str | None, formats: Formats) -> str:
         return localized(value or Text())
     if change.name == "only_case":
         return _("Case %(reference)s", reference=short_id(value))
-    if change.name == "in_force_on":
+    if change.name in ("in_force_on", "signed_on"):
         return formats.day(date.fromisoformat(value))
     return str(GROUNDS.get(value, value)) if change.name == "ground" else value
 

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Response
 from services.portal.client.approvals import Approval, Deletable, Entered
 from services.portal.client.models import Service, Text
 from services.portal.client.personal_data import DeletionRequest
+from services.portal.views.convention.months import Month, months_of_request
 from services.portal.views.joining.places import PLACES, PlaceEntry, place_entries
 from services.portal.views.office import approval_changes as changes
 from services.portal.views.office.register_approvals import read_register_approvals
@@ -49,6 +50,7 @@ RELATED: dict[str, tuple[str, tuple[str, ...]]] = {
     "days-off": (_l("View the public holidays"), ()),
     "deletion-requests": (_l("View the deletion request"), ("registrar",)),
     "interpretations": (_l("View the interpretations"), ()),
+    "member-access": (_l("Member sign-in"), ("registrar",)),
     "members": (_l("View the member"), ()),
     "officers": (_l("View the staff record"), ()),
     "petitions": (_l("View the question or request"), ("secretary",)),
@@ -70,6 +72,7 @@ class Content:
 
     kind: str
     entered: Entered
+    may_open_application: bool
     rows: list[changes.ChangeRow] = field(default_factory=list)
     citation: Citation | None = None
     imported: list[tuple[str, str]] = field(default_factory=list)
@@ -78,6 +81,7 @@ class Content:
     retention: dict[str, list[Deletable] | None] = field(default_factory=dict)
     deletion: DeletionRequest | None = None
     places: list[PlaceEntry] = field(default_factory=list)
+    months: list[Month] = field(default_factory=list)
 
 
 @router.get("/pending-acts")
@@ -185,7 +189,8 @@ async def _render_form(
 
 def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
     links = []
-    for path in (approval.about[1:] or approval.about) if page.visitor.roles else ():
+    paths = approval.about[:1] if approval.about[0] == "member-access" else approval.about[1:]
+    for path in (paths or approval.about) if page.visitor.roles else ():
         kind = path.partition("/")[0]
         label, roles = RELATED.get(kind, ("", ()))
         is_lent = kind == "circulars" and approval.status == "waiting"  # to its approvers
@@ -196,11 +201,13 @@ def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
 
 async def _read_content(page: Page, approval: Approval) -> Content:
     kind, entered = approval.about[0], approval.entered or Entered()
-    content = Content(kind, entered)
+    content = Content(kind, entered, page.has_role("registrar"))
     if kind == "deletion-requests":
         await _add_personal_data(page, approval, content)
         return content
     content.rows = changes.change_rows(approval, page.formats)
+    if kind == "days-off" and approval.status == "waiting":
+        content.months = await months_of_request(page, approval)
     if entered.provision_id:
         content.citation = await page.site.texts.cite(entered.provision_id)
     if kind == "convention" and isinstance(entered.text, str):

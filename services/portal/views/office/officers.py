@@ -120,6 +120,8 @@ async def officer_list(
 async def new_officer(page: CurrentPage, only_case: str = "") -> Response:
     page.require(*MANAGERS)
     action = NEW_OUTSIDER if only_case else NEW if page.site.signs_in_by_mail else NEW_NAME
+    if action is NEW and not (await page.api.lookups.register()).members_count:
+        action = replace(NEW, button=_("Save"))
     form = await page.form(OfficerForm)
     _adapt_to_sign_in(page, form)
     if only_case:

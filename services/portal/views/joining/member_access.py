@@ -1,0 +1,68 @@
+"""Which members have signed in, and inviting the others by e-mail."""
+
+import asyncio
+from dataclasses import replace
+
+from fastapi import APIRouter, Response
+
+from services.portal.views.members.member_context import needs_approval
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, PublicPage
+
+router = APIRouter(prefix="/member-access")
+
+INVITE = Action(
+    _l("Invite members by e-mail"),
+    _l(
+        "Each contact address below gets an e-mail, and can then sign in to read and answer circulars. It cannot "
+        "vote or handle cases, because it may be a shared mailbox."
+    ),
+    _l("The invitations are being sent."),
+    button=_l("Send the invitations"),
+)
+
+
+@router.get("")
+async def access_list(page: PublicPage, status: str = "", cursor: str | None = None) -> Response:
+    api = page.api.member_access
+    members, summary, _pending = await asyncio.gather(
+        api.listing(cursor, status=status),
+        api.summary(),
+        page.load_pending("membership", "member-access"),
+    )
+    return await page.render(
+        "member_access/list.html", members=members, summary=summary, invite=INVITE
+    )
+
+
+@router.api_route("/invitations", methods=FORM)
+async def invite_members(page: PublicPage, member: str = "", cursor: str | None = None) -> Response:
+    page.require("registrar")
+    if not page.site.signs_in_by_mail:
+        return page.redirect("member-access")
+    form, api = await page.form(Form), page.api.member_access
+    if await form.is_valid():
+        with form.sending() as sending:
+            await sending.member_access.invite(member or None)
+            return page.redirect("member-access", INVITE.done)
+    listed, summary, has_four_eyes, _pending = await asyncio.gather(
+        api.listing(cursor, can_be_invited=None if member else True, member_id=member),
+        api.summary(),
+        needs_approval(page),
+        page.load_pending("membership", "member-access"),
+    )
+    invitees = [one for one in listed.items if one.not_invitable_because in (None, "mandate_ended")]
+    if not invitees:
+        return page.redirect("member-access", _("There is no member left to invite by e-mail."))
+    return await page.render_form(
+        form,
+        replace(INVITE, button=_("Submit for approval")) if has_four_eyes else INVITE,
+        Back("member-access", _("Member sign-in")),
+        "member_access/invite.html",
+        invitees=invitees,
+        next_cursor=listed.next_cursor,
+        count=1 if member else summary.can_be_invited,
+        email=await page.optional(api.invitation_email(invitees[0].name)),
+        needs_approval=has_four_eyes,
+    )
