@@ -81,6 +81,8 @@ class Line:
                 self._read_clause(_without_descriptions(clause))
             else:
                 self._read_remark(clause)
+        if self.entries and self.entries[0].is_off(default):
+            modifiers.check_count(tokens)
         for before, entry in pairwise(self.entries):
             _check_reach(before, entry, default)
         for entry in {(id(e.clause), e.status, bool(e.remarks)): e for e in self.entries}.values():
@@ -279,6 +281,12 @@ def _check_reach(before: Entry, entry: Entry, default: bool) -> None:
     status = before.status
     if not status or entry.trailing:
         return
+    if not entry.is_stated:
+        # Where other dates have a status, an unknown word in its place may be one too: "2月12日放假，2月13日归队".
+        for token in entry.names:
+            is_attached = token.start == entry.token.end
+            if is_attached and not words.HARMLESS.fullmatch(token.text):
+                raise Ambiguous(token, "unclear")
     is_new_sentence = of_kind(before.following, "stop")
     if entry.leading is status:
         is_usual = is_typical(entry.token.days, status.is_off)
@@ -329,7 +337,7 @@ def _check_unmarked(entry: Entry, around: list[Token], is_off: bool) -> None:
     if swap and swap[1][0] != "for" and not is_usual and not entry.leading:
         raise Ambiguous(swap[0], "unclear", swap[1])
     if not (is_off or swap):
-        end = (entry.remarks or entry.clause)[-1].end
+        end = max(token.end for token in entry.clause + entry.remarks)
         own = [token for token in entry.following if not token.in_brackets and token.end <= end]
         modifiers.check_absent(words.HOLIDAY, own if entry.leading else around, "unclear")
     for token in of_kind(around, "no_swap"):

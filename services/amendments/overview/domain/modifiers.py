@@ -55,7 +55,7 @@ def check_modifying(tokens: list[Token]) -> None:
 
 
 def check_range_ends(clause: list[Token]) -> None:
-    """Reject a date that is only one end of a period, as in "2月12日以后" and "10月1日放假3天"."""
+    """Reject a date that is only one end of a period, as in "2月12日以后"."""
     outside = [t for t in clause if t.kind != "neutral" and (t.kind == "date" or not t.in_brackets)]
     for first, second in pairwise(outside):
         if first.kind == "word" and second.kind == "date" and words.BEFORE_DATE.search(first.text):
@@ -70,9 +70,14 @@ def check_range_ends(clause: list[Token]) -> None:
         is_day = first.kind == "date" and len(first.days) == 1
         if is_day and second.kind == "word" and words.AFTER_DATE.match(second.text):
             raise Ambiguous(second, "open_range")
-    if sum(len(token.days) for token in clause) == 1 and not any("连休" in t.text for t in clause):
-        for count in of_kind(clause, "count"):
-            if not re.match(r"[1一](?![\d十])", count.text):
+    check_count(clause)
+
+
+def check_count(tokens: list[Token]) -> None:
+    """Reject a single date that is said to last longer than a day, as in "10月1日放假3天"."""
+    if sum(len(token.days) for token in tokens) == 1 and not any("周末" in t.text for t in tokens):
+        for count in of_kind(tokens, "count"):
+            if not re.match(r"[1一](?![\d十周])", count.text):
                 raise Ambiguous(count, "open_range")
 
 

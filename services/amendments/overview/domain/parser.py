@@ -8,7 +8,7 @@ from typing import Literal
 
 from services.amendments.overview.domain import modifiers, words
 from services.amendments.overview.domain.calendar import COUNTRY, DayEntry, days_between
-from services.amendments.overview.domain.lines import Line
+from services.amendments.overview.domain.lines import Line, is_typical
 from services.amendments.overview.domain.modifiers import find, of_kind
 from services.amendments.overview.domain.tokens import (
     NEARBY,
@@ -26,7 +26,9 @@ from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, 
 MAX_QUOTED_LENGTH = 40
 _EIGHT_DIGITS = re.compile(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)")
 
-WarningCode = Literal["text_skipped", "weekday_differs", "extension_filled", "extension_unknown"]
+WarningCode = Literal[
+    "text_skipped", "weekday_differs", "weekend_off", "extension_filled", "extension_unknown"
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,6 +160,8 @@ class _Field:
         if is_remark or (is_label and not is_prose) or find(words.REFERENCE, tokens):
             modifiers.check_reversing(tokens)
         refers_back = is_remark or (self.parsed.entries and find(words.REFERENCE, tokens))
+        if self.parsed.entries and not find(words.OTHER_DAYS, tokens):
+            refers_back = refers_back or any("常" in status.text for status in statuses)  # 照常上班
         if statuses and refers_back and not is_heading:
             raise Ambiguous(statuses[0], "unclear")
         if is_followed and (year := words.TITLE_YEAR.search(line)):
@@ -189,6 +193,8 @@ class _Field:
                 if not is_off:
                     raise Ambiguous(entry.trailing or entry.token, "unclear")
                 days = self._extension(days[0]) + days
+            if is_off and not entry.status and is_typical(days, is_off=False):
+                self._warn("weekend_off", str(days[0]))
             self.parsed.entries += [(day, is_off) for day in days]
         self.moved += [(d, self._ambiguous(Ambiguous(t, "changed"))) for d, t in reading.moved]
         for first, last in _skipped(reading):

@@ -177,7 +177,8 @@ class Tokenizer:
         if before - day > MAX_STEP_BACK or not (match["unit"] or is_listed):
             raise ValueError(number)
         is_name = match.string[match.end() : match.end() + 2].strip().isalpha()
-        if (day < before or is_name) and not (match["unit"] or self._since_last):
+        is_joined = any(token.kind == "and" for token in self._since_last)
+        if (day < before or is_name) and not (match["unit"] or is_joined):
             raise ValueError(number)
         return day
 

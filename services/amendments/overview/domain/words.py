@@ -53,7 +53,8 @@ TOKEN = _pattern(
         | {_MONTH}\ \d\d?(?:st|nd|rd|th)?\ revolution
         | (?:农历)?闰?(?:[正腊冬]|{NUMERAL}{{1,2}})月(?:初{NUMERAL}|[十廿二三]{NUMERAL}{{0,2}}+)(?![日号]))
       | (?P<lunar>[农阴旧]历\s*\d+月\d+日? | {NUMERAL}月(?!革命|节))
-      | (?P<count>(?:\d\.5|\d+|[一二两三四五六七八九十]{{1,3}})\s*(?:天|个工作日) | (?:0\.5|1)\ day\> | \d+\ (?:working\ )?days\>)
+      | (?P<count>(?:\d\.5|\d+|[一二两三四五六七八九十]{{1,3}})\s*(?:天|(?<![一1])个工作日) | [一两二]周(?![年岁])
+        | (?:0\.5|1)\ day\> | \d+\ (?:working\ )?days\>)
       | (?P<time>\d\d?(?::\d\d(?![\d月./-])|\s*(?:点|时|个?小时|[ap]\.?m\>|hours?\>)))
       | (?P<date>
           (?P<iso_year>\d{{4}})-(?P<iso_month>\d\d?)-(?P<iso_day>\d\d?)(?!\d)
@@ -61,7 +62,7 @@ TOKEN = _pattern(
         | (?:(?P<year>\d{{4}})\s*[年./]\s*)?(?:(?P<month>\d\d?)\s*[月./]\s*)?(?P<day>\d\d?)(?![\d月])
           (?P<unit>\s*[日号]|st|nd|rd|th)?
           (?(month)|(?:\ (?:of\ )?(?P<late_name>{_MONTH})(?:,?\ (?P<late_year>\d{{4}})(?![\d./年-]))?)?))
-      | (?P<of_year>\d{{4}})\s*年 | (?P<number>\d+)
+      | (?P<of_year>\d{{4}})\s*年 | (?P<number>\d+|~~(?![\d\s])|^\s*~~)
       | (?P<move>(?:两个)?(?:公休|休息)日(?:及{HAN}{{2}}节)?(?:分别)?调至)
       | (?P<no_swap>(?:不再?|无[需须]?)(?:调休(?!上班|放假)|补[休假班]))
       | (?P<status>(?:[原本][为是]?(?=..日)|(?:改|调整|调|变更)[为成]|改)?(?:正常|照常)?
@@ -85,7 +86,7 @@ NUMBERING = _pattern(
 
 REVERSING: dict[Reason, re.Pattern[str]] = {
     "changed": _pattern(
-        r"""取消 | 撤[销消回] | 作废 | 废止 | 废除(?!奴) | 删除 | 去掉 | [无失]效 | 有误 | 不(?:再|执行|适用|实行|算) | 原(?:定|计划|本|为|先)
+        r"""取消 | 撤(?!离) | 相反 | 反之 | 作废 | 废止 | 废除(?!奴) | 删除 | 去掉 | [无失]效 | 有误 | 不(?:再|执行|适用|实行|算) | 原(?:定|计划|本|为|先)
         | [改变换][为成到在期] | 更[改正] | 待定 | 暂[停缓](?!办理|受理|服务|业务|对外|接待) | 中止 | 终止
         | \<(?:cancel\w*|revoked|withdrawn|rescinded|scrapped|dropped|removed|deleted|void|suspended|abolished|postponed
           |rescheduled|originally|formerly|previously|no\ longer|called|tb[cd])\>"""
@@ -128,10 +129,11 @@ NAME = _pattern(
 HINTS = {
     False: _pattern(
         r"""班 | (?<![员职劳义])工(?![资会厂人程]) | 岗 | 勤(?![劳労]) | 营业 | 办公(?![室厅楼]) | 开[门市业馆放张学盘会] | [上补复][课学] | 照[常旧]
-        | [如正]常 | 恢复 | 平[日常时] | 交易日 | 干活 | 打卡 | 报到 | [到来回](?:公司|单位|厂) | 复产 | 销假 | 근무 | 출근 | рабочий
+        | [如正]常 | 恢复 | 平[日常时] | 交易日 | 干活 | 打卡 | 报到 | [到来回](?:公司|单位|厂) | 复产 | [销收]假 | 返 | 值守
+        | ^要?上$ | ^按 | 作息 | 课表 | 节后 | 假期结束 | 근무 | 출근 | рабочий
         | \<(?:work|works|working|worked|weekdays?|(?:re)?open(?:s|ed|ing)?|business|duty|shift|normal\w*|usual|regular
           |ordinary|resum\w+|return\w*|back|attend\w*|trading|overtime|in\ (?:the\ )?office|office\ (?:day|hours)|come\ in
-          |report|school\ day|arbeitstag|werktag|ouvr[aé]\w*|laborable)\>"""
+          |schedule|report|school\ day|arbeitstag|werktag|ouvr[aé]\w*|laborable)\>"""
     ),
     True: _pattern(
         r"(?<!调)休 | 假(?![期日]) | 歇 | 停 | 闭 | 关门 | 打烊 | 在家 | \<(?:clos(?:e|es|ure|ing)|shut\w*|rest|leave|free|home)\>"
@@ -141,7 +143,8 @@ HINTS = {
 
 HOLIDAY = _pattern(r"假[期日] | \<(?:holidays?|vacation|break)\>")
 SWAP = _pattern(
-    r"调[休班] | 补(?!班) | \<(?:make-?\ ?up|made\ up|lieu|compensat\w+|adjust\w+|substitut\w+|swap|bridge|for)\>"
+    r"""调[休班] | 补(?!班) | \<(?:make-?\ ?up|made\ up|lieu|compensat\w+|adjust\w+|substitut\w+|swap|bridge
+    |catch-up|replacement|for)\>"""
 )
 """Words that people use for both days of an exchange, the day off and the working weekend."""
 
@@ -193,5 +196,5 @@ DATE_FRAGMENT = _pattern(
     rf"\d\s*[日月] | \d[./]\d | {NUMERAL}月{NUMERAL}+[日号] | \d{{6}} | ^(?=\W*+\d)[\W\d]*+号?$"
 )
 REFERENCE = _pattern(
-    r"以[上下] | 上述 | 下列 | [此该本](?:安排|通知) | \<(?:above|below|following|these)\>"
+    r"以[上下] | 上述 | 下列 | [此该本](?:安排|通知) | [当该这][天日] | \<(?:above|below|following|these)\>"
 )

@@ -71,6 +71,11 @@ class DaysForm(Form):
                 "%(day)s is not the weekday that your text states. Check the date and the year.",
                 day=warning.text,
             ),
+            "weekend_off": _(
+                "%(day)s falls on a weekend and is read as a day off. If it is a working day, enter it "
+                "under “Working weekends”.",
+                day=warning.text,
+            ),
             "extension_filled": _(
                 "The text gives no first day, so the extension starts on %(day)s.", day=warning.text
             ),
@@ -121,7 +126,11 @@ async def record_days(
         # A text that was edited after the preview gets a new preview instead of being saved.
         dry_run = form.pressed != "save" or form.previewed.value != form.digest
         with form.sending() as api:
-            preview = await api.days_off.record(int(form.year.value), *form.texts, dry_run=dry_run)
+            # A preview does not use up the idempotency key, so the browser's Back button works.
+            client = page.api if dry_run else api
+            preview = await client.days_off.record(
+                int(form.year.value), *form.texts, dry_run=dry_run
+            )
             if not dry_run:
                 return page.redirect(f"days-off?year={form.year.value}", action.done)
             form.previewed.data = form.digest

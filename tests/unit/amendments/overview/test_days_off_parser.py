@@ -90,14 +90,19 @@ REJECTED = """
 2月5日起放假 | 起 | open_range
 放假至2月15日 | 至 | open_range
 2月15日前不上班 | 前 | open_range
+2月5日放假，持续一周 | 一周 | open_range
 10月1日放假3天 | 3天 | open_range
 3月8日放假半天 | 半天 | partial
 3月8日女職工放假 | 女職工 | partial
 10月1日至7日（不含10月3日） | 不含 | partial
 2月16日9点上班 | 9点 | partial
 2月20日调休 | 调休 | unclear
+2月12日放假，2月13日归队 | 归队 | unclear
+2月12日放假⏎注：当天照常上班 | 照常上班 | unclear
 2月11日与2月20日调休 | 调休 | unclear
-2月20日上周四的班 | 的班 | unclear
+2月12日放假，2月13日归队 | 归队 | unclear
+2月12日放假⏎注：当天照常上班 | 照常上班 | unclear
+2月20日上周四的班 | 上 | unclear
 8月16日犯不着上班 | 犯不着 | changed
 8月16日懒得上班 | 懒得 | unclear
 2月12日、2月20日（补班） | 补班 | unclear
@@ -138,6 +143,7 @@ def test_ambiguous_line_is_rejected_with_its_number_the_word_and_advice():
         ("端午节 6月9日 1", 1),
         ("农历8月15日", 1),
         ("1/10/2027", 1),
+        ("2027-02-20,1", 1),
         ("关于放假的通知", 1),
     ],
 )
@@ -175,3 +181,4 @@ def test_skipped_text_and_wrong_weekdays_are_warnings():
         (3, "weekday_differs", "2027-02-20"),
         (4, "text_skipped", "次日上班"),
     ]
+    assert warnings_of("春节\t2月5日至12日\t2月20日") == [(1, "weekend_off", "2027-02-20")]

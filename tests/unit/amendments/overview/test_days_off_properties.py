@@ -30,7 +30,8 @@ UNUSUAL = {
         @ work suspended | @ nobody is working | @ holiday | @ ex-working day | @ hardly a working day | @上班。此条撤回。"""),
     False: phrases("""@取消放假 | @放假取消 | 撤销@的假期 | @不予放假 | @没有假 | @不得休假 | @不是不上班 | @由放假调整为上班
         原定@放假，现上班 | @（原为休息日） | @放假（已作废） | @照旧 | @全员到岗 | @开门 | @加班 | @上周五的班 | @按周一课表上课
-        @（班） | @不休 | @并非假日 | @\t放假\t否 | @恢復營業 | @要返工 | @停止休假 | @休息日照常开门 | @不补休 | @ 工 | @照常
+        @（班） | @不休 | @并非假日 | @\t放假\t否 | @恢復營業 | @要返工 | @停止休假 | @休息日照常开门 | @不补休 | @ 工 | @收假 | @按周四作息 |
+        @为节前最后一个工作日 | @照常
         @ holiday cancelled | @ no holiday | @ isn't a day off | @ business as usual | @ office open | @ normal hours
         @ everybody works | @ no longer off | @ Arbeitstag | @ open as usual | @放假。此条撤回。| @，全体员工都要来单位干活"""),
 }
