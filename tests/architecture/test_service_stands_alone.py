@@ -11,10 +11,12 @@ TOOLS = {
     "alembic",
     "hypothesis",
     "mako",
+    "odfdo",
     "openpyxl",
     "pytest",
     "schemathesis",
     "typer",
+    "xlrd",
     "xlsxwriter",
 }
 LAZY_IMPORTS = {"holidays", "httpx", "jwt"}

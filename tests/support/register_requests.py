@@ -2,6 +2,7 @@
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
+from tests.support.eventually import eventually
 from tests.support.member_requests import CSV, get, post
 from tests.support.world import Request, Who, World
 
@@ -109,6 +110,18 @@ async def list_import_rows(world: World) -> Request:
     return get(f"{(await read_import(world)).path}/rows", Who.REGISTRAR)
 
 
+async def continue_import(world: World) -> Request:
+    content = invented_member_list(1)
+    check = post("/v1/imports?dry_run=true&ask=true", Who.REGISTRAR, content=content, headers=CSV)
+    path = path_of((await world.send(check)).json())
+
+    async def can_continue() -> bool:
+        return bool((await world.send(get(path, Who.REGISTRAR))).json()["can_continue"])
+
+    await eventually(can_continue)
+    return post(f"{path}/continuation", Who.REGISTRAR, {"dry_run": True})
+
+
 REGISTER_REQUESTS = (
     issue_claim_code,
     issue_claim_codes,
@@ -133,4 +146,5 @@ REGISTER_REQUESTS = (
     list_imports,
     read_import,
     list_import_rows,
+    continue_import,
 )

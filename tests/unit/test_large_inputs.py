@@ -7,15 +7,16 @@ import pytest
 from services.amendments.convention.domain.changes import InsertProvision, apply
 from services.amendments.convention.domain.redline import Budget, diff_texts
 from services.amendments.text_import.domain.text import read_published_text
-from services.membership.imports.domain.columns import LazyRows, find_table
-from services.membership.imports.domain.csv_files import csv_rows, non_blank_rows
-from services.membership.imports.usecases.workbooks import workbook_rows
 from services.notifications.notices.domain.reply_slip import parse_questions
 from shared.kernel.addresses import normalize_email
 from shared.kernel.errors import MAX_LISTED_ERRORS, Invalid
 from shared.kernel.names import normalize_name, normalize_pasted
+from shared.lists.cells import LazyRows, non_blank_rows
+from shared.lists.csv_files import csv_rows
+from shared.lists.table import find_table
 from tests.support import large_inputs as large
 from tests.support.cost import executed_lines, peak_megabytes
+from tests.unit.membership.imports.workbook import workbook_rows
 
 pytestmark = pytest.mark.slow
 

@@ -106,6 +106,5 @@ class ListNotAcceptable(Invalid):
         "empty": Text("请填写。", "This field is required."),
         "wrong": Text("格式有误，请核对。", "This value is not valid. Check it."),
         "unknown_sector": Text("公约中没有该分支行业。", "The convention has no such sector."),
-        "no_unit": Text("这一行不是单位，请删除。", "This row is not an organization. Remove it."),
         "unit_twice": Text("该单位在名单中重复。", "This organization is listed twice."),
     }

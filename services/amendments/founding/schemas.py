@@ -1,5 +1,6 @@
 """Request bodies and responses for the founding of the convention."""
 
+from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Annotated, Literal, Self
 
@@ -12,6 +13,7 @@ from services.amendments.founding.domain.founding import (
 )
 from services.amendments.founding.domain.lifecycle import FoundingStatus
 from shared.contracts.base import SectorKey
+from shared.http.list_warnings import ListWarningOut
 from shared.http.strict import (
     COPIED_LINES,
     AddedBody,
@@ -25,6 +27,7 @@ from shared.http.strict import (
 from shared.http.views import BasisOut, SubjectOut, View, request_example
 from shared.kernel.actor import Actor, Issuer, Role
 from shared.kernel.credit_code import normalize_code
+from shared.lists.doubts import Doubt
 
 
 class InitiatingUnitIn(Body):
@@ -188,9 +191,17 @@ class FoundingOut(View):
     is_late: bool
     created_at: datetime
     updated_at: datetime
+    warnings: Annotated[
+        list[ListWarningOut],
+        Field(
+            description="The doubts about a list that has just been submitted, such as two units with the same name. Empty in all other responses. They have no `choices`: edit the list instead."
+        ),
+    ]
 
     @classmethod
-    def of(cls, founding: Founding, actor: Actor, today: date) -> "FoundingOut":
+    def of(
+        cls, founding: Founding, actor: Actor, today: date, doubts: Sequence[Doubt] = ()
+    ) -> "FoundingOut":
         """Build the response for ``actor``. Only a secretary sees the units' e-mail addresses and details."""
         return cls(
             version=founding.version,
@@ -217,4 +228,5 @@ class FoundingOut(View):
             is_late=founding.is_late(today),
             created_at=founding.named_at,
             updated_at=founding.updated_at,
+            warnings=[ListWarningOut.of(one).model_copy(update={"choices": []}) for one in doubts],
         )

@@ -20,7 +20,12 @@ from services.amendments.founding.domain.founding_emails import (
     emails_about_list,
     emails_about_text,
 )
-from services.amendments.founding.domain.founding_list import parse_initiating_units
+from services.amendments.founding.domain.founding_list import (
+    FoundingList,
+    Listed,
+    namesake_doubts,
+    parse_initiating_units,
+)
 from services.amendments.founding.errors import AlreadyValid, TextChanged
 from shared.contracts import amendments as events
 from shared.contracts.amendments import SignatoryAddressed
@@ -28,17 +33,23 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.ids import new_id
 from shared.kernel.rulebook import Rulebook
+from shared.lists.doubts import Doubt
 
 FIRST_VERSION = 1
 
 
 async def name_initiating_units(
-    tx: Transaction, units: Sequence[InitiatingUnit], table: str | None, issuer: Issuer
-) -> Founding:
+    tx: Transaction,
+    units: Sequence[InitiatingUnit],
+    table: str | None,
+    issuer: Issuer,
+    *,
+    dry_run: bool = False,
+) -> tuple[Founding, list[Doubt]]:
     """Set the list of units that found the convention, from ``units`` and from the spreadsheet rows in ``table``.
 
-    The list can be replaced until all units have signed. Raises ConventionNotImported, AlreadyValid, ListNotAcceptable,
-    SectorUnknown and FoundingBegun.
+    Returns the founding and the doubts about the list. The list can be replaced until all units have signed. Raises
+    ConventionNotImported, AlreadyValid, ListNotAcceptable, SectorUnknown and FoundingBegun.
     """
     locked = await convention.lock_convention(tx)
     try:
@@ -50,21 +61,26 @@ async def name_initiating_units(
     rulebook = await convention.get_rulebook(tx, version.rulebook_version)
     for number, unit in enumerate(units):
         rulebook.check_sectors(unit.sectors, f"/units/{number}/sectors")
+    listed = FoundingList()
     if table or not units:
         free = MAX_INITIATING_UNITS - len(units)
         listed = await asyncio.to_thread(
             parse_initiating_units, table or "", rulebook.sectors, issuer, free
         )
-        units = [*units, *listed]
-    founding = create_founding(version.text.digest, units, tx.now)
+    entries = [*map(Listed, units), *listed.entries]
+    founding = create_founding(version.text.digest, [entry.unit for entry in entries], tx.now)
+    doubts = sorted([*namesake_doubts(entries), *listed.doubts], key=lambda doubt: doubt.place)
     earlier = await store.find_founding(tx)
     if earlier is not None:
         founding.replace_earlier(earlier)
-    if founding.complete(rulebook, tx.now, tx.today):
+    is_complete = founding.complete(rulebook, tx.now, tx.today)
+    if dry_run:
+        return founding, doubts
+    if is_complete:
         await tx.publish(_founded_event(locked.id, founding))
     await store.save_founding(tx, founding)
     await _send(tx, founding, emails_about_list(earlier.units if earlier else (), founding))
-    return founding
+    return founding, doubts
 
 
 async def reset_signatures_if_changed(

@@ -1,33 +1,45 @@
 """API routes for importing member lists."""
 
 from collections.abc import Mapping
-from datetime import date, datetime
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query, Request
-from pydantic import Field
 from sqlalchemy import Row
 
 from services.membership.imports import store
+from services.membership.imports.domain.findings import Findings, Quoted
 from services.membership.imports.domain.list_problems import explain_problem
-from services.membership.imports.usecases import imports
-from services.membership.imports.usecases.imports import CSV
-from services.membership.imports.usecases.workbooks import XLSX
-from services.membership.mandates import store as mandates
+from services.membership.imports.errors import ImportFileGone
+from services.membership.imports.schemas import (
+    ANSWERS_DESCRIPTION,
+    MAX_ANSWERS,
+    Answer,
+    ContinueImport,
+    ImportEntryOut,
+    ImportOut,
+    ImportRowOut,
+    ListedChangeOut,
+    ReasonOut,
+    choices_in,
+)
 from services.membership.mandates.api.claim_codes import ImportId
 from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR
 from shared.contracts.base import SectorKey
 from shared.db.rulebooks import rulebook_in_force
-from shared.http.bodies import BodyRule
+from shared.http.bodies import LARGE_BODY_BYTES, BodyRule
 from shared.http.declarations import declares
+from shared.http.list_warnings import ListWarningOut
 from shared.http.paging import CurrentPager, Page
 from shared.http.problems import InvalidRequest
 from shared.http.route import ServiceRoute
 from shared.http.strict import Day
-from shared.http.views import SubjectOut, View
-from shared.kernel.list_columns import COLUMN_ALIASES
+from shared.http.views import SubjectOut
+from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import SectorUnknown
+from shared.lists.cells import SHEET_STEP
+from shared.lists.columns import COLUMN_ALIASES
+from shared.lists.files.formats import CSV, ODS, XLS, XLSX, media_type_of
 
 router = APIRouter(
     prefix="/v1/imports",
@@ -37,7 +49,16 @@ router = APIRouter(
 )
 
 FILE_TYPES = (
-    *(CSV, XLSX, "application/vnd.ms-excel", "application/octet-stream", "text/plain"),
+    *(
+        CSV,
+        XLSX,
+        XLS,
+        ODS,
+        "application/wps-office.et",
+        "application/wps-office.xls",
+        "application/wps-office.xlsx",
+    ),
+    *("application/octet-stream", "text/plain"),
     *("application/csv", "text/x-csv", "text/comma-separated-values", "text/tab-separated-values"),
 )
 """The media types that browsers and operating systems use for CSV files and workbooks."""
@@ -72,129 +93,15 @@ Seen = Annotated[
         description="The id of an earlier import whose row results you have reviewed. The changes shown there may overwrite values that units entered themselves.",
     ),
 ]
+Ask = Annotated[
+    bool,
+    Query(
+        description="Write nothing while a question in `warnings` has no answer, and store the file for a day, so that `POST /v1/imports/{import_id}/continuation` can send the answers."
+    ),
+]
+Answers = Annotated[list[Answer] | None, Query(description=ANSWERS_DESCRIPTION)]
 
 FILE_BYTES = 20 * 1024 * 1024
-
-
-class ImportOut(View):
-    """A member list import and its progress.
-
-    The `status` values include:
-
-    - `checking`: the rows are being validated and then written.
-    - `checked`: a dry run found no problems.
-    - `refused`: some rows have problems, and nothing was written.
-    - `failed`: an internal error stopped the import, and nothing was written.
-
-    `rows_total` is null until the file has been read. An import with `has_changes` can be `checked` or `done` even if
-    `rows_refused` is not 0. Those rows were skipped because their units changed or left after the list was exported.
-    """
-
-    id: str
-    object: Literal["import"] = "import"
-    url: str
-    status: Literal["queued", "checking", "refused", "checked", "done", "failed"]
-    media_type: str
-    dry_run: bool
-    has_changes: Annotated[
-        bool,
-        Field(
-            description="True if the import updates existing members instead of adding new ones."
-        ),
-    ]
-    joins_today: bool
-    rows_total: int | None
-    rows_checked: int
-    rows_written: Annotated[
-        int,
-        Field(
-            description="The number of rows written to the register so far. Writing starts after all rows are validated. When the import is done, this equals `rows_accepted`."
-        ),
-    ]
-    rows_accepted: int
-    rows_refused: int
-    left_out: Annotated[
-        list[str],
-        Field(
-            description="The parts of the file that were ignored: non-empty workbook sheets, columns by name or position (`#3`), and rows that do not describe a unit, by line number and text (`31: 合计 29`)."
-        ),
-    ]
-    columns: Annotated[
-        dict[str, str],
-        Field(
-            description="The imported columns, as a map from field name to the column's name in the file."
-        ),
-    ]
-    created_at: datetime
-    updated_at: datetime
-    finished_at: datetime | None
-    requested_by: SubjectOut
-    extra_columns: Annotated[
-        dict[str, str],
-        Field(description="Like `columns`, for the columns imported as extra fields (`extras`)."),
-    ]
-
-
-class ImportEntryOut(View):
-    """The values parsed from a row of an imported member list."""
-
-    legal_name_zh: str
-    legal_name_en: str
-    identifier: str
-    sectors: list[str]
-    legal_representative: str
-    contact_email: str
-    acceded_on: date
-    representative_email: str | None
-
-
-class ListedChangeOut(View):
-    """A change to one field of a member: `old` is the value in the register, and `new` the value in the imported
-    list.
-    """
-
-    column: str
-    old: str
-    new: str
-
-
-class ReasonOut(View):
-    """A human-readable description of a problem in an imported row, in Chinese and English.
-
-    `column` is the column's name in the file, or null if the problem concerns the whole row.
-    """
-
-    column: str | None
-    zh: str
-    en: str
-
-
-class ImportRowOut(View):
-    """The result of importing one row of a member list. `line` is the line number on which the row starts.
-
-    In an import with `has_changes`, rows that change nothing have no result.
-    """
-
-    object: Literal["import_row"] = "import_row"
-    line: int
-    status: Literal["accepted", "refused"]
-    problems: Annotated[
-        list[str], Field(description="The row's problems in machine-readable form.")
-    ]
-    reasons: Annotated[
-        list[ReasonOut], Field(description="The row's problems in human-readable form.")
-    ]
-    member_id: str | None
-    entry: Annotated[
-        ImportEntryOut | None,
-        Field(description="The parsed values. Present only for the first rows of a dry run."),
-    ]
-    changes: Annotated[
-        list[ListedChangeOut],
-        Field(
-            description="The changes that the row makes to the member, in an import with `has_changes`."
-        ),
-    ]
 
 
 @router.post(
@@ -214,7 +121,7 @@ class ImportRowOut(View):
                 },
                 XLSX: {
                     "schema": {"type": "string", "format": "binary"},
-                    "example": "(the bytes of a workbook: the same columns on its first visible sheet, "
+                    "example": "(the bytes of a workbook: the same columns on a visible sheet, "
                     "identifiers as text, days as text or as dates)",
                 },
             },
@@ -232,11 +139,13 @@ async def import_members(
     acceded_on: DefaultJoinDate = None,
     joins_today: JoinsToday = False,
     seen: Seen = None,
+    ask: Ask = False,
+    answer: Answers = None,
 ) -> ImportOut:
     """Upload a member list to add members to the register or to update them. The import runs in the background.
 
-    The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX workbook, with at most 100,000 lines. The format is
-    detected from the first bytes, because clients send many different media types for these files.
+    The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX, XLS or ODS workbook, with at most 100,000 lines. The
+    format is detected from the content, because clients send many different media types for these files.
 
     Columns are also recognized by their common Chinese and English names. They can be in any order, and the header can
     be below a title. The English name, the phone number (`contact_phone`) and the group (`group`) are optional. Without
@@ -246,7 +155,9 @@ async def import_members(
     repeated in the optional column `identifier_confirmed`. Likewise, a name that another member or an earlier row
     already has is accepted if it is repeated in `name_confirmed`.
 
-    A dry run shows the parsed values of the first rows.
+    A dry run shows the parsed values of the first rows. `warnings` names everything doubtful, such as hidden or
+    crossed-out rows, further sheets, and cells that do not fit their column, and says how it was read. Use `answer` to
+    choose otherwise. A namesake, or a row that says that the unit has left, is rejected unless it has an answer.
 
     All rows are validated first. If any row has a problem, nothing is written. Otherwise the rows are written in small
     batches, and `rows_written` reports the progress. Other requests are served in the meantime and see the rows written
@@ -272,7 +183,7 @@ async def import_members(
     import_id = await store.add_import(
         ctx.tx,
         file,
-        imports.media_type_of(file),
+        media_type_of(file),
         ctx.own_subject,
         dry_run=dry_run,
         has_changes=has_changes,
@@ -280,8 +191,42 @@ async def import_members(
         joins_today=joins_today and not has_changes,
         seen=seen,
         for_all={name: str(value) for name, value in for_all.items() if value},
+        asks=ask,
+        answers=choices_in(answer or ()),
     )
     return ctx.created(await read_import(import_id, ctx))
+
+
+@router.post(
+    "/{import_id}/continuation",
+    status_code=202,
+    dependencies=[Depends(BodyRule(LARGE_BODY_BYTES, items=MAX_ANSWERS))],
+    summary="Answer the questions of a member import",
+)
+@declares(ImportFileGone, NotFound, location=True)
+async def continue_import(
+    import_id: ImportId, body: ContinueImport, ctx: CurrentContext
+) -> ImportOut:
+    """Start another import with the file and the options of an import that has `can_continue`, and with more answers.
+
+    All rows are validated again. If questions remain open, or new ones arise, the new import stops too.
+    """
+    job = await store.get_stopped_job(ctx.tx, import_id)
+    new_id = await store.add_import(
+        ctx.tx,
+        job.file,
+        job.media_type,
+        ctx.own_subject,
+        dry_run=body.dry_run,
+        has_changes=job.has_changes,
+        with_extras=job.with_extras,
+        joins_today=job.joins_today,
+        seen=job.seen,
+        for_all=job.for_all,
+        asks=True,
+        answers={**(job.answers or {}), **choices_in(body.answers)},
+    )
+    return ctx.created(await read_import(new_id, ctx))
 
 
 @router.get("", summary="List member imports")
@@ -293,7 +238,8 @@ async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportO
 @router.get("/{import_id}", summary="Get a member import")
 async def read_import(import_id: ImportId, ctx: CurrentContext) -> ImportOut:
     """Get the status and progress of a member import."""
-    return _import(await mandates.get_import(ctx.db, import_id), ctx.url)
+    row = await store.get_import(ctx.db, import_id)
+    return _import(row, ctx.url, row.findings)
 
 
 @router.get("/{import_id}/rows", summary="List the row results of a member import")
@@ -306,16 +252,16 @@ async def list_import_rows(
     """List the result of each row of a member import, in file order. The list is empty until the import has
     finished.
     """
-    names = (await mandates.get_import(ctx.db, import_id)).columns
+    job = await store.get_import(ctx.db, import_id)
     return await pager.page(
         ctx.db,
         store.REFUSED_ROWS if only_refused else store.IMPORT_ROWS,
-        lambda row: _row_out(row, names),
+        lambda row: _row_out(row, job.columns, job.findings or Findings()),
         id=import_id,
     )
 
 
-def _import(row: Row[Any], url: str) -> ImportOut:
+def _import(row: Row[Any], url: str, findings: Findings | None = None) -> ImportOut:
     return ImportOut.from_row(
         row,
         object="import",
@@ -324,10 +270,13 @@ def _import(row: Row[Any], url: str) -> ImportOut:
         columns={key: name for key, name in row.columns.items() if key in COLUMN_ALIASES},
         extra_columns={key: name for key, name in row.columns.items() if key not in COLUMN_ALIASES},
         requested_by=SubjectOut.of(row.requested_by),
+        warnings=findings
+        and [ListWarningOut.of(d, findings.sheet_at(d.place)) for d in findings.doubts],
+        warning_counts=findings and findings.counts,
     )
 
 
-def _row_out(row: Row[Any], names: Mapping[str, str]) -> ImportRowOut:
+def _row_out(row: Row[Any], names: Mapping[str, str], findings: Findings) -> ImportRowOut:
     status = "refused" if row.problems else "accepted"
     entry = row.entry and ImportEntryOut.from_row(
         row.entry.particulars,
@@ -341,12 +290,18 @@ def _row_out(row: Row[Any], names: Mapping[str, str]) -> ImportRowOut:
         row,
         object="import_row",
         status=status,
-        reasons=[_reason(problem, names) for problem in row.problems],
+        reasons=[_reason(problem, names, row.quoted) for problem in row.problems],
         entry=entry,
         changes=changes,
+        line=row.line % SHEET_STEP,
+        sheet=findings.sheet_at(row.line),
+        name=(row.quoted.name or None) if row.quoted else None,
     )
 
 
-def _reason(problem: str, names: Mapping[str, str]) -> ReasonOut:
+def _reason(problem: str, names: Mapping[str, str], quoted: Quoted | None) -> ReasonOut:
     column, text = explain_problem(problem)
-    return ReasonOut(column=names.get(column or "", column), zh=text.zh, en=text.en)
+    value = quoted.values.get(column or "") if quoted else None
+    return ReasonOut(
+        column=names.get(column or "", column), zh=text.zh, en=text.en, value=value or None
+    )

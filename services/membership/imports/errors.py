@@ -2,7 +2,7 @@
 
 from typing import ClassVar
 
-from shared.kernel.errors import Invalid
+from shared.kernel.errors import Conflict, Invalid
 from shared.kernel.text import Text
 
 
@@ -23,10 +23,6 @@ class MemberListUnreadable(Invalid):
             "无法确定文件编码，可能是 Big5 或 Windows-1252。请另存为“CSV UTF-8”。",
             "The file's encoding could not be determined. It may be Big5 or Windows-1252. Save the list as CSV UTF-8.",
         ),
-        "rows on several sheets: move them to the first one, or hide the others": Text(
-            "多个工作表都有数据。请将成员移到第一个工作表，或隐藏其他工作表。",
-            "Several sheets contain data. Move the members to the first sheet, or hide the other sheets.",
-        ),
         "more than 100000 rows": Text(
             "名单超过100,000行。", "The list has more than 100,000 rows."
         ),
@@ -35,3 +31,13 @@ class MemberListUnreadable(Invalid):
         ),
         "larger than a member list can be": Text("文件过大。", "The file is too large."),
     }
+
+
+class ImportFileGone(Conflict):
+    """The file of this import is not stored. Upload it again.
+
+    A file is stored for one day after an import with ``ask`` has finished without writing anything.
+    """
+
+    zh = "该次导入的文件已不再保存，请重新上传。"
+    title = Text("请重新上传名单", "Upload the list again")

@@ -4,20 +4,27 @@ from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from datetime import date, datetime
+from typing import Any
 
-from sqlalchemy import Integer, any_, bindparam, func, or_, select, update
+from sqlalchemy import Integer, Row, any_, bindparam, func, or_, select, update
 
 from services.membership.imports.domain.change_list import ListedChange
+from services.membership.imports.domain.findings import Findings, Quoted
 from services.membership.imports.domain.member_list import ListEntry
+from services.membership.imports.errors import ImportFileGone
 from services.membership.imports.tables import import_rows, imports
-from services.membership.mandates.store import IMPORTS_WITHOUT_FILE
 from services.membership.register.tables import members, register_changes
 from shared.db.database import Database
 from shared.db.pagination import paginated
-from shared.db.rows import from_optional_row, from_rows, to_row
-from shared.db.transaction import Transaction
+from shared.db.rows import from_optional_row, from_row, from_rows, to_row
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
+from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
+from shared.lists.doubts import Choice, Doubt
+
+MAX_STORED_FILES = 10
+"""Maximum number of finished imports whose files are stored so that their questions can be answered."""
 
 IMPORT_ROWS = paginated(
     select(import_rows)
@@ -26,7 +33,12 @@ IMPORT_ROWS = paginated(
     import_rows.c.line,
 )
 REFUSED_ROWS = IMPORT_ROWS.where(func.cardinality(import_rows.c.problems) > 0)
-ALL_IMPORTS = paginated(IMPORTS_WITHOUT_FILE, imports.c.id, descending=True)
+_IMPORTS = select(
+    *(column for column in imports.c if column.name not in ("file", "answers", "findings")),
+    (imports.c.file.is_not(None) & imports.c.finished_at.is_not(None)).label("can_continue"),
+    func.coalesce(imports.c.findings["open_questions"].as_integer(), 0).label("open_questions"),
+)
+ALL_IMPORTS = paginated(_IMPORTS, imports.c.id, descending=True)
 """Paginated query for all member imports, newest first, without the uploaded files."""
 
 _OF_IMPORT = import_rows.c.import_id == bindparam("id")
@@ -44,6 +56,8 @@ class RowReport:
     - ``entry``: the parsed values. They are stored until the row is written, and for the first rows of a dry run.
     - ``changes``: the changes to the member, if the import updates existing members.
     - ``is_unchanged``: True if the row changes nothing. Such a row is omitted from the report.
+    - ``quoted``: the name and the texts in a row with problems.
+    - ``doubts``: the doubts that remain, if the register has settled some of them.
     """
 
     line: int
@@ -52,6 +66,8 @@ class RowReport:
     entry: ListEntry | None = None
     changes: tuple[ListedChange, ...] = ()
     is_unchanged: bool = False
+    quoted: Quoted | None = None
+    doubts: tuple[Doubt, ...] | None = None
 
 
 async def add_import(
@@ -66,6 +82,8 @@ async def add_import(
     joins_today: bool = False,
     seen: str | None = None,
     for_all: Mapping[str, str] | None = None,
+    asks: bool = False,
+    answers: Mapping[str, Choice] | None = None,
 ) -> str:
     """Queue an uploaded member list for import and return the import's id.
 
@@ -75,6 +93,7 @@ async def add_import(
     - ``joins_today``: start all memberships today (see ``joining_today``).
     - ``seen``: the id of an earlier import whose report the registrar has reviewed.
     - ``for_all``: default values by column (see ``validate_member_rows``).
+    - ``asks``, ``answers``: see ``Answers``.
     """
     import_id = new_id("imp")
     await tx.add(
@@ -88,6 +107,8 @@ async def add_import(
             "joins_today": joins_today,
             "seen": seen,
             "for_all": dict(for_all or {}),
+            "asks": asks,
+            "answers": dict(answers or {}),
             "file": file,
             "media_type": media_type,
             "requested_by": requested_by,
@@ -96,6 +117,28 @@ async def add_import(
         },
     )
     return import_id
+
+
+_IMPORT = _IMPORTS.add_columns(imports.c.findings).where(imports.c.id == bindparam("id"))
+
+
+async def get_import(db: Reader, import_id: str) -> Row[Any]:
+    """Return an import with its findings, but without its file."""
+    if (row := await db.row(_IMPORT, id=import_id)) is None:
+        raise NotFound
+    return row
+
+
+_JOB = select(imports).where(imports.c.id == bindparam("id"))
+
+
+async def get_stopped_job(tx: Transaction, import_id: str) -> "ImportJob":
+    """Return a finished import that still has its file. Raises ``ImportFileGone``."""
+    if (row := await tx.row(_JOB, id=import_id)) is None:
+        raise NotFound
+    if row.file is None or row.finished_at is None:
+        raise ImportFileGone
+    return from_row(ImportJob, row)
 
 
 async def first_unfinished_at(tx: Transaction) -> datetime | None:
@@ -122,6 +165,8 @@ class ImportJob:
     requested_by: Subject
     rows_written: int
     attempts: int
+    asks: bool
+    answers: dict[str, Choice] | None
 
 
 _BEGIN = (
@@ -320,22 +365,50 @@ async def save_layout(
     await tx.run(_LAYOUT, import_id=import_id, left_out=list(left_out), columns=dict(columns))
 
 
-async def finish_import(
-    tx: Transaction, import_id: str, status: str, *, shows_rows: bool = False
-) -> int:
-    """Set an import's final status and counts, delete its file, and return the number of rejected rows.
+_FINDINGS = (
+    update(imports)
+    .where(imports.c.id == bindparam("import_id"))
+    .values(findings=bindparam("findings", type_=imports.c.findings.type))
+)
 
-    The parsed row values are deleted too, unless ``shows_rows`` is true, as it is for a dry run.
+
+async def save_findings(tx: Transaction, import_id: str, findings: Findings) -> None:
+    await tx.run(_FINDINGS, import_id=import_id, findings=findings)
+
+
+async def finish_import(
+    tx: Transaction, import_id: str, status: str, *, shown_rows: int = 0
+) -> int:
+    """Set an import's final status and counts, and return the number of rejected rows.
+
+    The parsed values are deleted, except those of the first ``shown_rows`` rows. So is the file, unless the import can
+    be continued with answers. Once a file is imported, its earlier checks can no longer be continued.
     """
-    if not shows_rows:
-        await tx.run(
-            "UPDATE import_rows SET entry = NULL WHERE import_id = :id AND entry IS NOT NULL",
-            id=import_id,
+    await tx.run(
+        """
+        UPDATE import_rows SET entry = NULL WHERE import_id = :id AND entry IS NOT NULL
+        AND line NOT IN (SELECT line FROM import_rows WHERE import_id = :id ORDER BY line LIMIT :shown)
+        """,
+        id=import_id,
+        shown=shown_rows,
+    )
+    await tx.run(
+        """
+        UPDATE imports SET file = NULL WHERE finished_at IS NOT NULL AND file IS NOT NULL AND (
+            (:is_done AND file = (SELECT file FROM imports WHERE id = :id)) OR id NOT IN (
+                SELECT id FROM imports WHERE finished_at IS NOT NULL AND file IS NOT NULL ORDER BY id DESC LIMIT :others
+            )
         )
+        """,
+        id=import_id,
+        is_done=status == "done",
+        others=MAX_STORED_FILES - 1,
+    )
     refused: int = await tx.value(
         """
         UPDATE imports
-        SET status = :status, file = NULL, finished_at = :now, updated_at = :now,
+        SET status = :status, finished_at = :now, updated_at = :now,
+            file = CASE WHEN asks AND NOT :is_done THEN file END,
             rows_checked = rows_total, rows_accepted = rows_total - refused, rows_refused = refused,
             rows_written = CASE WHEN :is_done THEN rows_total - refused ELSE 0 END
         FROM (SELECT count(*) AS refused FROM import_rows WHERE import_id = :id AND cardinality(problems) > 0) AS counted

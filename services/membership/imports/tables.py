@@ -16,9 +16,11 @@ from sqlalchemy import (
 )
 
 from services.membership.imports.domain.change_list import ListedChange
+from services.membership.imports.domain.findings import Findings, Quoted
 from services.membership.imports.domain.member_list import ListEntry
 from services.membership.register.tables import metadata
 from shared.db.base import IdText, Instant, SubjectText, ValueJson
+from shared.lists.doubts import Choice
 
 imports = Table(
     "imports",
@@ -45,6 +47,9 @@ imports = Table(
     Column("updated_at", Instant, nullable=False),
     Column("left_out", ARRAY(Text)),
     Column("columns", ValueJson(dict[str, str]), nullable=False, server_default="{}"),
+    Column("asks", Boolean, nullable=False, server_default=text("false")),
+    Column("answers", ValueJson(dict[str, Choice])),
+    Column("findings", ValueJson(Findings)),
     CheckConstraint(
         "status IN ('queued', 'checking', 'refused', 'checked', 'done', 'failed')",
         name="status_known",
@@ -61,4 +66,5 @@ import_rows = Table(
     Column("member_id", IdText),
     Column("entry", ValueJson(ListEntry)),
     Column("changes", ValueJson(tuple[ListedChange, ...]), nullable=False, server_default="[]"),
+    Column("quoted", ValueJson(Quoted)),
 )

@@ -1,20 +1,13 @@
 """API errors for the member register, members' details and mandates."""
 
 from collections.abc import Iterable
-from typing import ClassVar, NamedTuple
+from typing import ClassVar
 
+from shared.kernel import problem
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound
 from shared.kernel.text import Text
 
-
-class Problem(NamedTuple):
-    """A validation error in one field, or in a whole row if ``field`` is None. The message never includes the input."""
-
-    field: str | None
-    problem: str
-
-    def __str__(self) -> str:
-        return f"{self.field}: {self.problem}" if self.field else self.problem
+Problem = problem.Problem
 
 
 class IdentifierNotValid(Invalid):

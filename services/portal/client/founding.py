@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
+from services.portal.client.imports import ListWarning
 from services.portal.client.models import Input, Model, Named, Record, Subject
 
 
@@ -44,6 +45,7 @@ class Founding(Record):
     publish_by: date | None
     published_on: date | None
     is_late: bool
+    warnings: list[ListWarning]
 
 
 class AccountInput(Input):
@@ -66,11 +68,16 @@ class FoundingApi(Endpoints):
     async def get(self) -> Founding:
         return await self._get(Founding, "founding")
 
-    async def name_from_table(self, table: str) -> None:
-        await self._request("POST", "founding", body={"table": table})
-
-    async def name(self, founders: Sequence[FounderInput]) -> None:
-        await self._request("POST", "founding", body={"units": founders})
+    async def name(
+        self, founders: str | Sequence[FounderInput], *, dry_run: bool = False
+    ) -> Founding:
+        """``founders`` can be the text of a table."""
+        if isinstance(founders, str):
+            body = {"table": founders}
+            return await self._send("POST", Founding, "founding", body=body, dry_run=dry_run)
+        return await self._send(
+            "POST", Founding, "founding", body={"units": founders}, dry_run=dry_run
+        )
 
     async def sign(self, text_digest: str, rulebook_version: int) -> Founding:
         body = {"text_digest": text_digest, "rulebook_version": rulebook_version}

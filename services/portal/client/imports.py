@@ -1,5 +1,6 @@
 """Imports of member lists."""
 
+from collections.abc import Sequence
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
@@ -7,11 +8,26 @@ from services.portal.client.models import Input, Listing, Model, Named, Subject,
 from shared.http.paging import MAX_PAGE_SIZE
 
 
+class ListWarning(Text):
+    """A doubt about a list. It is a question if it has ``choices``."""
+
+    id: str
+    kind: str
+    sheet: str | None
+    line: int | None
+    name: str | None
+    column: str | None
+    value: str | None
+    choices: list[str]
+    answer: str | None
+
+
 class Import(Model):
     """``columns`` and ``extra_columns`` map each field to the name of its column in the file."""
 
     id: str
     status: str
+    media_type: str
     dry_run: bool
     has_changes: bool
     joins_today: bool
@@ -26,10 +42,15 @@ class Import(Model):
     created_at: datetime
     finished_at: datetime | None
     requested_by: Subject
+    open_questions: int
+    can_continue: bool
+    warnings: list[ListWarning] | None
+    warning_counts: dict[str, int] | None
 
 
 class Reason(Text):
     column: str | None
+    value: str | None
 
 
 class ParsedRow(Named):
@@ -51,6 +72,8 @@ class ImportRow(Model):
     """Only the first rows of a check have an ``entry``."""
 
     line: int
+    sheet: str | None
+    name: str | None
     problems: list[str]
     reasons: list[Reason]
     member_id: str | None
@@ -89,5 +112,9 @@ class ImportsApi(Endpoints):
 
     async def start(self, file: bytes, options: ImportOptions, *, dry_run: bool) -> Import:
         return await self._send(
-            "POST", Import, "imports", body=file, dry_run=dry_run, **dict(options)
+            "POST", Import, "imports", body=file, dry_run=dry_run, ask=True, **dict(options)
         )
+
+    async def proceed(self, id: str, answers: Sequence[str], *, dry_run: bool) -> Import:
+        body = {"answers": answers, "dry_run": dry_run}
+        return await self._send("POST", Import, "imports", id, "continuation", body=body)

@@ -1,5 +1,6 @@
 """The convention from its import to its first amendment, with its rules and public holidays, in a browser."""
 
+from datetime import date
 from random import Random
 
 import pytest
@@ -9,9 +10,11 @@ from deploy.demo.member_list import invented_identifier
 from services.portal.views.convention import ROUTERS
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import Snapshot, covering
+from tests.support.data import read_data_file
 from tests.support.html_form import HtmlForm
 from tests.support.portal_client import PortalClient
 from tests.support.scenario import association
+from tests.support.word_files import paragraph, run, word_file
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -47,16 +50,24 @@ async def keep_posted(they, name):
 async def import_text(they):
     await they.become("secretary")
     await they.open("/convention")
-    await they.press("Import the text", {"title_zh": "云川市互联网行业自律公约", "text": TEXT})
+    await they.refused("Import the text", {"file": "公约.pdf"}, "This file is damaged")
+    lines = ["云川市互联网行业自律公约", *TEXT.split("\n")]
+    blocks = [paragraph(run(line, "<w:strike/>" if "通报" in line else "")) for line in lines]
+    file = {"name": "公约.docx", "mimeType": "application/msword", "buffer": word_file(blocks)}
+    await they.page.locator("[name=file]").set_input_files(file)
+    await they.press("Check the text")
+    await they.sees("Text that is crossed out was read too.")
     await keep_posted(they, "doubts")
-    await they.press("Check again", {"mark-10": "Leave it out"})
-    await they.press("Add a sector")
+    await they.press("Check again", {"mark-11": "Leave it out"})
+    await they.page.get_by_label("Our own sectors").check()
+    await they.press("Add a sector", {"sectors-0-name_zh": "应用服务"})
     await keep_posted(they, "checked")
     majority = they.page.get_by_label("Majority needed for an amendment · ")
     await majority.nth(1).fill("3")
     await majority.nth(2).fill("4")
     await majority.nth(3).select_option("4")
-    await they.do("Import now", {"signing": "The founding members still have to sign"})
+    signing = "The founding members still have to sign"
+    await they.do("Import now", {"signing": signing, "division": "The sectors of the Internet"})
 
 
 async def found(they):
@@ -67,7 +78,12 @@ async def found(they):
             ("白云数据服务有限公司", "zhao@baiyun.example"),
         )
     )
-    await they.do("Name the founding members", {"table": table})
+    twice = {"table": read_data_file("spreadsheets/founders.tsv").decode()}
+    await they.refused("Name the founding members", twice, "tick each entry")
+    await keep_posted(they, "same name")
+    await they.refused("Save the list", {"confirmed": "Row 2"}, "tick each entry")
+    await they.do("Save the list", {"confirmed": "Row 3"})
+    await they.do("Change the list", {"table": table})
     await they.keep_snapshot("named")
     await they.become(SIGNATORY)
     await they.open("/founding")
@@ -111,7 +127,32 @@ async def interpret_and_translate(they):
     await they.keep_snapshot("bilingual")
 
 
+async def preview_and_record_days(they, year):
+    saturday = 22 + (5 - date(year, 8, 22).weekday()) % 7
+    await they.refused("Record holidays", {"days_off": "8月16日放假半天"}, "In line 1, “半天”")
+    text = f"7月30日至8月3日 团建\n8月{saturday}日（周五）补班"
+    await they.press("Preview the calendar", {"days_off": text})
+    await they.sees(f"Changed to working days: {saturday} Aug")
+    await they.sees("is not the weekday that your text states")
+    fields = HtmlForm(Response(200, text=await they.page.content())).request({})["data"]
+    for url in (they.page.url, they.page.url.replace("/en/", "/zh/")):
+        page = await they.page.request.post(url, form={k: v[0] for k, v in fields.items()})
+        they.snapshots.append(
+            Snapshot("secretary", "/days-off/new preview", url, await page.text())
+        )
+    # A text that was edited after the preview is not saved unseen.
+    await they.press("Save the days", {"days_off": f"8月16日至18日放假。\n8月{saturday}日上班。"})
+    await they.sees("Nothing has been saved yet")
+    await they.do("Save the days")
+    await they.sees(f"Changed to working days: {saturday} Aug")
+    await they.keep_snapshot("holidays")
+
+
 async def change_rules_and_holidays(they):
+    await they.open("/rulebook")
+    await they.follow("Change the sectors")
+    await they.do("Save the sectors", {"sectors-0-name_zh": "网络接入"})
+    await approve(they)
     await they.open("/rulebook?rule=keeping.contacts")
     await they.keep_snapshot("retention")
     year = (await they.today()).year + 1
@@ -122,11 +163,13 @@ async def change_rules_and_holidays(they):
     await approve(they)
     await they.open(f"/days-off?year={year}")
     await they.sees("Postponement is on")
-    await they.do("Record holidays", {"days_off": "8月16日至17日放假。8月21日上班。"})
+    await preview_and_record_days(they, year)
     await approve(they)
     await they.open(f"/days-off?year={year}")
     await they.keep_snapshot("recorded")
-    await they.do("Remove")
+    await they.press("Remove")
+    await they.do("Remove the days")
+    await they.sees("Changed to working days")
     await approve(they)
     await they.open(f"/days-off?year={year}")
     assert await they.page.get_by_role("link", name="Remove").count() <= 1

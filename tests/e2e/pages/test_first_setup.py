@@ -86,8 +86,7 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
         await take_step(they, "registrar", "Import the list of members")
         await they.attach("Check the list first", "members.csv", "text/csv", file)
         await they.sees("zhang@unit.example")
-        await they.follow("Continue to the import")
-        await they.attach("Import", "members.csv", "text/csv", file)
+        await they.do("Import")
         await they.sees("Imported members")
         assert they.mails.to("zhang@unit.example") == []
         await release(they)

@@ -133,13 +133,13 @@ async def answer_questions(they: CoveringVisitor) -> None:
     answers = dict.fromkeys(("hidden_column", "has_left", "status", "hidden"), "Leave these") | {
         "sheet": "Import all",
         "crossed_out": "Choose one by one",
-        "crossed_out_chosen": "Row 11",
         "namesake": "They are different",
         "crossed_out_cell": "Treat these",
         "month_only": "Treat them",
         "odd_cell": "Import these",
     }
-    await they.do("Check again", answers)
+    fields = {f"{kind}_answer": label for kind, label in answers.items()}
+    await they.do("Check again", fields | {"crossed_out_chosen": "Row 11"})
     await they.sees("Rows without problems\n7")
     await they.keep_snapshot("answered")
 

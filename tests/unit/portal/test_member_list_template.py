@@ -5,10 +5,11 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL, find_table
+from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL
 from services.membership.imports.domain.extras import with_extras
 from services.portal.views.joining.files import MEMBER_LIST_COLUMNS, empty_member_list
 from services.portal.web.i18n import using_language
+from shared.lists.table import find_table
 
 
 @pytest.mark.parametrize("language", ["zh", "en"])

@@ -1,16 +1,18 @@
 """User-facing Chinese and English messages for the problems found in an imported member list.
 
-Import reports store only the short English form of each problem, which is the lookup key here.
+Import reports store only the short English form of each problem, which is the lookup key here. Some keys occur only in
+the reports of earlier releases.
 """
 
 import re
 
-from services.membership.imports.domain.columns import DUPLICATE, MEMBER_ABOVE_HEADER
 from services.membership.members.domain.cells import GARBLED
 from services.membership.register import errors
 from shared.kernel.errors import errors_in
-from shared.kernel.list_columns import COLUMN_ALIASES
 from shared.kernel.text import Text
+from shared.lists.columns import COLUMN_ALIASES
+from shared.lists.limits import DAMAGED, PROTECTED
+from shared.lists.table import DUPLICATE, MEMBER_ABOVE_HEADER
 
 REASONS = {
     # Problems with the file
@@ -37,6 +39,18 @@ REASONS = {
     "not an XLSX workbook": Text(
         "文件不是 Excel 文件（.xlsx），或已损坏。",
         "The file is not an Excel file (.xlsx), or it is damaged.",
+    ),
+    DAMAGED: Text(
+        "文件已损坏，或不是表格文件。请用Excel或WPS打开，另存为 .xlsx 后再上传。",
+        "The file is damaged, or is not a spreadsheet. Open it in a spreadsheet program and save it as .xlsx.",
+    ),
+    PROTECTED: Text(
+        "文件设有密码。请取消密码后再上传。",
+        "The file is protected by a password. Save it without one.",
+    ),
+    "all rows are left out": Text(
+        "所有行都已选择不导入，没有可导入的单位。",
+        "All rows are left out, so there is nothing to import.",
     ),
     "larger than a member list can be": Text(
         "文件过大，请确认上传的是成员名单。", "The file is too large for a member list."
@@ -100,6 +114,14 @@ REASONS = {
     "in the future": Text("日期不得晚于今天。", "The date is in the future."),
     "twice in the file, first on line %s": Text(
         "该单位重复，首次出现在第 %s 行。", "This organization is listed twice, first on line %s."
+    ),
+    "twice in the file, first in sheet %s on line %s": Text(
+        "该单位重复，首次出现在第 %s 个工作表的第 %s 行。",
+        "This organization is listed twice, first in sheet %s on line %s.",
+    ),
+    "the unit in sheet %s on line %s has this name": Text(
+        "与第 %s 个工作表第 %s 行的单位名称相同。如确为两家不同的单位，请在“确认名称”列中再填写一遍名称。",
+        "The organization in sheet %s on line %s has the same name. If they are different organizations, repeat the name in a “Confirmed name” column.",
     ),
     "this unit is twice in the file": Text(
         "该单位在名单中重复。", "This organization is listed twice."

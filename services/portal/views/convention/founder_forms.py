@@ -5,11 +5,21 @@ import io
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from wtforms.form import BaseForm
+
 from services.portal.client.founding import AccountInput, FounderDetails, FounderInput
+from services.portal.client.imports import ListWarning
 from services.portal.client.models import Text
-from services.portal.web.fields import CheckboxesField, HiddenField, TextAreaField, TextField
+from services.portal.web.fields import (
+    CheckboxesField,
+    HiddenField,
+    Option,
+    TextAreaField,
+    TextField,
+)
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, localized
+from services.portal.web.sectors import SectorsField
 from shared.kernel.addresses import is_mail_address
 
 COLUMNS = {
@@ -24,7 +34,39 @@ COLUMNS = {
 """The headings of the table. The API must recognize them, so they are not in the translation catalogue."""
 
 
-class TableForm(Form):
+class WarningsField(CheckboxesField):
+    """The warnings about a list, each with a box to tick. The choices are known only after the list is checked."""
+
+    def pre_validate(self, form: BaseForm) -> None:
+        pass
+
+    @property
+    def only_asks(self) -> bool:
+        return True
+
+    def confirms(self, warnings: Sequence[ListWarning]) -> bool:
+        """Show the warnings, and return whether all are ticked. A tick does not count for a row that has changed."""
+        self.choices = {
+            f"{one.id} {one.name} {one.value}": Option(_subject(one), localized(one))
+            for one in warnings
+        }
+        self.is_omitted = not warnings
+        is_confirmed = all(map(self.is_selected, self.choices))
+        if not is_confirmed:
+            self.add_error(_("Correct the list, or tick each entry that is right as it is."))
+        return is_confirmed
+
+
+def _subject(warning: ListWarning) -> str:
+    text = " · ".join(filter(None, (warning.name, warning.value)))
+    return _("Row %(number)s: %(text)s", number=warning.line, text=text) if warning.line else text
+
+
+class ListForm(Form):
+    confirmed = WarningsField(_l("Check these entries"))
+
+
+class TableForm(ListForm):
     table = TextAreaField(
         _l("List of founding members"),
         _l("Select the rows in a spreadsheet, including the header row, and paste them here."),
@@ -60,7 +102,7 @@ class FounderRow(Row):
 
     legal_name_zh = TextField(_l("Chinese name"))
     identifier = TextField(_l("Unified social credit code"))
-    sectors = CheckboxesField(_l("Sectors"))
+    sectors = SectorsField(_l("Sectors"))
     legal_representative = TextField(_l("Legal representative"))
     account = TextField(
         _l("Legal representative’s account"),
@@ -95,7 +137,7 @@ class FounderRow(Row):
         )
 
 
-class FoundersForm(Form):
+class FoundersForm(ListForm):
     units = RowsField(FounderRow, _l("Founding member"), add_label=_l("Add an organization"))
 
 
@@ -123,7 +165,8 @@ def table_of(founders: Sequence[FounderDetails], sectors: Mapping[str, str]) -> 
     """Write the list as tab-separated text. A cell that would repeat another stays empty, so one edit is enough."""
     text = io.StringIO()
     rows = csv.writer(text, delimiter="\t", lineterminator="\n")
-    rows.writerow(map(localized, COLUMNS.values()))
+    columns = [name for name in COLUMNS if sectors or name != "sectors"]
+    rows.writerow(localized(COLUMNS[name]) for name in columns)
     for one in founders:
         account = one.legal_representative_subject.sub
         cells = one.model_dump() | {
@@ -131,7 +174,7 @@ def table_of(founders: Sequence[FounderDetails], sectors: Mapping[str, str]) -> 
             "representative_email": "" if account == one.contact_email else account,
             "legal_name_en": _english_name(one),
         }
-        rows.writerow(cells[name] for name in COLUMNS)
+        rows.writerow(cells[name] for name in columns)
     return text.getvalue() if founders else ""
 
 

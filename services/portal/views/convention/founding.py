@@ -8,10 +8,11 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.convention import FullText
-from services.portal.client.founding import FounderDetails, Founding
+from services.portal.client.founding import FounderDetails, FounderInput, Founding
 from services.portal.views.convention.founder_forms import (
     COLUMNS,
     FoundersForm,
+    ListForm,
     TableForm,
     fits_table,
     row_of,
@@ -93,7 +94,7 @@ async def name_founders(page: PublicPage, each: str = "") -> Response:
     if founding and founding.status != "named" and page.formdata is None:
         raise ActionUnavailable(None)
     founders = [one.particulars for one in founding.units if one.particulars] if founding else []
-    sectors = {one.key: localized(one.name) for one in rulebook.sectors}
+    sectors = {key: localized(name) for key, name in rulebook.sector_names.items()}
     action = RENAME if founding else NAME
     # A table has only e-mail addresses, which not every installation accepts as accounts.
     can_paste = bool(page.site.signs_in_by_mail or page.site.people) and fits_table(founders)
@@ -101,11 +102,10 @@ async def name_founders(page: PublicPage, each: str = "") -> Response:
         return await _paste_list(page, action, founders, sectors)
     form = await page.form(FoundersForm, units=[row_of(one) for one in founders])
     for row in form.units.all_rows:
-        row.sectors.choices = sectors
-    if await form.is_valid():
-        with form.sending() as api:
-            await api.founding.name([row.founder for row in form.units.rows])
-            return page.redirect("founding", action.done)
+        row.sectors.offer(rulebook)
+    form.omit(form.confirmed)
+    if await form.is_valid() and await _save(page, form, [row.founder for row in form.units.rows]):
+        return page.redirect("founding", action.done)
     return await page.render_form(form, action, BACK, "founding/founders.html", can_paste=can_paste)
 
 
@@ -170,14 +170,29 @@ async def _paste_list(
     page: Page, action: Action, founders: Sequence[FounderDetails], sectors: Mapping[str, str]
 ) -> Response:
     form = await page.form(TableForm, table=table_of(founders, sectors))
-    if await form.is_valid():
-        with form.sending() as api:
-            await api.founding.name_from_table(form.table.value)
-            return page.redirect("founding", action.done)
+    form.omit(form.confirmed)
+    if await form.is_valid() and await _save(page, form, form.table.value):
+        return page.redirect("founding", action.done)
     form.show_line_errors()
     return await page.render_form(
         form, action, BACK, "founding/table.html", columns=COLUMNS, sectors=sectors
     )
+
+
+async def _save(page: Page, form: ListForm, founders: str | Sequence[FounderInput]) -> bool:
+    """Save the list and return True, unless it has errors or warnings that the secretary has not confirmed."""
+    try:
+        warnings = (await page.api.founding.name(founders, dry_run=True)).warnings
+    except Refused as refusal:
+        if refusal.status != HTTPStatus.CONFLICT:
+            form.show_refusal(refusal)
+            return False
+        warnings = []  # After a double click, the idempotency key gets the first response.
+    if form.confirmed.confirms(warnings):
+        with form.sending() as api:
+            await api.founding.name(founders)
+            return True
+    return False
 
 
 async def _render_with_text(

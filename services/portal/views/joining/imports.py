@@ -12,6 +12,7 @@ from pydantic import BaseModel
 from services.portal.client.imports import Import, ImportOptions, ImportRow
 from services.portal.client.models import Listing
 from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
+from services.portal.views.joining.import_questions import Question, form_for, questions_of
 from services.portal.web.fields import (
     CheckboxField,
     DateField,
@@ -49,7 +50,10 @@ class Preset(BaseModel):
 
 class ImportForm(Form):
     seen = HiddenField()
-    file = FileField(_l("Member list"), _l("An Excel file (.xlsx) or a CSV file."))
+    file = FileField(
+        _l("Member list"),
+        _l("A file from Excel, WPS or LibreOffice (.xlsx, .xls, .et, .ods), or a CSV file."),
+    )
     has_changes = RadioField(
         _l("What is in the list?"),
         choices={
@@ -100,7 +104,10 @@ class ImportForm(Form):
 
 @router.get("/members.xlsx")
 async def member_list_template(page: PublicPage) -> Response:
-    content = empty_member_list(with_sign_in_addresses=page.site.signs_in_by_mail)
+    content = empty_member_list(
+        with_sign_in_addresses=page.site.signs_in_by_mail,
+        with_sectors=bool(await page.site.texts.sectors()),
+    )
     return page.download(content, pgettext("file name", "Member list") + ".xlsx", XLSX)
 
 
@@ -125,7 +132,7 @@ async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Re
             job = await api.imports.start(form.file.value.content, form.options, dry_run=dry_run)
             # An import does not report all its options, so the address keeps them for the next step.
             options = urlencode(form.options.model_dump(mode="json", exclude_none=True))
-            return page.redirect(f"imports/{job.id}?{options}" if dry_run else f"imports/{job.id}")
+            return page.redirect(f"imports/{job.id}?{options}")
     return await page.render("imports/new.html", form.status, form=form, is_checked=preset.checked)
 
 
@@ -134,11 +141,40 @@ async def import_page(
     page: PublicPage, id: str, only_refused: OptionalBool = None, rows_at: str | None = None
 ) -> Response:
     job = await page.api.imports.get(id)
+    questions = questions_of(job)
+    form = await page.form(form_for(questions))
+    return await _report(page, job, form, questions, only_refused, rows_at)
+
+
+@router.api_route("/imports/{id}/continue", methods=FORM)
+async def continue_import(page: PublicPage, id: str) -> Response:
+    """Check or import the stored file with the registrar's answers. The button ``skip`` leaves out invalid rows."""
+    page.require("registrar")
+    job = await page.api.imports.get(id)
+    questions = questions_of(job)
+    form = await page.form(form_for(questions))
+    if await form.is_valid():
+        answers = [answer for question in questions for answer in question.answers(form)]
+        answers += ["invalid=leave_out"] if form.pressed == "skip" else []
+        with form.sending() as api:
+            started = await api.imports.proceed(id, answers, dry_run=form.pressed != "import")
+            return page.redirect(f"imports/{started.id}?{urlencode(_options_of(page, job))}")
+    return await _report(page, job, form, questions)
+
+
+async def _report(
+    page: Page,
+    job: Import,
+    form: Form,
+    questions: Sequence[Question],
+    only_refused: bool | None = None,
+    rows_at: str | None = None,
+) -> Response:
     if only_refused is None:  # in a long list, the problems may not be on the first page
         only_refused = bool(job.rows_refused) and (job.rows_total or 0) > MAX_PAGE_SIZE
     rows = Listing[ImportRow](items=[], next_cursor=None)
     if job.finished_at:
-        rows = await page.api.imports.rows(id, rows_at, only_refused=only_refused)
+        rows = await page.api.imports.rows(job.id, rows_at, only_refused=only_refused)
     names, officers, sectors = await asyncio.gather(
         page.member_names(row.member_id for row in rows.items if row.member_id),
         page.officer_names([job.requested_by.sub]),
@@ -146,6 +182,9 @@ async def import_page(
     )
     return await page.render(
         "imports/import.html",
+        form.status,
+        form=form,
+        questions=questions,
         job=job,
         rows=rows,
         only_refused=only_refused,
@@ -166,7 +205,7 @@ def stages_of(job: Import) -> list[Stage]:
         "check": pgettext("stage", "Check"),
         "import": pgettext("stage", "Import"),
     }
-    is_valid = job.status == "checked" or job.rows_written > 0
+    is_valid = (job.status == "checked" and not job.open_questions) or job.rows_written > 0
     current = None if job.status == "done" else "import" if is_valid else "check"
     dates = {"upload": job.created_at, "check": job.finished_at, "import": job.finished_at}
     return progress_line(labels, current, dates)
@@ -216,5 +255,6 @@ async def _form(page: Page, preset: Preset) -> ImportForm:
         seen=preset.seen,
     )
     form.sector.choices = {key: localized(name) for key, name in sectors.items()}
+    form.sector.is_omitted = not sectors
     form.joins_today.is_omitted = not register.members_count
     return form

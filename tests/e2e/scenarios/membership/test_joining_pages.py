@@ -143,16 +143,21 @@ async def test_a_former_member_rejoins_after_a_second_registrar_approves(
 
 async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
     options = {"sector": "product_maker", "acceded_on": "2019-05-06"}
-    file = {"file": ("名单.xlsx", workbook([a_row()]))}
+    row = a_row()
+    file = {"file": ("名单.xlsx", workbook([row])), "joins_today": False}
     report = page_after(await registrar.submit("/imports", file | options))
 
-    async def link() -> str:
-        return (await registrar.html(report)).partition('href="/en/imports/new?')[2]
+    async def is_checked() -> bool:
+        return "Checked, not imported" in await registrar.text(report)
 
-    query = (await eventually(link)).partition('"')[0].replace("&amp;", "&")
-    assert "Checked, not imported" in await registrar.text(report)
-    form = await registrar.open_form(f"/imports/new?{query}")
-    assert {name: form.values[name][0] for name in options} == options
+    await eventually(is_checked)
+    await registrar.submit(report, {"press": "import"})
+
+    async def imported():
+        return list((await registrar.api.get(f"/v1/members?q={row['信用代码']}"))["items"])
+
+    (member,) = await eventually(imported)
+    assert (member["sectors"], member["member_since"]) == (["product_maker"], "2019-05-06")
 
 
 async def test_a_code_from_the_letters_works_once_a_second_registrar_approves(

@@ -2,13 +2,14 @@
 
 import csv
 import io
+from datetime import date
 from itertools import combinations
 
 import pytest
 
 from services.membership.imports.domain.change_list import ChangeRow, parse_change_rows
-from services.membership.imports.domain.columns import find_table
 from services.membership.imports.domain.extras import with_extras
+from shared.lists.table import find_table
 from tests.e2e.scenarios.membership.test_member_list_import import (
     a_row,
     change,
@@ -29,7 +30,9 @@ def without_columns(lines: list[list[str]], gone: tuple[int, ...]) -> list[list[
 
 
 def unit_in(lines: list[list[str]]) -> ChangeRow:
-    (unit,) = parse_change_rows(with_extras(find_table(list(enumerate(lines, start=1)))), {})
+    (unit,) = parse_change_rows(
+        [with_extras(find_table(list(enumerate(lines, start=1))))], date.max, {}
+    )
     return unit
 
 

@@ -102,3 +102,13 @@ async def test_a_convention_in_force_cannot_be_founded(office: Office) -> None:
         "already_valid",
     )
     await office.public.get(FOUNDING, expect=404)
+
+
+async def test_two_units_with_the_same_name_are_named_in_a_dry_run_and_when_saved(empty: Office):
+    await empty.secretary.post(IMPORTS, convention_import_body(awaits_founding=True), expect=201)
+    units = [an_initiating_unit(invented_identifier(Random(n)), f"legal {n}") for n in range(2)]
+    body = {"units": [unit | {"legal_name_zh": "青山示例有限公司"} for unit in units]}
+    for query, status in (("?dry_run=true", 404), ("", 200)):
+        named = await empty.secretary.post(FOUNDING + query, body, expect=201)
+        assert [one["kind"] for one in named["warnings"]] == ["namesake"] * 2
+        assert (await empty.public.request("GET", FOUNDING)).status_code == status

@@ -14,7 +14,7 @@ from deploy.trial.suite import SERVICES, prepare, serving
 from services.membership.imports.domain.columns import REPRESENTATIVE_EMAIL
 from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
-from shared.kernel.list_columns import column_for_header
+from shared.lists.columns import column_for_header
 from tests.support.eventually import eventually
 from tests.support.html_form import HtmlForm
 from tests.support.mailbox import mailbox

@@ -7,8 +7,8 @@ import pytest
 from openpyxl import Workbook
 
 from deploy.demo.caller import if_match
-from services.membership.imports.usecases.workbooks import XLSX
 from shared.contracts.membership import MemberRecordChanged
+from shared.lists.files.formats import XLSX
 from tests.integration.membership.imports.test_imports import report
 from tests.integration.membership.office import Json, Office, Unit, particulars_of
 from tests.support.data import read_data_file

@@ -8,7 +8,7 @@ import pytest
 from openpyxl import Workbook
 
 from services.membership.imports.usecases.imports import MAX_IMPORT_ATTEMPTS
-from services.membership.imports.usecases.workbooks import XLSX
+from shared.lists.files.formats import XLSX
 from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
 from tests.integration.membership.office import Json, Office
 from tests.support.data import read_data_file

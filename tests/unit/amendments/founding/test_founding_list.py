@@ -9,10 +9,14 @@ from services.amendments.founding.domain.founding_emails import (
     emails_about_list,
     emails_about_text,
 )
-from services.amendments.founding.domain.founding_list import parse_initiating_units
+from services.amendments.founding.domain.founding_list import (
+    namesake_doubts,
+    parse_initiating_units,
+)
 from services.amendments.founding.errors import ListNotAcceptable, SectorGone
 from shared.kernel.actor import Issuer
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook, Sector
+from tests.support.data import read_data_file
 from tests.unit.amendments.founding.test_founding import NOW, an_identifier, sign
 
 BY_MAIL = Issuer("https://issuer.test", names_addresses=True)
@@ -24,10 +28,12 @@ def row(n: int, sector: str = "种植", signs_in: str = "", note: str = "") -> s
     return f"第{n}公司\t{an_identifier(n)}\t{sector}\t张磊\tU{n}@tea.example\t{signs_in}\t{note}"
 
 
+def units_in(text: str):
+    return [entry.unit for entry in parse_initiating_units(text, SECTORS, BY_MAIL).entries]
+
+
 def founding_from_rows(*rows: str) -> Founding:
-    return create_founding(
-        "d" * 64, parse_initiating_units("\n".join([HEADER, *rows]), SECTORS, BY_MAIL), NOW
-    )
+    return create_founding("d" * 64, units_in("\n".join([HEADER, *rows])), NOW)
 
 
 def emails_after_replacing(earlier: Founding, *rows: str) -> set[tuple[str, str]]:
@@ -46,7 +52,7 @@ def test_pasted_list_is_parsed_with_tabs_or_commas(between: str) -> None:
         "\t\t",
         row(2).rstrip(),
     ]
-    one, two = parse_initiating_units("\r\n".join(lines).replace("\t", between), SECTORS, BY_MAIL)
+    one, two = units_in("\r\n".join(lines).replace("\t", between))
     assert (one.sectors, two.legal_representative.sub) == (["growing", "trade"], "u2@tea.example")
 
 
@@ -58,7 +64,6 @@ def test_pasted_list_is_parsed_with_tabs_or_commas(between: str) -> None:
         ([row(1), HEADER, row(2)], ["above_the_columns 1"]),
         ([HEADER.replace("行业", "税号")], ["missing_column sectors", "column_twice identifier"]),
         ([HEADER, row(1, note='"'), row(2), row(3, note='"')], ["quotation_mark 2"]),
-        ([HEADER, row(1), HEADER, row(2), "合计\t2"], ["no_unit 5"]),
         ([HEADER, row(1), row(2, note='"')], ["quotation_mark 3"]),
         (
             [HEADER, row(1, "采矿"), "", row(1), row(2, "", "nobody")],
@@ -77,6 +82,27 @@ def test_each_error_is_reported_with_its_line_and_column(
     with pytest.raises(ListNotAcceptable) as refusal:
         parse_initiating_units("\n".join(lines), SECTORS, BY_MAIL)
     assert [" ".join(map(str, one.values())) for one in refusal.value.errors] == mistakes
+
+
+def test_totals_are_skipped_and_former_members_are_named():
+    lines = [HEADER, row(1), HEADER, row(2, note="已注销"), "合计\t2"]
+    found = parse_initiating_units("\n".join(lines), SECTORS, BY_MAIL)
+    assert [entry.line for entry in found.entries] == [2, 4]
+    assert {doubt.id for doubt in found.doubts} == {"status:4", "not_a_unit:5"}
+
+
+@pytest.mark.parametrize(("confirmation", "lines"), [("", [2, 3]), ("第1公司", [])])
+def test_units_with_the_same_name_are_named_until_it_is_confirmed(confirmation, lines):
+    second = row(2, note=confirmation).replace("第2公司", "第１ 公司")
+    text = "\n".join([HEADER.replace("备注", "确认名称"), row(1), second])
+    entries = parse_initiating_units(text, SECTORS, BY_MAIL).entries
+    assert [doubt.place for doubt in namesake_doubts(entries)] == lines
+
+
+def test_one_company_with_two_identifiers_is_named():
+    table = read_data_file("spreadsheets/founders.tsv").decode()
+    entries = parse_initiating_units(table, REFERENCE_RULEBOOK.sectors, BY_MAIL).entries
+    assert [(one.place, one.detail) for one in namesake_doubts(entries)] == [(2, "3"), (3, "2")]
 
 
 def test_line_break_in_a_unit_name_is_removed() -> None:

@@ -4,16 +4,11 @@ from datetime import date
 
 import pytest
 
-from services.membership.imports.domain.cells import parse_cell_date
-from services.membership.members.domain.cells import (
-    GARBLED,
-    Cell,
-    NotText,
-    cell_text,
-    unescape_cell,
-)
+from services.membership.members.domain.cells import GARBLED, cell_text
 from services.membership.register.errors import Problem
-from shared.kernel.list_columns import parse_sectors
+from shared.lists.cells import Cell, NotText, unescape_cell
+from shared.lists.columns import parse_sectors
+from shared.lists.dates import parse_cell_date
 
 DAY = date(2014, 8, 21)
 

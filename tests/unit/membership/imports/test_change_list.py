@@ -12,8 +12,8 @@ from services.membership.imports.domain.change_list import (
     diff_member_values,
     parse_change_rows,
 )
-from services.membership.imports.domain.columns import find_table
-from services.membership.members.domain.cells import Cell, NotText
+from shared.lists.cells import Cell, NotText
+from shared.lists.table import find_table
 from tests.unit.membership.examples import IDENTIFIER, PARTICULARS
 
 SECTORS = {"access_service": "access_service", "接入服务": "access_service"}
@@ -21,7 +21,7 @@ SECTORS = {"access_service": "access_service", "接入服务": "access_service"}
 
 def read(*rows: tuple[Cell, ...]) -> list[object]:
     """Return each row's problems, or its values if it has no problems."""
-    units = parse_change_rows(find_table(list(enumerate(rows, start=1))), SECTORS)
+    units = parse_change_rows([find_table(list(enumerate(rows, start=1)))], date.max, SECTORS)
     return [[str(p) for p in unit.problems] or unit.values for unit in units]
 
 

@@ -2,10 +2,11 @@
 
 import pytest
 
-from services.membership.imports.domain.columns import COLUMNS, MEMBER_ABOVE_HEADER, find_table
-from services.membership.members.domain.cells import Cell
+from services.membership.imports.domain.columns import COLUMNS
 from services.membership.register.errors import Problem
-from shared.kernel.list_columns import COLUMN_ALIASES, column_for_header
+from shared.lists.cells import Cell
+from shared.lists.columns import COLUMN_ALIASES, column_for_header
+from shared.lists.table import MEMBER_ABOVE_HEADER, find_table
 from tests.unit.membership.examples import IDENTIFIER
 
 ROW = ("甲公司", IDENTIFIER, "x")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.membership.imports.domain.csv_files import csv_rows
+from shared.lists.csv_files import csv_rows
 
 ROWS = [["单位名称", "邮箱"], ["甲公司", "a;b,c"]]
 

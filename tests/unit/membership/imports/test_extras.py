@@ -5,11 +5,9 @@ from datetime import date
 
 import pytest
 
-from services.membership.imports.domain.columns import Table, find_table
 from services.membership.imports.domain.extras import read_extra_cells, with_extras
 from services.membership.imports.domain.list_problems import explain_problem
 from services.membership.imports.domain.member_list import differences, validate_member_rows
-from services.membership.members.domain.cells import Cell, NotText
 from services.membership.members.domain.extras import is_valid_custom_column
 from services.membership.register.domain.particulars import (
     Particulars,
@@ -17,6 +15,8 @@ from services.membership.register.domain.particulars import (
     history_with_changes,
 )
 from services.membership.register.errors import ParticularsNotValid, Problem
+from shared.lists.cells import Cell, NotText
+from shared.lists.table import Table, find_table
 
 TODAY, CODE = date(2026, 3, 10), "91110108QTY458N227"
 
@@ -74,14 +74,14 @@ def test_custom_column_name_must_be_importable() -> None:
 def test_default_values_fill_only_missing_fields() -> None:
     rows = table(["单位名称", "信用代码", "行业", "邮箱"], ["甲公司", CODE, "b", "无"])
     for_all = {"sectors": "a", "acceded_on": "2020-01-02"}
-    (row,) = validate_member_rows(rows, TODAY, {"a": "a", "b": "b"}, for_all=for_all)
+    (row,) = validate_member_rows([rows], TODAY, {"a": "a", "b": "b"}, for_all=for_all)
     assert row.entry
     assert row.entry.particulars == Particulars("甲公司", "甲公司", ("b",), "", "")
     assert row.entry.acceded_on == date(2020, 1, 2)
 
 
 def test_missing_values_do_not_conflict_with_the_register_on_reimport() -> None:
-    (row,) = validate_member_rows(table(["单位名称", "信用代码"], ["甲公司", CODE]), TODAY, {})
+    (row,) = validate_member_rows([table(["单位名称", "信用代码"], ["甲公司", CODE])], TODAY, {})
     assert row.entry
     assert row.entry.acceded_on == TODAY
     known = Particulars("甲公司", "甲公司", ("a",), "张磊", "a@unit.example")

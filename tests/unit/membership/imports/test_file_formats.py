@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from services.membership.imports.domain.columns import find_table
-from services.membership.imports.domain.csv_files import non_blank_rows
 from services.membership.imports.domain.list_problems import explain_problem
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
-from services.membership.imports.errors import MemberListUnreadable
-from services.membership.imports.usecases.imports import READERS, media_type_of
+from shared.lists.doubts import NO_ANSWERS
+from shared.lists.files.formats import media_type_of, open_sheets
+from shared.lists.limits import ListUnreadable
+from shared.lists.sheets import select_tables
 from tests.support.data import read_data_file
 from tests.support.register import SECTORS
 from tests.unit.membership.imports.test_member_list import KNOWN, TODAY
@@ -22,8 +22,8 @@ KEYS = {"legal_name_zh", "legal_name_en", "legal_representative", "contact_email
 
 def read(data: bytes) -> list[CheckedRow]:
     """Parse a file and return its validated rows."""
-    rows = list(non_blank_rows(READERS[media_type_of(data)](data, [])))
-    return list(validate_member_rows(find_table(rows), TODAY, KNOWN))
+    tables = select_tables(open_sheets(data, media_type_of(data)), NO_ANSWERS).tables
+    return list(validate_member_rows(tables, TODAY, KNOWN))
 
 
 def entry_as_dict(row: CheckedRow) -> dict[str, str]:
@@ -44,8 +44,8 @@ def test_list_is_parsed_correctly_or_rejected_with_a_reason(name: str) -> None:
     try:
         rows = read(read_data_file(f"lists/{name}"))
         message = {row.line: " ".join(map(str, row.problems)) for row in rows if row.problems}
-    except MemberListUnreadable as refusal:
-        rows, message = [], {1: str(refusal.facts["reason"])}
+    except ListUnreadable as refusal:
+        rows, message = [], {1: refusal.reason}
     if expected["result"] == "read" or not message:
         assert [entry_as_dict(row) for row in rows] == expected["rows"]
         return

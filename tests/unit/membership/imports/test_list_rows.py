@@ -7,15 +7,13 @@ from typing import Any
 import pytest
 from openpyxl import Workbook
 
-from services.membership.imports.domain.cells import parse_cell_date
-from services.membership.imports.domain.columns import Table, find_table
-from services.membership.imports.domain.csv_files import non_blank_rows
-from services.membership.imports.domain.list_rows import MAX_NOTES
 from services.membership.imports.domain.member_list import ListEntry, validate_member_rows
-from services.membership.imports.usecases.workbooks import workbook_rows
+from shared.lists.cells import non_blank_rows
+from shared.lists.dates import parse_cell_date
+from shared.lists.table import MAX_NOTES, Table, find_table
 from tests.support.data import read_data_file
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
-from tests.unit.membership.imports.workbook import workbook
+from tests.unit.membership.imports.workbook import workbook, workbook_rows
 
 HEADER = ("单位名称", "信用代码", "行业", "法人", "邮箱", "入会日期")
 ONE = ("甲公司", IDENTIFIER, "应用服务", "张磊", "a@unit.example", date(2014, 8, 21))
@@ -37,7 +35,9 @@ def sheet(*rows: Sequence[Any], merged: str = "", days: str = "") -> Table:
 
 
 def entries(table: Table) -> list[ListEntry]:
-    rows = list(validate_member_rows(table, date(2026, 12, 1), {"应用服务": "a", "接入服务": "b"}))
+    rows = list(
+        validate_member_rows([table], date(2026, 12, 1), {"应用服务": "a", "接入服务": "b"})
+    )
     assert [row.problems for row in rows if row.problems] == []
     return [row.entry for row in rows if row.entry]
 
@@ -83,7 +83,7 @@ def test_a_unit_over_two_rows_is_one_unit_with_both_sectors() -> None:
 
 def test_two_units_sharing_a_merged_identifier_cell_are_an_error() -> None:
     table = sheet(HEADER, ONE, OTHER, merged="B2:B3")
-    rows = validate_member_rows(table, date(2026, 12, 1), {"应用服务": "a"})
+    rows = validate_member_rows([table], date(2026, 12, 1), {"应用服务": "a"})
     assert ([bool(row.problems) for row in rows], table.notes) == ([False, True], [])
 
 

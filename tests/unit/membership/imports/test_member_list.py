@@ -7,18 +7,14 @@ from datetime import date
 
 import pytest
 
-from services.membership.imports.domain.columns import COLUMNS, find_table
-from services.membership.imports.domain.csv_files import (
-    MAX_COLUMNS,
-    MAX_LINES,
-    csv_rows,
-    non_blank_rows,
-)
-from services.membership.imports.domain.encodings import UNCLEAR_ENCODING
+from services.membership.imports.domain.columns import COLUMNS
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
-from services.membership.imports.errors import MemberListUnreadable
-from services.membership.members.domain.cells import STRAY_QUOTE, Cell, NotText
 from services.membership.register.errors import Problem
+from shared.lists.cells import STRAY_QUOTE, Cell, NotText, non_blank_rows
+from shared.lists.csv_files import csv_rows
+from shared.lists.encodings import UNCLEAR_ENCODING
+from shared.lists.limits import MAX_COLUMNS, MAX_LINES, ListUnreadable
+from shared.lists.table import find_table
 from tests.support.data import DATA
 from tests.support.register import SECTORS
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
@@ -32,7 +28,7 @@ OTHER = f"乙公司,B Co.,{ANOTHER_IDENTIFIER},product_maker,李四,b@b.example,
 
 def read_member_list(data: bytes) -> Iterator[CheckedRow]:
     """The checked rows of a CSV file."""
-    return validate_member_rows(find_table(list(non_blank_rows(csv_rows(data)))), TODAY, KNOWN)
+    return validate_member_rows([find_table(list(non_blank_rows(csv_rows(data))))], TODAY, KNOWN)
 
 
 def read(*lines: str, encoding: str = "utf-8") -> list[CheckedRow]:
@@ -57,9 +53,9 @@ def test_a_list_can_be_utf8_with_or_without_byte_order_mark_or_gb18030(encoding:
 
 @pytest.mark.parametrize("data", [b"\xff\xfe\x31", b"PK\x03\x04\xff\xff", b"\x80"])
 def test_an_unknown_encoding_is_refused(data: bytes) -> None:
-    with pytest.raises(MemberListUnreadable) as refusal:
+    with pytest.raises(ListUnreadable) as refusal:
         list(read_member_list(data))
-    assert refusal.value.facts == {"reason": "neither UTF-8 nor GB18030"}
+    assert refusal.value.reason == "neither UTF-8 nor GB18030"
 
 
 def test_columns_can_be_in_any_order() -> None:
@@ -109,7 +105,7 @@ def test_a_sector_can_be_written_by_its_name() -> None:
     line = GOOD.replace("access_service", "Internet Access")
     known = {"internetaccess": "access_service"}
     rows = list(csv_rows(f"{HEADER}\n{line}\n".encode()))
-    (row,) = validate_member_rows(find_table(rows), TODAY, known)
+    (row,) = validate_member_rows([find_table(rows)], TODAY, known)
     assert row.entry is not None
     assert row.entry.particulars.sectors == ("access_service",)
 
@@ -214,9 +210,9 @@ def test_a_stray_quotation_mark_never_mixes_two_names() -> None:
 )
 def test_names_in_another_encoding_are_refused_instead_of_garbled(encoding: str, name: str) -> None:
     row = GOOD.replace("甲公司", name).replace("张三", "A. B.")
-    with pytest.raises(MemberListUnreadable) as refusal:
+    with pytest.raises(ListUnreadable) as refusal:
         read(HEADER, row, encoding=encoding)
-    assert refusal.value.facts == {"reason": UNCLEAR_ENCODING}
+    assert refusal.value.reason == UNCLEAR_ENCODING
     for readable in ("utf-8", "gb18030"):
         (read_row,) = read(HEADER, GOOD.replace("甲公司", f"{name}有限公司"), encoding=readable)
         assert read_row.entry
@@ -234,9 +230,9 @@ def test_invisible_characters_are_stripped_from_all_cells() -> None:
 def test_a_list_with_content_after_the_last_allowed_line_is_refused() -> None:
     longest = [HEADER, *["a"] * (MAX_LINES - 1), "", " "]
     assert len(read(*longest)) == MAX_LINES - 1
-    with pytest.raises(MemberListUnreadable) as refusal:
+    with pytest.raises(ListUnreadable) as refusal:
         read(*longest[:-1], "a")
-    assert refusal.value.facts == {"reason": f"more than {MAX_LINES} rows"}
+    assert refusal.value.reason == f"more than {MAX_LINES} rows"
 
 
 def test_a_row_with_too_many_columns_is_reported_without_keeping_all_cells() -> None:
@@ -264,7 +260,7 @@ def test_a_spreadsheet_cell_without_text_is_reported_with_its_type(
 ) -> None:
     cells: list[Cell] = [*GOOD.split(",")]
     cells[COLUMNS.index(column)] = cell
-    (row,) = validate_member_rows(find_table([(1, COLUMNS), (2, cells)]), TODAY, KNOWN)
+    (row,) = validate_member_rows([find_table([(1, COLUMNS), (2, cells)])], TODAY, KNOWN)
     assert [str(problem) for problem in row.problems] == [text]
 
 
@@ -295,7 +291,7 @@ def test_list_can_specify_representatives_by_email_address() -> None:
         f"{GOOD},zhang",
     ]
     table = find_table(list(csv_rows("\n".join(lines).encode())))
-    one, other, wrong = validate_member_rows(table, TODAY, KNOWN, names_addresses=True)
+    one, other, wrong = validate_member_rows([table], TODAY, KNOWN, names_addresses=True)
     assert (one.entry and one.entry.representative_email) == "Zhang@a.example"
     assert (other.entry and other.entry.representative_email) == ""
     assert Problem("representative_email", "not an address") in wrong.problems

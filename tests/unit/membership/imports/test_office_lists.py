@@ -9,12 +9,12 @@ from typing import Any
 
 import pytest
 
-from services.membership.imports.domain.columns import find_table
-from services.membership.imports.domain.csv_files import non_blank_rows
 from services.membership.imports.domain.extras import with_extras
 from services.membership.imports.domain.member_list import validate_member_rows
-from services.membership.imports.usecases.imports import READERS, media_type_of
+from shared.lists.cells import non_blank_rows
+from shared.lists.table import find_table
 from tests.support.data import read_data_file
+from tests.unit.membership.imports.workbook import workbook_rows
 
 EXPECTED: dict[str, Any] = json.loads(read_data_file("offices/expected.json"))
 
@@ -22,8 +22,8 @@ EXPECTED: dict[str, Any] = json.loads(read_data_file("offices/expected.json"))
 @pytest.mark.parametrize("name", EXPECTED)
 def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> None:
     data, expected = read_data_file(f"offices/{name}"), EXPECTED[name]
-    table = with_extras(find_table(list(non_blank_rows(READERS[media_type_of(data)](data, [])))))
-    rows = list(validate_member_rows(table, date(2026, 12, 31), {}))
+    table = with_extras(find_table(list(non_blank_rows(workbook_rows(data)))))
+    rows = list(validate_member_rows([table], date(2026, 12, 31), {}))
     assert [
         {
             "name": row.entry.particulars.legal_name_zh,
@@ -37,4 +37,4 @@ def test_each_row_is_imported_or_reported_as_invalid_or_skipped(name: str) -> No
     assert [row.line for row in rows if row.problems] == expected["faulty"]
     left_out = {int(note.partition(":")[0]) for note in table.notes}
     assert left_out <= set(expected["no_members"])
-    assert set(expected["no_members"]) - left_out <= {table.line, table.line + 1}
+    assert set(expected["no_members"]) - left_out <= {table.line - 1, table.line, table.line + 1}

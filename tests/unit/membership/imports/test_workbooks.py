@@ -12,13 +12,12 @@ import pytest
 from openpyxl import Workbook
 from openpyxl.styles import PatternFill
 
-from services.membership.imports.domain.cells import NumberedCells
-from services.membership.imports.domain.columns import COLUMNS, find_table
-from services.membership.imports.domain.csv_files import MAX_LINES, non_blank_rows
+from services.membership.imports.domain.columns import COLUMNS
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
-from services.membership.imports.errors import MemberListUnreadable
-from services.membership.imports.usecases.limited_archive import NO_WORKBOOK, TOO_LARGE
-from services.membership.imports.usecases.workbooks import SEVERAL_SHEETS, workbook_rows
+from shared.lists.cells import NumberedCells, non_blank_rows
+from shared.lists.files.formats import XLSX, open_sheets
+from shared.lists.limits import MAX_LINES, NO_WORKBOOK, TOO_LARGE, ListUnreadable
+from shared.lists.table import find_table
 from tests.support.register import SECTORS
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 from tests.unit.membership.imports.workbook import (
@@ -29,6 +28,7 @@ from tests.unit.membership.imports.workbook import (
     with_parts,
     with_shared_strings,
     workbook,
+    workbook_rows,
     xml_row,
 )
 
@@ -42,21 +42,21 @@ OTHER_ROW = (*OTHER, "2005-03-09")
 
 def read(data: bytes) -> list[NumberedCells]:
     """All rows of a workbook."""
-    return list(workbook_rows(data))
+    return list(open_sheets(data, XLSX)[0].rows)
 
 
 def check(data: bytes) -> list[CheckedRow]:
     """Parse a workbook and return its validated rows."""
     return list(
-        validate_member_rows(find_table(list(non_blank_rows(workbook_rows(data)))), TODAY, KNOWN)
+        validate_member_rows([find_table(list(non_blank_rows(workbook_rows(data))))], TODAY, KNOWN)
     )
 
 
 def rejection_reason(data: bytes) -> str:
     """Assert that the file is rejected, and return the reason."""
-    with pytest.raises(MemberListUnreadable) as refused:
+    with pytest.raises(ListUnreadable) as refused:
         read(data)
-    return str(refused.value.facts["reason"])
+    return refused.value.reason
 
 
 def problems(*rows: Any) -> dict[int, list[str]]:
@@ -135,30 +135,7 @@ def test_a_formula_counts_as_its_stored_value() -> None:
     ]
 
 
-def test_lists_on_several_visible_sheets_are_refused() -> None:
-    """Otherwise the members on the second sheet would be silently omitted from the register."""
-    for rows in ([COLUMNS, OTHER_ROW], [OTHER_ROW]):
-
-        def shaped(book: Workbook, rows: Any = rows) -> None:
-            sheet = book.create_sheet("二")
-            for row in rows:
-                sheet.append(row)
-
-        assert rejection_reason(workbook(COLUMNS, GOOD, shaped=shaped)) == SEVERAL_SHEETS
-
-
-def test_only_the_first_visible_sheet_is_read() -> None:
-
-    def shaped(book: Workbook) -> None:
-        assert book.active is not None
-        book.active.sheet_state = "hidden"
-        book.create_sheet("名单").append(["visible"])
-        book.create_sheet("注").append(["more"])
-
-    left_out: list[str] = []
-    book = workbook(["hidden"], shaped=shaped)
-    assert list(workbook_rows(book, left_out)) == [(1, ["visible"])]
-    assert left_out == ["Sheet", "注"]
+def test_macros_are_ignored() -> None:
     with_macro = with_parts(workbook(["text"]), {"xl/vbaProject.bin": b"\0" * 1000})
     assert read(with_macro) == [(1, ["text"])]
 

@@ -7,6 +7,8 @@ from typing import Any
 
 from openpyxl import Workbook
 
+from shared.lists.files.formats import media_type_of, open_sheets
+
 SHEET = "xl/worksheets/sheet1.xml"
 NAMESPACE = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
 
@@ -22,6 +24,11 @@ def workbook(*rows: Sequence[Any], shaped: Callable[[Workbook], object] | None =
     out = io.BytesIO()
     book.save(out)
     return out.getvalue()
+
+
+def workbook_rows(data: bytes):
+    """The rows of the first sheet of a file in any format."""
+    return iter(open_sheets(data, media_type_of(data))[0].rows)
 
 
 def with_parts(data: bytes, parts: Mapping[str, bytes]) -> bytes:

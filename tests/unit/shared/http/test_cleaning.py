@@ -17,11 +17,11 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 from deploy.service_definitions import services
 from services.amendments.convention.domain.version import Version
 from services.amendments.optional.formats.akoma_ntoso import as_akoma_ntoso
-from services.membership.members.domain.cells import unescape_cell
 from services.notifications.circulars.domain.reply import build_reply
 from services.notifications.notices.domain.reply_slip import parse_questions
 from shared.http.spreadsheet import MAX_CELL_LENGTH, SHORTENED, as_csv, as_xlsx
 from shared.kernel.text import IGNORABLE, clean_text
+from shared.lists.cells import unescape_cell
 from tests.support.convention import example_convention_text
 
 COPIED = "\u202aa\uffffb\ufffe\u200b\u202c"

@@ -1,4 +1,4 @@
-"""Recognition of column headers and sector names in imported member lists."""
+"""Recognition of column headers and sector names in lists."""
 
 import re
 from collections.abc import Mapping

@@ -1,16 +1,10 @@
-"""Date parsing for the cells of an imported member list."""
+"""Date parsing for the cells of a list."""
 
 import re
-from collections.abc import Sequence
 from datetime import date
 from itertools import permutations
 
-from services.membership.members.domain.cells import Cell
-from services.membership.register.errors import Problem
 from shared.kernel.names import normalize_pasted
-
-NumberedCells = tuple[int, Sequence[Cell] | Problem]
-"""A file row as a tuple of its starting line number and its cells, or a ``Problem`` if the row is unreadable."""
 
 MONTHS = (
     *("january", "february", "march", "april", "may", "june", "july"),
@@ -24,6 +18,29 @@ _NAMED = re.compile(
     r"(?:(\d\d?)(?:st|nd|rd|th)?[\s-]+)?([a-z]{3,9})\.?[\s-]+(?:(\d\d?)(?:st|nd|rd|th)?,?[\s-]+)?(\d{4})"
 )
 _TENS = re.compile(r"(\d?)十(\d?)")
+_MONTH = re.compile(r"(\d{4})\s*(?:[-/.年]?\s*(\d\d?)\s*(?:月份?)?|年度?)?")
+_NAMED_MONTH = re.compile(r"([a-z]{3,9})\.?[\s,-]+(\d{4})")
+
+
+def _plain(text: str) -> str:
+    written = normalize_pasted(text).strip().lower().translate(_DIGITS)
+    return _TIME.sub("", _TENS.sub(lambda m: f"{m[1] or 1}{m[2] or 0}", written))
+
+
+def _month_number(name: str) -> int:
+    return next((n for n, month in enumerate(MONTHS, start=1) if month.startswith(name)), 0)
+
+
+def first_day_of(text: str) -> date | None:
+    """Return the first day of a month or year such as 2021年6月, June 2021 or 2021, or None for any other text."""
+    written = _plain(text)
+    if named := _NAMED_MONTH.fullmatch(written):
+        return _date_or_none(named[2], _month_number(named[1]), 1)
+    match = _MONTH.fullmatch(written)
+    # Five digits are the serial number of a day.
+    if match is None or (written.isdecimal() and len(written) == 5):
+        return None
+    return _date_or_none(match[1], match[2] or 1, 1)
 
 
 def parse_cell_date(text: str) -> date | None:
@@ -31,11 +48,10 @@ def parse_cell_date(text: str) -> date | None:
 
     For example, 2005-03-09, 2005年3月9日, 9 March 2005 and 25/12/2005 are accepted, but 3/9/2005 is ambiguous.
     """
-    written = normalize_pasted(text).strip().lower().translate(_DIGITS)
-    written = _TIME.sub("", _TENS.sub(lambda m: f"{m[1] or 1}{m[2] or 0}", written))
+    written = _plain(text)
     if named := _NAMED.fullmatch(written):
         before, name, after, year = named.groups()
-        month = next((n for n, m in enumerate(MONTHS, start=1) if m.startswith(name)), 0)
+        month = _month_number(name)
         return _date_or_none(year, month, before or after or 0) if not (before and after) else None
     match = _WHOLE.fullmatch(written) or _PARTS.fullmatch(written)
     if match is None:

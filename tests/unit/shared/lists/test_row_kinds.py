@@ -6,7 +6,8 @@ from pydantic import TypeAdapter
 from shared.db.searching import split_search_terms
 from shared.http.strict import Copied
 from shared.kernel.credit_code import normalize_code
-from shared.kernel.list_rows import MergedAcross, is_non_data_row, join_name_lines
+from shared.lists.cells import MergedAcross
+from shared.lists.row_kinds import is_non_data_row, join_name_lines
 
 MEANINGS = ("", "legal_name_zh", "identifier", "contact_email")
 CODE = "91110000600037341L"

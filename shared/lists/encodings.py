@@ -7,16 +7,18 @@ ones.
 import codecs
 import re
 
-from services.membership.imports.errors import MemberListUnreadable
+from shared.lists.limits import ListUnreadable
 
 UNCLEAR_ENCODING = "unclear encoding, perhaps Big5 or Windows-1252: save the list as CSV UTF-8"
 
 NO_ENCODING = "neither UTF-8 nor GB18030"
 
 UNSUPPORTED_SIGNATURES = {
-    b"\xd0\xcf\x11\xe0": "an old or protected workbook: save it as XLSX without a password",
     b"%PDF": "a PDF: save the list as XLSX or CSV",
-    b"<": "a web page or XML: open it in a spreadsheet program and save it as XLSX",
+    **dict.fromkeys(
+        (b"<", b"\xff\xfe<\0", b"MIME-Version:"),
+        "a web page or XML: open it in a spreadsheet program and save it as XLSX",
+    ),
 }
 """The leading bytes of unsupported file formats, with the error reason for each.
 
@@ -43,21 +45,21 @@ def detect_encoding(data: bytes) -> str:
     """Detect the encoding of a CSV file and return the name of its Python codec.
 
     UTF-8 and UTF-16 (with or without a byte order mark) and GB18030 are supported, as is Windows-1252 if only
-    punctuation is non-ASCII. Raises ``MemberListUnreadable`` for any other encoding, and for other file formats such as
+    punctuation is non-ASCII. Raises ``ListUnreadable`` for any other encoding, and for other file formats such as
     PDF.
     """
     for start, reason in UNSUPPORTED_SIGNATURES.items():
-        if data[:SAMPLE_BYTES].lstrip().startswith(start):
-            raise MemberListUnreadable(reason=reason)
+        if data[:SAMPLE_BYTES].removeprefix(codecs.BOM_UTF8).lstrip().startswith(start):
+            raise ListUnreadable(reason)
     for encoding in _candidate_encodings(data):
         try:
             _check_decodable(data, encoding)
         except UnicodeDecodeError:
             continue
         if encoding == "gb18030" and is_likely_other_encoding(data):
-            raise MemberListUnreadable(reason=UNCLEAR_ENCODING)
+            raise ListUnreadable(UNCLEAR_ENCODING)
         return encoding
-    raise MemberListUnreadable(reason=NO_ENCODING)
+    raise ListUnreadable(NO_ENCODING)
 
 
 def _check_decodable(data: bytes, encoding: str) -> None:

@@ -10,8 +10,9 @@ from unicodedata import east_asian_width
 
 from shared.kernel.addresses import is_mail_address, normalize_email
 from shared.kernel.credit_code import normalize_code
-from shared.kernel.list_columns import column_for_header
 from shared.kernel.names import comparison_key, normalize_pasted
+from shared.lists.cells import MergedAcross, MergedFromAbove
+from shared.lists.columns import column_for_header
 
 KEY_COLUMNS = ("legal_name_zh", "legal_name_en", "identifier", "id")
 """The columns that identify the unit in a row."""
@@ -46,16 +47,9 @@ _ASIDE = re.compile(
 )
 
 
-class MergedAcross(str):
-    """The text of a spreadsheet cell that is merged across three or more columns."""
-
-    __slots__ = ()
-
-
-class MergedFromAbove(str):
-    """The text of a vertically merged cell, as repeated in the rows below its first row."""
-
-    __slots__ = ()
+def is_note(text: str) -> bool:
+    """Check whether ``text`` begins like a total, a note or a signature."""
+    return _NOTE.match(normalize_pasted(text)) is not None
 
 
 def names_a_unit(cells: Sequence[str]) -> bool:

@@ -1,0 +1,58 @@
+"""The warnings and questions of an import, as its report stores them."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from services.membership.imports.domain.review import Review
+from shared.lists.cells import SHEET_STEP, excerpt
+from shared.lists.doubts import Doubt
+
+MAX_LISTED_DOUBTS = 1_000
+"""Maximum number of doubts of one kind that a report lists. The others are only counted."""
+
+
+@dataclass(slots=True)
+class Findings:
+    """The doubts about a list.
+
+    - ``sheets``: the names of all sheets, in order. A CSV file has one sheet without a name.
+    - ``counts``: the number of doubts of each kind, including those that are not listed.
+    - ``open_questions``: the number of doubts that have choices but no answer.
+    """
+
+    sheets: Sequence[str] = ()
+    doubts: list[Doubt] = field(default_factory=list)
+    counts: dict[str, int] = field(default_factory=dict)
+    open_questions: int = 0
+
+    def add(self, doubts: Iterable[Doubt]) -> None:
+        for doubt in doubts:
+            self.counts[doubt.kind] = count = self.counts.get(doubt.kind, 0) + 1
+            self.open_questions += doubt.is_open
+            if count <= MAX_LISTED_DOUBTS:
+                self.doubts.append(doubt)
+
+    def sheet_at(self, place: int) -> str | None:
+        """Return the name of the sheet that a position belongs to, or None if the file has no sheets."""
+        number = place // SHEET_STEP
+        return (self.sheets[number] or None) if number < len(self.sheets) else None
+
+
+@dataclass(frozen=True, slots=True)
+class Quoted:
+    """The unit's name in a row with problems, and the text of each cell that has a problem, by column key."""
+
+    name: str
+    values: Mapping[str, str]
+
+    @classmethod
+    def of(cls, review: Review, problems: Sequence[str]) -> "Quoted":
+        cells = (review.cells or {}).items()
+        return cls(
+            review.name,
+            {
+                key: excerpt(cell)
+                for key, cell in cells
+                if any(problem.startswith(f"{key}: ") for problem in problems)
+            },
+        )

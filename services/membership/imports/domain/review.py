@@ -1,0 +1,183 @@
+"""The review of a list's rows before they are validated: doubts are raised, and the registrar's answers applied."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date
+
+from services.membership.imports.domain.odd_cells import (
+    OddCell,
+    odd_cell,
+    shows_no_day,
+    source_column,
+)
+from services.membership.members.domain.cells import is_rounded
+from shared.kernel.problem import Problem
+from shared.lists.cells import (
+    Cell,
+    Cells,
+    Formatted,
+    NotText,
+    displayed,
+    excerpt,
+    stored,
+)
+from shared.lists.columns import COLUMN_ALIASES
+from shared.lists.doubts import Answers, Choice, Doubt, crossed_columns, membership_doubt, name_in
+from shared.lists.row_kinds import KEY_COLUMNS
+from shared.lists.table import Table
+
+HAS_LEFT = "this unit has left: remove the row"
+_ABOUT_A_CELL = ("crossed_out_cell", "kept_as_text")
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """What the report needs to know about a row besides its problems.
+
+    ``cells`` are the row's cells as they are in the file, by column key. They are None if the file cannot be read from
+    this row on.
+    """
+
+    name: str = ""
+    cells: Mapping[str, Cell] | None = None
+    doubts: tuple[Doubt, ...] = ()
+
+    @property
+    def is_left_out(self) -> bool:
+        return any(d.answer == "leave_out" and d.kind not in _ABOUT_A_CELL for d in self.doubts)
+
+    @property
+    def stored_texts(self) -> dict[str, str]:
+        """The stored values of the cells that display something else. Earlier releases imported these."""
+        cells = (self.cells or {}).items()
+        return {key: displayed(cell.value) for key, cell in cells if isinstance(cell, Formatted)}
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewedRow:
+    """A row at position ``line``. ``cells`` are to be validated, and ``problems`` come from unanswered doubts."""
+
+    line: int
+    cells: Mapping[str, Cell] | Problem
+    review: Review
+    problems: tuple[Problem, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Reviewer:
+    """Reviews rows. ``default_day`` is the join date for rows without one, or None if all units join today."""
+
+    today: date
+    sectors: Mapping[str, str]
+    answers: Answers = field(default_factory=Answers)
+    has_changes: bool = False
+    default_day: str | None = None
+
+    def rows(self, tables: Sequence[Table]) -> Iterator[ReviewedRow]:
+        for table in tables:
+            names = table.column_names_by_key()
+            for line, cells in table.rows:
+                if isinstance(cells, Problem):
+                    yield ReviewedRow(table.offset + line, cells, Review())
+                else:
+                    yield self._row(table, names, line, cells)
+
+    def _row(
+        self, table: Table, names: Mapping[str, str], line: int, cells: Sequence[Cell]
+    ) -> ReviewedRow:
+        place, name, found = table.offset + line, name_in(table, cells), table.cells_of(cells)
+        original = {} if isinstance(found, Problem) else dict(found)
+        doubt, column = membership_doubt(table, line, cells), None
+        if not self.has_changes and (ended := excerpt(original.get("ceased_on", ""))):
+            column = "ceased_on"
+            doubt = Doubt("has_left", "status", place, name, names[column], ended, default=None)
+        if doubt and self.has_changes:  # Changing the details of such a member misreads nothing.
+            doubt = replace(doubt, default="include")
+        doubts = [self.answers.to(doubt)] if doubt else []
+        is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
+        if not isinstance(found, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
+            row = _RowEditor(self, found, names, Doubt("", "", place, name))
+            row.edit(table, cells)
+            doubts += row.doubts
+        problems = (Problem(column, HAS_LEFT),) if is_rejected else ()
+        return ReviewedRow(place, found, Review(name, original, tuple(doubts)), problems)
+
+
+class _RowEditor:
+    """Changes the doubtful ``cells`` of a row in place. ``blank`` is a doubt with the row's position and name."""
+
+    def __init__(
+        self, reviewer: Reviewer, cells: dict[str, Cell], names: Mapping[str, str], blank: Doubt
+    ) -> None:
+        self._reviewer, self._cells, self._names, self._blank = reviewer, cells, names, blank
+        self.doubts: list[Doubt] = []
+
+    def edit(self, table: Table, row: Sequence[Cell]) -> None:
+        crossed = [key for _, key in crossed_columns(table, row)]
+        for key in () if set(crossed) & set(KEY_COLUMNS) else crossed:
+            if self._ask("crossed_out_cell", "crossed_out_cell", key) == "leave_out":
+                self._cells[key] = ""
+        for key, cell in list(self._cells.items()):
+            if key not in COLUMN_ALIASES:
+                self._custom_cell(key, cell, is_grid=isinstance(row, Cells) and row.is_grid)
+            elif cell != "" and (table.with_extras or shows_no_day(cell)):
+                self._register_cell(key, cell, can_save=table.with_extras)
+
+    def _ask(
+        self, kind: str, reason: str, key: str, detail: str = "", default: Choice = "include"
+    ) -> Choice | None:
+        doubt = replace(
+            self._blank,
+            kind=kind,
+            reason=reason,
+            column=self._names[key],
+            value=excerpt(self._cells[key]),
+            detail=detail,
+            default=default,
+        )
+        self.doubts.append(self._reviewer.answers.to(doubt))
+        return self.doubts[-1].outcome
+
+    def _custom_cell(self, key: str, cell: Cell, *, is_grid: bool) -> None:
+        is_error = stored(cell) is NotText.FAULT
+        if is_error or is_rounded(cell):
+            if self._reviewer.has_changes:
+                self._ask("kept_as_text", "not overwritten", key)
+                del self._cells[key]
+            else:
+                self._ask("kept_as_text", "formula error" if is_error else "lost digits", key)
+                self._cells[key] = Formatted(stored(cell), displayed(cell))
+        elif is_grid and isinstance(cell, str) and cell.count('"') % 2:
+            # Only in CSV can a stray quotation mark swallow the following rows.
+            self._cells[key] = Formatted(cell, cell)
+
+    def _register_cell(self, key: str, cell: Cell, *, can_save: bool) -> None:
+        reviewer = self._reviewer
+        if reviewer.has_changes and key == "representative_email":
+            return
+        if (odd := odd_cell(key, cell, reviewer.sectors, reviewer.today)) is None:
+            return
+        if key == "acceded_on" and reviewer.has_changes:
+            self._ask("kept_as_text", "date not compared", key)
+            self._cells[key] = odd.usable if shows_no_day(cell) else displayed(cell)
+            return
+        usable = self._date(odd, cell) if key == "acceded_on" else odd.usable
+        if key != "acceded_on":
+            self._ask("odd_cell", odd.reason, key, odd.usable)
+        if can_save and not (usable and (odd.reason == "lost zero" or shows_no_day(cell))):
+            self._cells[source_column(self._names[key])] = Formatted(stored(cell), displayed(cell))
+        self._cells[key] = usable
+        if reviewer.has_changes and not usable:
+            del self._cells[key]
+
+    def _date(self, odd: OddCell, cell: Cell) -> str:
+        """Return the join date for an odd cell, or an empty string for the default."""
+        default_day = self._reviewer.default_day
+        if default_day is None:
+            return odd.usable if shows_no_day(cell) else ""
+        if not odd.usable:
+            self._ask("odd_cell", odd.reason, "acceded_on", default_day)
+            return ""
+        default: Choice = "first_day" if shows_no_day(cell) else "include"
+        choice = self._ask("month_only", odd.reason, "acceded_on", default_day, default)
+        return odd.usable if choice == "first_day" else ""

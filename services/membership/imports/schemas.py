@@ -1,0 +1,181 @@
+"""Request and response models for importing member lists."""
+
+from collections.abc import Iterable
+from datetime import date, datetime
+from typing import Annotated, Literal, cast
+
+from pydantic import Field, StringConstraints
+
+from shared.http.list_warnings import ListWarningOut
+from shared.http.strict import Body
+from shared.http.views import SubjectOut, View, request_example
+from shared.lists.doubts import CHOICES, Choice
+
+MAX_ANSWERS = 15_000
+
+_ANSWER = "|".join(
+    f"{kind}(:[0-9]{{1,10}})?=({'|'.join(choices)})" for kind, choices in CHOICES.items() if choices
+)
+Answer = Annotated[str, StringConstraints(pattern=f"^({_ANSWER})$")]
+ANSWERS_DESCRIPTION = "Answers to the questions in `warnings`. Each is a warning's `id` or `kind`, an equals sign and one of its `choices`, such as `hidden=leave_out` or `namesake:7=include`. `invalid=leave_out` leaves out the rows with problems."
+
+
+def choices_in(answers: Iterable[str]) -> dict[str, Choice]:
+    pairs = (answer.split("=") for answer in answers)
+    return {question: cast("Choice", choice) for question, choice in pairs}
+
+
+class ContinueImport(Body):
+    """The answers with which a stored file is read again. They are added to those of the earlier import."""
+
+    model_config = request_example({"answers": ["crossed_out=leave_out"], "dry_run": False})
+
+    answers: Annotated[
+        list[Answer],
+        Field(default_factory=list, max_length=MAX_ANSWERS, description=ANSWERS_DESCRIPTION),
+    ]
+    dry_run: bool = False
+
+
+class ImportOut(View):
+    """A member list import and its progress.
+
+    The `status` values include:
+
+    - `checking`: the rows are being validated and then written.
+    - `checked`: a dry run found no problems, or an import with `ask` has `open_questions`. Nothing was written.
+    - `refused`: some rows have problems, and nothing was written.
+    - `failed`: an internal error stopped the import, and nothing was written.
+
+    `rows_total` is null until the file has been read. An import with `has_changes` can be `checked` or `done` even if
+    `rows_refused` is not 0. Those rows were skipped because their units changed or left after the list was exported.
+    """
+
+    id: str
+    object: Literal["import"] = "import"
+    url: str
+    status: Literal["queued", "checking", "refused", "checked", "done", "failed"]
+    media_type: str
+    dry_run: bool
+    has_changes: Annotated[
+        bool,
+        Field(
+            description="True if the import updates existing members instead of adding new ones."
+        ),
+    ]
+    joins_today: bool
+    rows_total: int | None
+    rows_checked: int
+    rows_written: Annotated[
+        int,
+        Field(
+            description="The number of rows written to the register so far. Writing starts after all rows are validated. When the import is done, this equals `rows_accepted`."
+        ),
+    ]
+    rows_accepted: int
+    rows_refused: int
+    left_out: Annotated[
+        list[str],
+        Field(
+            description="The parts of the file that were ignored: non-empty workbook sheets, columns by name or position (`#3`), and rows that do not describe a unit, by line number and text (`31: 合计 29`)."
+        ),
+    ]
+    columns: Annotated[
+        dict[str, str],
+        Field(
+            description="The imported columns, as a map from field name to the column's name in the file."
+        ),
+    ]
+    created_at: datetime
+    updated_at: datetime
+    finished_at: datetime | None
+    requested_by: SubjectOut
+    extra_columns: Annotated[
+        dict[str, str],
+        Field(description="Like `columns`, for the columns imported as extra fields (`extras`)."),
+    ]
+    open_questions: Annotated[
+        int, Field(description="The number of warnings that have `choices` but no `answer`.")
+    ]
+    can_continue: Annotated[
+        bool, Field(description="True while the file is stored for `POST …/continuation`.")
+    ]
+    warnings: Annotated[
+        list[ListWarningOut] | None,
+        Field(
+            description="The doubts about the list, at most 1,000 of each kind, for 30 days. Null in the list of imports, and until all rows are validated."
+        ),
+    ]
+    warning_counts: Annotated[
+        dict[str, int] | None,
+        Field(description="The number of warnings of each kind, including those not listed."),
+    ]
+
+
+class ImportEntryOut(View):
+    """The values parsed from a row of an imported member list."""
+
+    legal_name_zh: str
+    legal_name_en: str
+    identifier: str
+    sectors: list[str]
+    legal_representative: str
+    contact_email: str
+    acceded_on: date
+    representative_email: str | None
+
+
+class ListedChangeOut(View):
+    """A change to one field of a member: `old` is the value in the register, and `new` the value in the imported
+    list.
+    """
+
+    column: str
+    old: str
+    new: str
+
+
+class ReasonOut(View):
+    """A human-readable description of a problem in an imported row, in Chinese and English.
+
+    `column` is the column's name in the file, or null if the problem concerns the whole row. `value` is the
+    start of the cell's text, for 30 days.
+    """
+
+    column: str | None
+    zh: str
+    en: str
+    value: str | None
+
+
+class ImportRowOut(View):
+    """The result of importing one row of a member list. `line` is the line number on which the row starts, in `sheet`
+    if the file is a workbook.
+
+    In an import with `has_changes`, rows that change nothing have no result.
+    """
+
+    object: Literal["import_row"] = "import_row"
+    line: int
+    status: Literal["accepted", "refused"]
+    problems: Annotated[
+        list[str], Field(description="The row's problems in machine-readable form.")
+    ]
+    reasons: Annotated[
+        list[ReasonOut], Field(description="The row's problems in human-readable form.")
+    ]
+    member_id: str | None
+    entry: Annotated[
+        ImportEntryOut | None,
+        Field(description="The parsed values. Present only for the first rows of a dry run."),
+    ]
+    changes: Annotated[
+        list[ListedChangeOut],
+        Field(
+            description="The changes that the row makes to the member, in an import with `has_changes`."
+        ),
+    ]
+    sheet: str | None
+    name: Annotated[
+        str | None, Field(description="The unit's name in a row with problems, for 30 days.")
+    ]

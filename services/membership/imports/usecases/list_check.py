@@ -1,0 +1,188 @@
+"""The first phase of an import: reading the file, and validating all its rows."""
+
+import asyncio
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
+from itertools import islice
+from typing import Any, Protocol
+
+from services.membership.imports import store
+from services.membership.imports.domain.change_list import (
+    CHANGE_LIST_COLUMNS,
+    parse_change_rows,
+    rejects_whole_list,
+)
+from services.membership.imports.domain.extras import with_extras
+from services.membership.imports.domain.findings import Findings, Quoted
+from services.membership.imports.domain.member_list import MEMBER_LIST_COLUMNS, validate_member_rows
+from services.membership.imports.domain.review import Review
+from services.membership.imports.errors import MemberListUnreadable
+from services.membership.imports.store import ImportJob, RowReport
+from services.membership.imports.usecases.namesakes import DuplicateNameChecker
+from services.membership.register.usecases import LockedRegister
+from shared.db.database import Database
+from shared.db.rulebooks import rulebook_in_force
+from shared.db.transaction import Transaction
+from shared.kernel.names import comparison_key
+from shared.lists.cells import excerpt
+from shared.lists.doubts import Answers, Doubt
+from shared.lists.files.formats import open_sheets
+from shared.lists.limits import MAX_IMPORTED_CHARACTERS, TOO_LARGE, ListUnreadable
+from shared.lists.sheets import select_tables
+from shared.lists.table import Table
+
+IMPORT_BATCH_SIZE = 25
+"""The number of import rows that are validated or written per transaction."""
+PREVIEW_ROWS = 5
+"""The number of rows whose parsed values a dry run shows."""
+
+
+class RowProcessor(Protocol):
+    """A callable that validates a batch of import rows and, if ``register`` is given, writes the valid ones to it."""
+
+    async def __call__(
+        self,
+        tx: Transaction,
+        job: ImportJob,
+        rows: Sequence[Any],
+        register: LockedRegister | None = None,
+        /,
+    ) -> list[RowReport]:
+        """Process a batch of import rows and return the result of each."""
+
+
+async def check_list(
+    database: Database, job: ImportJob, process_rows: RowProcessor, *, names_addresses: bool
+) -> str | None:
+    """Validate all rows of an import and save the results.
+
+    Returns the import's final status, or None if its rows are to be written.
+    """
+    async with database.begin() as tx:
+        today = tx.today
+        sectors = {
+            comparison_key(name): sector.key
+            for sector in (await rulebook_in_force(tx)).sectors
+            for name in (sector.key, sector.name_zh, sector.name_en)
+        }
+    answers = Answers(job.answers or {}, job.asks)
+    try:
+        tables, left_out, findings = await asyncio.to_thread(_read, job, answers)
+    except MemberListUnreadable as error:
+        async with database.begin() as tx:
+            await store.save_checked(tx, job.id, 1, 1, [RowReport(1, [str(error.facts["reason"])])])
+        return "refused"
+    total = max(1, sum(table.count for table in tables))
+    columns = {k: name for table in tables for k, name in table.column_names_by_key().items()}
+    async with database.begin() as tx:
+        await store.save_layout(tx, job.id, left_out, columns)
+        await store.save_checked(tx, job.id, total, 0)
+    rows = _parsed_rows(job, tables, answers, today, sectors, names_addresses=names_addresses)
+    checked, is_refused, names = 0, False, DuplicateNameChecker(answers)
+    while batch := await asyncio.to_thread(_next_batch, rows):
+        async with database.begin() as tx:
+            named = await names.check_rows(tx, batch)
+            findings.add(_reasons_to_leave_out(row.review for row in named))
+            named = [row for row in named if not row.review.is_left_out]
+            reports = _reviewed(named, await process_rows(tx, job, named), answers, findings)
+            is_refused = is_refused or rejects_list(job, reports)
+            if job.dry_run:
+                reports = [
+                    report if index < PREVIEW_ROWS else replace(report, entry=None)
+                    for index, report in enumerate(reports, start=checked)
+                ]
+            checked, total = checked + len(reports), total - len(batch) + len(reports)
+            await store.save_checked(tx, job.id, max(total, checked), checked, reports)
+    async with database.begin() as tx:
+        await store.save_findings(tx, job.id, findings)
+        if not checked:
+            await store.save_checked(tx, job.id, 1, 1, [RowReport(1, ["all rows are left out"])])
+    if is_refused or not checked:
+        return "refused"
+    return "checked" if job.dry_run or (job.asks and findings.open_questions) else None
+
+
+def rejects_list(job: ImportJob, reports: Sequence[RowReport]) -> bool:
+    return any(
+        map(rejects_whole_list if job.has_changes else bool, (one.problems for one in reports))
+    )
+
+
+def _read(job: ImportJob, answers: Answers) -> tuple[list[Table], list[str], Findings]:
+    """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the doubts so far."""
+    try:
+        sheets = open_sheets(job.file, job.media_type)
+        selection = select_tables(sheets, answers)
+    except ListUnreadable as error:
+        raise MemberListUnreadable(reason=error.reason) from None
+    findings = Findings([excerpt(sheet.name) for sheet in sheets])
+    findings.add(selection.doubts)
+    tables = [with_extras(table) if job.with_extras else table for table in selection.tables]
+    characters, ignored, notes = 0, list[str](), list[str]()
+    for table in tables:
+        used = [*(CHANGE_LIST_COLUMNS if job.has_changes else MEMBER_LIST_COLUMNS), *table.extras]
+        characters += table.characters_in(used)
+        ignored += [name for name in table.ignored_columns(used) if name not in ignored]
+        sheet = f"[{findings.sheet_at(table.offset)}] " if len(tables) > 1 else ""
+        notes += [note.replace(": ", f": {sheet}", 1) for note in table.notes]
+    if characters > MAX_IMPORTED_CHARACTERS:
+        raise MemberListUnreadable(reason=TOO_LARGE)
+    return tables, [*selection.left_out, *ignored, *notes], findings
+
+
+def _parsed_rows(
+    job: ImportJob,
+    tables: Sequence[Table],
+    answers: Answers,
+    today: date,
+    sectors: Mapping[str, str],
+    *,
+    names_addresses: bool,
+) -> Iterator[Any]:
+    if job.has_changes:
+        return parse_change_rows(tables, today, sectors, answers)
+    return validate_member_rows(
+        tables,
+        today,
+        sectors,
+        answers,
+        names_addresses=names_addresses,
+        for_all=job.for_all,
+        joins_today=job.joins_today,
+    )
+
+
+def _next_batch(rows: Iterator[Any]) -> list[Any]:
+    return list(islice(rows, IMPORT_BATCH_SIZE))
+
+
+def _reasons_to_leave_out(reviews: Iterator[Review]) -> Iterator[Doubt]:
+    for review in reviews:
+        if review.is_left_out:
+            yield from (doubt for doubt in review.doubts if doubt.answer == "leave_out")
+
+
+def _reviewed(
+    rows: Sequence[Any], reports: Sequence[RowReport], answers: Answers, findings: Findings
+) -> list[RowReport]:
+    """Add the rows' doubts to ``findings``, and return their reports without the invalid rows that are left out.
+
+    A row that changes nothing raises no question, so a filter in an exported register does not cause hundreds.
+    """
+    remaining = []
+    for row, report in zip(rows, reports, strict=True):
+        review: Review = row.review
+        if report.problems and review.cells is not None:
+            quoted = Quoted.of(review, report.problems)
+            value = "; ".join(filter(None, quoted.values.values()))
+            invalid = answers.to(Doubt("invalid", "invalid", row.line, review.name, value=value))
+            if invalid.answer and rejects_whole_list(report.problems):
+                findings.add([invalid])
+                continue
+            remaining.append(replace(report, quoted=quoted))
+        else:
+            remaining.append(report)
+        doubts = review.doubts if report.doubts is None else report.doubts
+        findings.add(d for d in doubts if not (report.is_unchanged and d.is_open))
+    return remaining

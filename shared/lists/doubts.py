@@ -1,0 +1,143 @@
+"""Doubts about a list, and the user's answers to them.
+
+A doubt is a warning in the API. If it has choices, it is also a question on the page.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Literal
+
+from shared.lists.cells import Cell, Cells, displayed, excerpt
+from shared.lists.columns import COLUMN_ALIASES
+from shared.lists.former_members import (
+    Standing,
+    is_marked_in_name,
+    standing_in_cell,
+    standing_in_heading,
+)
+from shared.lists.row_kinds import KEY_COLUMNS
+from shared.lists.table import Table
+
+Choice = Literal["include", "leave_out", "first_day"]
+
+_EITHER: tuple[Choice, ...] = ("include", "leave_out")
+CHOICES: Mapping[str, tuple[Choice, ...]] = {
+    "sheet": _EITHER,
+    "unread_sheet": ("leave_out",),
+    "hidden_column": _EITHER,
+    "conditional_format": ("include",),
+    "has_left": _EITHER,
+    "crossed_out": _EITHER,
+    "status": _EITHER,
+    "hidden": _EITHER,
+    "namesake": _EITHER,
+    "crossed_out_cell": _EITHER,
+    "month_only": ("first_day", *_EITHER),
+    "odd_cell": _EITHER,
+    "invalid": ("leave_out",),
+    "kept_as_text": (),
+    "far_columns": (),
+    "not_a_unit": (),
+}
+"""The possible answers for each kind of doubt, in the order in which the kinds are reported."""
+
+
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    """Something in a list that a person should look at.
+
+    - ``reason``: the key of the message in ``doubt_messages``.
+    - ``place``: the position of the row (see ``SHEET_STEP``). For a column, the column's number takes the place of
+      the line number, and for a whole sheet 0 does.
+    - ``name``, ``column``, ``value``: the unit's name, and the name and text of the cell in question.
+    - ``detail``: a value that the message mentions.
+    - ``default``: what happens without an answer. None means that the row is rejected.
+    """
+
+    kind: str
+    reason: str
+    place: int
+    name: str = ""
+    column: str = ""
+    value: str = ""
+    detail: str = ""
+    default: Choice | None = "include"
+    answer: Choice | None = None
+
+    @property
+    def id(self) -> str:
+        return f"{self.kind}:{self.place}"
+
+    @property
+    def outcome(self) -> Choice | None:
+        return self.answer or self.default
+
+    @property
+    def is_open(self) -> bool:
+        return self.answer is None and bool(CHOICES[self.kind])
+
+
+@dataclass(frozen=True, slots=True)
+class Answers:
+    """The user's choices, by the id of a doubt or by its kind.
+
+    With ``asks``, nothing is imported while a question is open, so a doubt never needs to reject a row.
+    """
+
+    choices: Mapping[str, Choice] = field(default_factory=dict)
+    asks: bool = False
+
+    def to(self, doubt: Doubt) -> Doubt:
+        """Return ``doubt`` with its answer. An answer for its id takes precedence over one for its kind."""
+        choice = self.choices.get(doubt.id) or self.choices.get(doubt.kind)
+        return replace(doubt, answer=choice) if choice in CHOICES[doubt.kind] else doubt
+
+
+NO_ANSWERS = Answers()
+
+
+def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | None:
+    """Return the strongest sign that a row does not describe a current member, or None."""
+    row = cells if isinstance(cells, Cells) else Cells(cells)
+    place, name = table.offset + line, name_in(table, cells)
+    found = [
+        Doubt("has_left", reason, place, name, column, value, default=None)
+        if standing is Standing.LEFT
+        else Doubt("status", f"unclear {reason}", place, name, column, value)
+        for standing, reason, column, value in _statements(table, row, name)
+    ]
+    if any(meaning in KEY_COLUMNS for _, meaning in crossed_columns(table, row)):
+        found.append(Doubt("crossed_out", "crossed_out", place, name))
+    if row.is_hidden:
+        found.append(Doubt("hidden", "hidden", place, name))
+    return min(found, key=lambda doubt: list(CHOICES).index(doubt.kind), default=None)
+
+
+def crossed_columns(table: Table, cells: Sequence[Cell]) -> list[tuple[int, str]]:
+    """Return the index and key of each recognized column whose cell is crossed out."""
+    crossed = sorted(cells.crossed) if isinstance(cells, Cells) else []
+    return [
+        (n, table.meanings[n]) for n in crossed if n < len(table.meanings) and table.meanings[n]
+    ]
+
+
+def name_in(table: Table, cells: Sequence[Cell]) -> str:
+    """Return the name of the unit in a row, or else its identifier."""
+    for key in KEY_COLUMNS:
+        index = table.meanings.index(key) if key in table.meanings else len(cells)
+        if index < len(cells) and (name := excerpt(cells[index])):
+            return name
+    return ""
+
+
+def _statements(table: Table, row: Cells, name: str) -> Iterator[tuple[Standing, str, str, str]]:
+    """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
+    for column, meaning, cell in zip(table.names, table.meanings, row, strict=False):
+        is_examined = cell != "" and (meaning not in COLUMN_ALIASES or meaning == "sectors")
+        if is_examined and (standing := standing_in_cell(column, displayed(cell))):
+            yield standing, "status", column, excerpt(cell)
+    if row.heading:
+        standing = standing_in_heading(row.heading) if row.is_right_below else None
+        yield standing or Standing.UNCLEAR, "heading", "", row.heading
+    if is_marked_in_name(name):
+        yield Standing.UNCLEAR, "status", "", name

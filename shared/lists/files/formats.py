@@ -1,0 +1,73 @@
+"""Recognizes the format of a list file by its content, because names and media types are often wrong."""
+
+from collections.abc import Callable
+
+from shared.isolation import LimitExceeded, Limits, ParserFailed, run_isolated
+from shared.lists.cells import Sheet
+from shared.lists.csv_files import csv_sheet
+from shared.lists.files.grid import Grid
+from shared.lists.limits import DAMAGED, TOO_LARGE, ListUnreadable
+
+CSV = "text/csv"
+XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+XLS = "application/vnd.ms-excel"
+ODS = "application/vnd.oasis.opendocument.spreadsheet"
+
+PARSER_LIMITS = Limits(seconds=120, megabytes=1024)
+
+
+def media_type_of(file: bytes) -> str:
+    """Return the media type of a list file. Any file that is not a workbook counts as CSV."""
+    if file.startswith(b"\xd0\xcf\x11\xe0"):
+        return XLS
+    if not file.startswith(b"PK\x03\x04"):
+        return CSV
+    # OpenDocument puts its media type first, but not every program follows that rule.
+    is_ods = b"mimetype" in file[:100] or (
+        b"META-INF/manifest.xml" in file and b"[Content_Types].xml" not in file
+    )
+    return ODS if is_ods else XLSX
+
+
+# The parsers are imported on demand, so that only a process that reads a workbook loads their libraries.
+
+
+def _xlsx(file: bytes) -> list[Sheet]:
+    from shared.lists.files.xlsx import xlsx_sheets  # noqa: PLC0415
+
+    return xlsx_sheets(file)
+
+
+def _parse_xls(file: bytes) -> list[Grid] | str:
+    from shared.lists.files.xls import parse_xls  # noqa: PLC0415
+
+    return parse_xls(file)
+
+
+def _parse_ods(file: bytes) -> list[Grid] | str:
+    from shared.lists.files.ods import parse_ods  # noqa: PLC0415
+
+    return parse_ods(file)
+
+
+def _isolated(parse: Callable[[bytes], list[Grid] | str], file: bytes) -> list[Sheet]:
+    try:
+        grids = run_isolated(parse, file, PARSER_LIMITS)
+    except ParserFailed as failure:
+        raise ListUnreadable(TOO_LARGE if isinstance(failure, LimitExceeded) else DAMAGED) from None
+    if isinstance(grids, str):
+        raise ListUnreadable(grids)
+    return [grid.sheet() for grid in grids]
+
+
+_READERS: dict[str, Callable[[bytes], list[Sheet]]] = {
+    CSV: lambda file: [csv_sheet(file)],
+    XLSX: _xlsx,
+    XLS: lambda file: _isolated(_parse_xls, file),
+    ODS: lambda file: _isolated(_parse_ods, file),
+}
+
+
+def open_sheets(file: bytes, media_type: str) -> list[Sheet]:
+    """Return the sheets of a file. This blocks. It, or the iteration of the rows, can raise ``ListUnreadable``."""
+    return _READERS[media_type](file)

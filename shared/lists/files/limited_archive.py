@@ -1,0 +1,222 @@
+"""A ZIP reader for XLSX and ODS files that enforces size limits on each XML part before a library parses it."""
+
+import io
+from dataclasses import dataclass, field
+from functools import lru_cache
+from typing import IO, Any
+from xml.parsers import expat
+from zipfile import ZipFile, ZipInfo
+
+from shared.lists.limits import (
+    MAX_COLUMNS,
+    MAX_LINES,
+    NO_WORKBOOK,
+    TOO_LARGE,
+    ListUnreadable,
+    check_line_limit,
+)
+
+MAX_PARTS = 1_000
+MAX_UNPACKED_BYTES = 128 * 1024 * 1024
+MAX_BYTES_READ_WHOLE = 4 * 1024 * 1024
+MAX_BYTES_STREAMED = 4 * MAX_UNPACKED_BYTES
+MAX_COMPRESSION_RATIO = 200
+HARMLESS_BYTES = 1024 * 1024
+MAX_ELEMENTS = 12_000_000
+MAX_ELEMENTS_READ_WHOLE = 200_000
+MAX_ROWS_OR_STRINGS = 1_048_576
+MAX_ELEMENTS_BETWEEN_ROWS = 50_000
+MAX_CHARACTERS_HELD = 24 * 1024 * 1024
+MAX_RANGE_LENGTH = len("XFD1048576:XFD1048576")
+BLOCK = 64 * 1024
+MAX_BLOCKS_WITHOUT_ELEMENT = 16
+LAST_COLUMN = 16_384
+MAX_CROSSED_CELLS = 200_000
+
+_TRUE = ("1", "true")
+
+
+@dataclass(slots=True)
+class Outline:
+    """What the scan of an XLSX part finds that openpyxl does not provide when it streams. Columns count from 0.
+
+    - ``last_line``: the number of the last row that has a value, or 0.
+    - ``merged``: the merged cell ranges, such as ``A2:A5``.
+    - ``far_columns``: the columns with values after ``MAX_COLUMNS``.
+    - ``crossed_strings``, ``crossed_cells``: the shared strings, and the lines and columns of the inline strings, in
+      which some characters are crossed out.
+    - ``crossing_styles``, ``conditional_styles``: the styles for conditional formatting that cross out text, and those
+      that a sheet uses.
+    """
+
+    last_line: int = 0
+    merged: list[str] = field(default_factory=list)
+    hidden_lines: set[int] = field(default_factory=set)
+    hidden_columns: set[int] = field(default_factory=set)
+    far_columns: set[int] = field(default_factory=set)
+    crossed_strings: set[int] = field(default_factory=set)
+    crossed_cells: set[tuple[int, int]] = field(default_factory=set)
+    crossing_styles: set[int] = field(default_factory=set)
+    conditional_styles: set[int] = field(default_factory=set)
+
+
+class LimitedArchive(ZipFile):
+    """A ZIP archive that raises ``ListUnreadable`` if its contents are too large for a member list.
+
+    The declared sizes are checked before anything is unpacked. A part (a file in the archive) that is read whole must
+    be small, because the workbook reader builds a tree from it. A streamed part can be large, as long as the reader
+    does not have to hold much of it in memory. The limits do not depend on the names of the parts, and parts that are
+    not opened are not unpacked.
+
+    ``outlines`` holds the ``Outline`` of each part that has been opened.
+    """
+
+    def __init__(self, data: bytes) -> None:
+        super().__init__(io.BytesIO(data))
+        self.outlines: dict[str, Outline] = {}
+        self._handed_out = 0
+        parts = self.infolist()
+        if len(parts) > MAX_PARTS or sum(part.file_size for part in parts) > MAX_UNPACKED_BYTES:
+            raise ListUnreadable(TOO_LARGE)
+        for part in parts:
+            if part.file_size > max(HARMLESS_BYTES, MAX_COMPRESSION_RATIO * part.compress_size):
+                raise ListUnreadable(TOO_LARGE)
+
+    def read(self, name: str | ZipInfo, pwd: bytes | None = None) -> bytes:
+        """Return the whole content of a file in the archive, after checking that it is small enough to parse in
+        memory.
+        """
+        part = self._part(name)
+        if part.file_size > MAX_BYTES_READ_WHOLE:
+            raise ListUnreadable(TOO_LARGE)
+        self.outlines[part.filename] = self._measure(part, _Scan(MAX_ELEMENTS_READ_WHOLE))
+        return super().read(part, pwd)
+
+    def open(self, name: str | ZipInfo, mode: Any = "r", *args: Any, **kwargs: Any) -> IO[bytes]:
+        """Open a file in the archive as a stream, after checking it against the size limits."""
+        part = self._part(name)
+        if part.filename not in self.outlines:
+            self.outlines[part.filename] = self._measure(part, _Scan(MAX_ELEMENTS))
+        self._handed_out += part.file_size
+        if self._handed_out > MAX_BYTES_STREAMED:
+            raise ListUnreadable(TOO_LARGE)
+        return super().open(part, mode, *args, **kwargs)
+
+    def _part(self, name: str | ZipInfo) -> ZipInfo:
+        return name if isinstance(name, ZipInfo) else self.getinfo(name)
+
+    def _measure(self, part: ZipInfo, scan: "_Scan") -> Outline:
+        with super().open(part) as source:
+            return scan.outline(source)
+
+
+class _Scan:
+    """A streaming XML scanner that raises ``ListUnreadable`` if parsing the XML would need too much memory.
+
+    At the end of a row or shared string, the workbook reader frees everything except an empty element and the text of
+    the string. The scanner therefore limits the number of rows and strings, the number of elements between two of them,
+    and the total length of the retained text. It also limits long stretches without any element, such as comments.
+    """
+
+    def __init__(self, max_elements: int) -> None:
+        self._found = Outline()
+        self._column = self._style = -1
+        self._within = ""
+        self._most_elements = max_elements
+        self._line = self._elements = self._repeated = self._between = 0
+        self._characters = self._blocks_without_element = 0
+        self._parser = expat.ParserCreate(namespace_separator=" ")
+        self._parser.buffer_text = True
+        self._parser.StartElementHandler = self._element
+        self._parser.CharacterDataHandler = self._text
+        self._parser.StartDoctypeDeclHandler = self._doctype
+
+    def outline(self, source: IO[bytes]) -> Outline:
+        """Scan the XML of a part.
+
+        Raises ``ListUnreadable`` if the row limit or a size limit is exceeded.
+        """
+        while block := source.read(BLOCK):
+            self._blocks_without_element += 1
+            self._parser.Parse(block)
+            if self._blocks_without_element > MAX_BLOCKS_WITHOUT_ELEMENT:
+                raise ListUnreadable(TOO_LARGE)
+        self._parser.Parse(b"", True)
+        check_line_limit(self._found.last_line)
+        return self._found
+
+    def _element(self, name: str, attributes: dict[str, str]) -> None:
+        kind = name.rpartition(" ")[2]
+        self._blocks_without_element = 0
+        self._elements += 1
+        self._between += 1
+        if kind == "c":
+            self._column = (
+                _column_of(attributes["r"].rstrip("0123456789"))
+                if "r" in attributes
+                else self._column + 1
+            )
+        elif kind in ("v", "is"):
+            self._found.last_line = self._line
+            if MAX_COLUMNS <= self._column < LAST_COLUMN:
+                self._found.far_columns.add(self._column)
+        elif kind in ("row", "si", "table-row"):
+            self._between, self._column, self._within = 0, -1, kind
+            self._repeated += 1
+            self._begin(int(float(attributes.get("r", self._line + 1))))
+            if kind != "si":
+                self._characters = 0
+            is_hidden = attributes.get("hidden") in _TRUE or attributes.get("ht") in ("0", "0.0")
+            if is_hidden and self._line <= MAX_LINES:
+                self._found.hidden_lines.add(self._line)
+        elif kind in ("mergeCell", "col", "strike", "dxf", "cfRule"):
+            self._formatting(kind, attributes)
+        if (
+            self._between > MAX_ELEMENTS_BETWEEN_ROWS
+            or self._repeated > MAX_ROWS_OR_STRINGS
+            or self._elements > self._most_elements
+        ):
+            raise ListUnreadable(TOO_LARGE)
+
+    def _formatting(self, kind: str, attributes: dict[str, str]) -> None:
+        found = self._found
+        if kind == "mergeCell" and len(found.merged) < MAX_ELEMENTS_BETWEEN_ROWS:
+            found.merged.append(attributes.get("ref", "")[:MAX_RANGE_LENGTH])
+        elif kind == "col" and (
+            attributes.get("hidden") in _TRUE or attributes.get("width") == "0"
+        ):
+            first, last = (int(attributes.get(end, 1)) for end in ("min", "max"))
+            found.hidden_columns.update(range(max(first - 1, 0), min(last, MAX_COLUMNS)))
+        elif kind == "cfRule" and attributes.get("dxfId", "").isdecimal():
+            found.conditional_styles.add(int(attributes["dxfId"]))
+        elif kind == "dxf":
+            self._within, self._style = kind, self._style + 1
+        elif kind == "strike" and attributes.get("val", "1") in _TRUE:
+            if self._within == "si":
+                found.crossed_strings.add(self._repeated - 1)
+            elif self._within == "dxf":
+                found.crossing_styles.add(self._style)
+            elif self._within == "row" and len(found.crossed_cells) < MAX_CROSSED_CELLS:
+                found.crossed_cells.add((self._line, self._column))
+
+    def _begin(self, line: int) -> None:
+        if line <= self._line:  # openpyxl would silently skip a row that is out of order.
+            raise ListUnreadable(NO_WORKBOOK)
+        self._line = line
+
+    def _text(self, text: str) -> None:
+        self._characters += len(text)
+        if self._characters > MAX_CHARACTERS_HELD:
+            raise ListUnreadable(TOO_LARGE)
+
+    @staticmethod
+    def _doctype(*_: object) -> None:
+        raise ListUnreadable(NO_WORKBOOK)
+
+
+@lru_cache(maxsize=1024)
+def _column_of(letters: str) -> int:
+    number = 0
+    for letter in letters[:4].upper():
+        number = 26 * number + ord(letter) - ord("A") + 1
+    return number - 1

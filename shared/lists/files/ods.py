@@ -1,0 +1,203 @@
+"""The parser of OpenDocument spreadsheets (.ods). It runs in a subprocess."""
+
+import io
+import re
+from collections.abc import Iterator
+from datetime import date
+
+from odfdo import Document, Element
+
+from shared.lists.cells import Cell, Cells, Formatted, NotText, displayed, formatted, number_value
+from shared.lists.files.grid import HEADER_LINES, Budget, Grid, Merge, truth_cell
+from shared.lists.files.limited_archive import LAST_COLUMN, LimitedArchive
+from shared.lists.limits import (
+    DAMAGED,
+    MAX_CELL_LENGTH,
+    MAX_COLUMNS,
+    MAX_SHEETS,
+    PROTECTED,
+    TOO_LARGE,
+    ListUnreadable,
+    check_line_limit,
+)
+
+_GROUPS = re.compile(r"table:table-(header-)?(rows|columns|row-group|column-group)")
+
+
+def parse_ods(data: bytes) -> list[Grid] | str:
+    """Return the sheets of a spreadsheet, or the reason why it cannot be read."""
+    try:
+        with LimitedArchive(data) as archive:
+            if b"encryption-data" in archive.read("META-INF/manifest.xml"):
+                return PROTECTED
+            for part in {"content.xml", "styles.xml"} & set(archive.namelist()):
+                archive.open(part).close()  # checks the limits
+        document = Document(io.BytesIO(data))
+        styles, budget = _Styles(document), Budget()
+        tables = document.body.get_elements("table:table")
+        if len(tables) > MAX_SHEETS:
+            return TOO_LARGE
+        return [_SheetReader(table, styles, budget).read() for table in tables] or DAMAGED
+    except ListUnreadable as error:
+        return DAMAGED if "XLSX" in error.reason else error.reason
+    except MemoryError:
+        return TOO_LARGE
+    except Exception:  # A damaged file can make the parser raise any exception.
+        return DAMAGED
+
+
+class _Styles:
+    """The names of the styles that cross out text (``crossing``), may do so (``conditional``) or hide a sheet."""
+
+    def __init__(self, document: Document) -> None:
+        parts = [document.content, *([document.styles] if "styles.xml" in document.parts else [])]
+        styles = {
+            style.attributes.get("style:name", ""): style
+            for part in parts
+            for style in part.get_elements("/*/*/style:style")
+        }
+        self._styles = styles
+        self.crossing = {name for name in styles if self._crosses(name)}
+        self.conditional = {
+            name
+            for name, style in styles.items()
+            for rule in style.get_elements("style:map")
+            if rule.attributes.get("style:apply-style-name") in self.crossing
+        }
+        self.hiding = {
+            name
+            for name, style in styles.items()
+            if style.get_elements("style:table-properties[@table:display='false']")
+        }
+
+    def _crosses(self, name: str) -> bool:
+        for _ in range(10):  # The parents of a damaged style can form a cycle.
+            if (style := self._styles.get(name)) is None:
+                break
+            for properties in style.get_elements("style:text-properties"):
+                lines = {
+                    properties.attributes.get(f"style:text-line-through-{n}")
+                    for n in ("style", "type")
+                }
+                if lines - {None}:
+                    return "none" not in lines
+            name = style.attributes.get("style:parent-style-name", "")
+        return False
+
+
+class _SheetReader:
+    def __init__(self, table: Element, styles: _Styles, budget: Budget) -> None:
+        self._table, self._styles, self._budget = table, styles, budget
+        attributes = table.attributes
+        is_hidden = attributes.get("table:style-name") in styles.hiding
+        self._grid = Grid(attributes.get("table:name", ""), is_hidden)
+        self._column_styles: list[str] = []
+
+    def read(self) -> Grid:
+        line = 1
+        for element in _rows_and_columns(self._table):
+            attributes = element.attributes
+            is_hidden = attributes.get("table:visibility", "visible") != "visible"
+            if element.tag == "table:table-column":
+                first = len(self._column_styles)
+                count = min(_count(attributes, "columns-repeated"), MAX_COLUMNS - first)
+                self._column_styles += [attributes.get("table:default-cell-style-name", "")] * count
+                self._grid.hidden_columns.update(range(first, first + count) if is_hidden else ())
+            elif element.tag == "table:table-row":
+                count = _count(attributes, "rows-repeated")
+                style = attributes.get("table:default-cell-style-name", "")
+                if cells := self._cells(element, line, style):
+                    check_line_limit(line + count - 1)
+                    self._budget.spend(cells, count)
+                    cells.is_hidden = is_hidden
+                    self._grid.rows += [(number, cells) for number in range(line, line + count)]
+                line += count
+        return self._grid
+
+    def _cells(self, row: Element, line: int, row_style: str) -> Cells:
+        cells, beyond, index = Cells(), dict[int, str](), 0
+        for element in row.children:
+            attributes = element.attributes
+            first, index = index, min(index + _count(attributes, "columns-repeated"), LAST_COLUMN)
+            # A covered cell can still hold the value that it had before it was merged.
+            paragraphs = element.children if element.tag == "table:table-cell" else []
+            paragraphs = [one for one in paragraphs if one.tag in ("text:p", "text:h")]
+            if not paragraphs and (
+                "office:value-type" not in attributes or "covered" in element.tag
+            ):
+                continue
+            spans: set[str] = set()
+            cell = _cell(attributes, "\n".join(_text(one, spans) for one in paragraphs))
+            if cell == "":
+                continue
+            beyond.update(dict.fromkeys(range(max(first, MAX_COLUMNS), index), displayed(cell)))
+            for column in range(first, min(index, MAX_COLUMNS)):
+                cells += [*[""] * (column - len(cells)), cell]
+                default = row_style or "".join(self._column_styles[column : column + 1])
+                style = attributes.get("table:style-name", default)
+                if self._styles.crossing & {style, *spans}:
+                    cells.crossed |= {column}
+                self._grid.may_hide_crossed |= style in self._styles.conditional
+            height, width = (
+                _count(attributes, "rows-spanned"),
+                _count(attributes, "columns-spanned"),
+            )
+            if height > 1 or width > 1:
+                self._grid.merges.append(Merge(line, line + height - 1, first, width))
+        self._grid.far_columns.update(beyond)
+        if beyond and line <= HEADER_LINES:
+            cells.beyond = beyond
+        return cells
+
+
+def _rows_and_columns(parent: Element) -> Iterator[Element]:
+    for element in parent.children:
+        if _GROUPS.fullmatch(element.tag):
+            yield from _rows_and_columns(element)
+        else:
+            yield element
+
+
+def _count(attributes: dict[str, str], name: str) -> int:
+    return max(1, int(attributes.get(f"table:number-{name}", 1)))
+
+
+def _text(element: Element, styles: set[str]) -> str:
+    """Return the text of a paragraph, and add the names of the styles of its parts to ``styles``."""
+    parts = [element.text]
+    for child in element.children:
+        if child.tag == "text:s":
+            parts.append(" " * min(int(child.attributes.get("text:c", 1)), MAX_CELL_LENGTH))
+        elif child.tag in ("text:tab", "text:line-break"):
+            parts.append("\t" if child.tag == "text:tab" else "\n")
+        elif child.tag != "office:annotation":
+            styles.add(child.attributes.get("text:style-name", ""))
+            parts.append(_text(child, styles))
+        parts.append(child.tail or "")
+    return "".join(parts)
+
+
+def _cell(attributes: dict[str, str], text: str) -> Cell:
+    """Return a cell. Unlike Excel's formats, OpenDocument stores the displayed ``text`` beside the value."""
+    if attributes.get("calcext:value-type") == "error":
+        return Formatted(NotText.FAULT, text)
+    shown = "" if set(text) == {"#"} else text.strip()
+    match attributes.get("office:value-type"):
+        case "float" | "percentage" | "currency":
+            return formatted(number_value(float(attributes["office:value"])), shown)
+        case "date":
+            return _date_cell(attributes["office:date-value"], shown)
+        case "boolean":
+            return truth_cell(attributes.get("office:boolean-value") == "true")
+        case "time":
+            return Formatted(NotText.NUMBER, shown)
+    return text or attributes.get("office:string-value", "")
+
+
+def _date_cell(value: str, text: str) -> Cell:
+    try:
+        day = date.fromisoformat(value[:10])
+    except ValueError:  # a year after 9999, as when 20140821 is typed into a date column
+        return Formatted(NotText.NUMBER, text or value)
+    has_short_year = str(day.year) not in text and len(re.findall(r"\d+|[a-zA-Z]+", text)) > 2
+    return formatted(day, "" if has_short_year or re.fullmatch(r"\d+月\d+日", text) else text)

@@ -1,0 +1,106 @@
+"""The parser of Excel 97–2003 workbooks (.xls, and .et of WPS). It runs in a subprocess."""
+
+import io
+from typing import Any
+
+import xlrd
+
+from shared.lists.cells import Cell, Cells, Formatted, NotText, displayed
+from shared.lists.files.grid import (
+    HEADER_LINES,
+    LAST_SERIAL_DAY,
+    Budget,
+    Grid,
+    Merge,
+    moment_cell,
+    number_cell,
+    truth_cell,
+)
+from shared.lists.limits import (
+    DAMAGED,
+    MAX_COLUMNS,
+    MAX_SHEETS,
+    PROTECTED,
+    TOO_LARGE,
+    ListUnreadable,
+)
+from shared.lists.number_formats import CHINESE_DATE_FORMATS
+
+_ENCRYPTED_XLSX = "EncryptedPackage".encode("utf-16-le")
+"""The name of the stream that holds an XLSX workbook with a password. Such a file has the signature of .xls."""
+_BLANK = (xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK)
+
+
+def parse_xls(data: bytes) -> list[Grid] | str:
+    """Return the sheets of a workbook, or the reason why it cannot be read."""
+    try:
+        book = xlrd.open_workbook(
+            file_contents=data, formatting_info=True, ragged_rows=True, logfile=io.StringIO()
+        )
+        if book.nsheets > MAX_SHEETS:
+            return TOO_LARGE
+        budget = Budget()
+        return [_grid(book, sheet, budget) for sheet in book.sheets()] or DAMAGED
+    except ListUnreadable as error:
+        return error.reason
+    except MemoryError:
+        return TOO_LARGE
+    except Exception as error:  # A damaged file can make xlrd raise any exception.
+        return PROTECTED if "encrypted" in str(error) or _ENCRYPTED_XLSX in data else DAMAGED
+
+
+def _grid(book: Any, sheet: Any, budget: Budget) -> Grid:
+    grid = Grid(
+        _valid_text(sheet.name),
+        bool(sheet.visibility),
+        merges=[
+            Merge(top + 1, bottom, left, right - left)
+            for top, bottom, left, right in sheet.merged_cells
+        ],
+        hidden_columns={n for n, column in sheet.colinfo_map.items() if column.hidden},
+    )
+    for number in range(sheet.nrows):
+        cells, beyond = Cells(), {}
+        for index, cell in enumerate(sheet.row(number)):
+            if cell.ctype in _BLANK or cell.value == "":
+                continue
+            if index >= MAX_COLUMNS:
+                beyond[index] = displayed(_cell(book, cell))
+                continue
+            cells += [*[""] * (index - len(cells)), _cell(book, cell)]
+            runs = sheet.rich_text_runlist_map.get((number, index), ())
+            fonts = (book.xf_list[cell.xf_index].font_index, *(font for _, font in runs))
+            if any(book.font_list[n].struck_out for n in fonts if n < len(book.font_list)):
+                cells.crossed |= {index}
+        grid.far_columns.update(beyond)
+        if beyond and number < HEADER_LINES:
+            cells.beyond = beyond
+        if (row := sheet.rowinfo_map.get(number)) and row.hidden:
+            cells.is_hidden = True
+        if cells:
+            budget.spend(cells)
+            grid.rows.append((number + 1, cells))
+    return grid
+
+
+def _cell(book: Any, cell: Any) -> Cell:
+    if cell.ctype == xlrd.XL_CELL_TEXT:
+        return _valid_text(cell.value)
+    if cell.ctype == xlrd.XL_CELL_BOOLEAN:
+        return truth_cell(cell.value)
+    if cell.ctype == xlrd.XL_CELL_ERROR:
+        return Formatted(NotText.FAULT, xlrd.error_text_from_code.get(cell.value, "#N/A"))
+    key = book.xf_list[cell.xf_index].format_key
+    known = book.format_map.get(key)
+    code = (known and known.format_str) or CHINESE_DATE_FORMATS.get(key, "General")
+    if cell.ctype != xlrd.XL_CELL_DATE:
+        return number_cell(cell.value, code)
+    if not 0 <= cell.value <= LAST_SERIAL_DAY:
+        return number_cell(cell.value, "General")
+    moment = xlrd.xldate_as_datetime(cell.value, book.datemode)
+    return moment_cell(moment if cell.value >= 1 else moment.time(), code)
+
+
+def _valid_text(text: str) -> str:
+    """Replace the null characters and unpaired surrogates of a damaged text, which PostgreSQL cannot store."""
+    return text.encode(errors="replace").decode().replace("\0", "\ufffd")

@@ -1,0 +1,129 @@
+"""Recognizes the words with which a list says that an organization is no longer a member, or may not be one."""
+
+import re
+from enum import Enum
+from functools import lru_cache
+
+from shared.kernel.names import normalize_pasted
+
+MAX_EXAMINED_LENGTH = 200
+
+_LEFT = (
+    "退会|退會|退出|退盟|退群|脱会|离会|注销|註銷|除名|开除|清退|劝退|吊销|撤销|终止|解散|破产|倒闭|"
+    "(?:取消|丧失)(?:会员|成员)?(?:资格|会籍)|"
+    r"\b(?:withdrawn|withdrew|resigned|left|ceased|terminated|expelled|dissolved|deregistered|cancell?ed|"
+    r"former|ex-members?|struck off|removed)\b"
+)
+_DOUBTFUL = (
+    "暂停|中止|停权|冻结|休眠|休会|失联|停业|歇业|流失|失效|过期|不再续|不续|未续|不在会|非会员|拟入会|待入会|待审|意向|申请中|"
+    r"\b(?:suspended|inactive|lapsed|expired|dormant|pending|prospective|applicants?|non-members?|past members)\b"
+)
+_HAS_LEFT = re.compile(_LEFT, re.IGNORECASE)
+_IS_DOUBTFUL = re.compile(_DOUBTFUL, re.IGNORECASE)
+_NOT_YET = re.compile(
+    r"(?i)[未不无没非拟待将]|申请|考虑|可能|恢复|重新|再次|曾|撤[回销].{0,2}退|\b(not|never|will|may|rejoin\w*)\b"
+)
+_NEGATED = re.compile(rf"(?i)(?:[未不无没]有?|\bnot )(?:{_LEFT})")
+_IN_A_REMARK = re.compile(
+    rf"(?i)退会|退會|脱会|除名|清退|(?:已经?|[\d年月日])\s*(?:{_LEFT})|(?:暂停|中止|取消|终止)(?:会员|成员|会籍)|退出[本协商学]"
+    rf"|^[\W\d_]*已?(?:{_LEFT}|暂停|失联|停业|suspended|lapsed)(?:[\W\d_]|\b(?:in|on)\b)*$"
+)
+_ACTIVE = re.compile(
+    r"(?i)在会|在會|在册|在籍|在任|正常|有效|正式|活跃|存续|在业|在营|开业|现有|现任|激活|启用|生效|保留|[新已]?入会|已?加入|续会|"
+    r"已?续[费期]|[已未欠待](?:[缴交]费?|费)|[缴交]费|已?通过|已批准|已审核|[未不无没]退[会出]|会员|成员|单位|企业|普通|常务|理事|监事|"
+    r"副?会长|[是年月日]|\b(?:active|current|members?|valid|normal|full|paid|unpaid|in good standing|yes|y|true|ok)\b|[\W\d_]"
+)
+"""The words of which the status of a current member consists."""
+_STATUS_HEADING = re.compile(
+    r"(?i)((会员|會員|成员|会籍|在会|入会|资格|单位|当前|目前|现)*(状态|狀態|现状)|(会籍|在会|在册)(情况)?|会员资格"
+    r"|(member(ship)?|current)?status|membership|standing)"
+)
+_IS_MEMBER_HEADING = re.compile(
+    r"(?i)是否(仍|还)?(在会|在册|在籍|有效|正常|[为是]?会员)|(is)?active|currentmember"
+)
+_HAS_LEFT_HEADING = re.compile(rf"(?i)(是否)?已?({_LEFT})(与否)?")
+_YES = re.compile(r"(?i)是|y|yes|true|1|[√✓✔]")
+_NO = re.compile(r"(?i)否|不是|n|no|false|0|[x×✗✘]")
+_SECTION = re.compile(
+    rf"(?i){_LEFT}|{_DOUBTFUL}|[\W\d_一二三四五六七八九十]|附件?|注|以下|下列|如下|各|历年|年度?|月|已经?|自动|主动|被|[为是的及和与或等家个共]"
+    r"|会员|成员|单位|企业|公司|名单|名册|名录|列表|一览表|汇总|记录|资格|会籍|人员|\b(?:members?|companies|list|of|or|and|who|have)\b"
+)
+"""The words of which a heading for former members consists."""
+_EXCLUDING = re.compile(r"(?i)含|包括|除外|以上|上述|[合总小]计|\b(incl|excl|without|total)")
+_CURRENT_SECTION = re.compile(
+    r"(?i)在会|在册|正常|现有|现任|新入会|新增|会员|成员|理事|监事|会长|members"
+)
+
+
+class Standing(Enum):
+    """What a text says about a membership."""
+
+    LEFT = "left"
+    UNCLEAR = "unclear"
+
+
+def _plain(text: str) -> str:
+    return " ".join(normalize_pasted(text[:MAX_EXAMINED_LENGTH]).split())
+
+
+def standing_in_cell(column_name: str, text: str) -> Standing | None:
+    """Return what a cell in one of the office's own columns says about the membership, if anything.
+
+    In a status column, every value that is not known to mean a current member is unclear.
+    """
+    kind = _kind_of_column(column_name)
+    if not kind:
+        is_said = _IN_A_REMARK.search(text[:MAX_EXAMINED_LENGTH].strip())
+        return Standing.UNCLEAR if is_said and not _NEGATED.search(text) else None
+    text = _plain(text)
+    if kind != "status" and (_YES.fullmatch(text) or _NO.fullmatch(text)):
+        return Standing.LEFT if bool(_YES.fullmatch(text)) == (kind == "has left") else None
+    if text in ("无", "暂无") or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
+        return None
+    is_certain = _HAS_LEFT.search(text) and not _NOT_YET.search(text)
+    return Standing.LEFT if is_certain else Standing.UNCLEAR
+
+
+@lru_cache(maxsize=1024)
+def _kind_of_column(name: str) -> str:
+    bare = re.sub(r"\(.*\)|[\W_]", "", _plain(name))
+    if _STATUS_HEADING.fullmatch(bare):
+        return "status"
+    if _IS_MEMBER_HEADING.fullmatch(bare):
+        return "is member"
+    return "has left" if _HAS_LEFT_HEADING.fullmatch(bare) else ""
+
+
+def is_marked_in_name(name: str) -> bool:
+    """Check whether a name ends with a remark such as （已退会）."""
+    remark = re.search(r"[(（\[【]([^(（\[【]{2,30})[)）\]】]\s*$", name[-MAX_EXAMINED_LENGTH:])
+    return bool(remark and _IN_A_REMARK.search(remark[1]))
+
+
+def standing_in_heading(text: str) -> Standing | None:
+    """Return what a heading such as 已退会单位, or the name of a sheet, says about the rows below it."""
+    text = _plain(text)
+    if _EXCLUDING.search(text) or _NEGATED.search(text):
+        return None
+    has_left = _HAS_LEFT.search(text)
+    if not (has_left or _IS_DOUBTFUL.search(text)):
+        return None
+    if not _SECTION.sub("", text):
+        return Standing.LEFT if has_left and not _IS_DOUBTFUL.search(text) else Standing.UNCLEAR
+    # The words may be part of an instruction, or of the association's name.
+    words = re.sub(".*([协商学]会|联盟|促进会)", "", text)
+    is_instruction = (len(text) > 40 or re.search("[。请]|:.", text)) and not re.search(
+        "以下|下列|如下", text
+    )
+    is_said = _HAS_LEFT.search(words) or _IS_DOUBTFUL.search(words)
+    return Standing.UNCLEAR if is_said and not is_instruction else None
+
+
+def is_only_heading(text: str) -> bool:
+    """Check whether ``text`` announces former members and has no other words, so that it cannot be a name."""
+    return standing_in_heading(text) is not None and not _SECTION.sub("", _plain(text))
+
+
+def announces_members(text: str) -> bool:
+    """Check whether a heading or the name of a sheet announces current members, as 理事单位 does."""
+    return bool(_CURRENT_SECTION.search(text)) and standing_in_heading(text) is None

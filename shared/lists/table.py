@@ -1,0 +1,317 @@
+"""The table in a sheet: its columns, and the rows that describe units.
+
+Titles, totals, notes and repeated headers are skipped, and their text is listed in the report.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import chain, islice
+
+from shared.kernel.credit_code import identifier_error, normalize_code
+from shared.kernel.problem import Problem
+from shared.lists.cells import (
+    Cell,
+    Cells,
+    LazyRows,
+    MergedFromAbove,
+    NumberedCells,
+    excerpt,
+    texts_of,
+)
+from shared.lists.columns import COLUMN_ALIASES, column_for_header
+from shared.lists.former_members import announces_members, is_only_heading, standing_in_heading
+from shared.lists.headers import HEADER_SEARCH_ROWS, MAX_HEADER_ROWS, Header, find_header
+from shared.lists.limits import MAX_COLUMNS
+from shared.lists.row_kinds import (
+    KEY_COLUMNS,
+    MAX_EXAMINED_LENGTH,
+    is_non_data_row,
+    is_note,
+    repeats_header,
+)
+
+EMPTY_PLACEHOLDERS = ("无", "暂无", "/", "-", "—", "–")
+"""The placeholders that people type into a spreadsheet cell to mean "no value"."""
+
+MAX_NOTES, NOTE_LENGTH = 2_000, 200
+
+MEMBER_ABOVE_HEADER = "a unit stands above the column names"
+DUPLICATE = "duplicate column"
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """The table found in a sheet: its header, its data rows and their size.
+
+    - ``line``: the line number of the header.
+    - ``names``: the column names as written in the file.
+    - ``meanings``: for each column, its key in ``COLUMN_ALIASES``, or an empty string if it is not recognized.
+    - ``notes``: the line number and text of each row that does not describe a unit, such as a total.
+    - ``with_extras``: True if the list is read leniently, as an office's own spreadsheet. Unrecognized columns then
+      become extra fields, and cells may be empty.
+    - ``count``: the number of data rows.
+    - ``characters``: the total number of characters in each column, by column index.
+    - ``identifiers``: the normalized texts in the column of identifiers.
+    - ``far_names``: the names of the columns after the last one that is read, by column index.
+    - ``skipped``: the indexes of the columns that the user has left out.
+    - ``offset``: what is added to a line number to get its position in the workbook.
+    - ``first_unit_above``: the line of the first unit above the header, or 0.
+    """
+
+    line: int
+    names: Sequence[str]
+    meanings: Sequence[str]
+    rows: Iterable[NumberedCells]
+    problems: tuple[Problem, ...] = ()
+    notes: Sequence[str] = ()
+    with_extras: bool = False
+    count: int = 0
+    characters: Mapping[int, int] = field(default_factory=dict)
+    identifiers: Collection[str] = ()
+    far_names: Mapping[int, str] = field(default_factory=dict)
+    skipped: Collection[int] = ()
+    offset: int = 0
+    first_unit_above: int = 0
+
+    @property
+    def extras(self) -> list[str]:
+        """The keys of the columns that are imported as extra fields, because the member register has no such field."""
+        return [meaning for meaning in self.meanings if meaning and meaning not in COLUMN_ALIASES]
+
+    def column_names_by_key(self) -> dict[str, str]:
+        """Return a mapping from the key of each recognized column to its name in the file."""
+        pairs = zip(self.meanings, self.names, strict=True)
+        return {meaning: name for meaning, name in pairs if meaning}
+
+    def ignored_columns(self, used: Collection[str]) -> list[str]:
+        """Return the names of the ignored columns, meaning those whose key is not in ``used``.
+
+        An unnamed column is listed by its position, such as ``#3``, and only if it contains values.
+        """
+        named = [
+            name or f"#{index + 1}"
+            for index, (name, meaning) in enumerate(zip(self.names, self.meanings, strict=True))
+            if meaning not in used and (name or self.characters.get(index))
+        ]
+        after = (n for n, size in sorted(self.characters.items()) if size and n >= len(self.names))
+        return [*named, *(f"#{index + 1}" for index in after if self.with_extras)]
+
+    def characters_in(self, used: Collection[str]) -> int:
+        """Return the total number of characters in the columns whose key is in ``used``."""
+        places = (index for index, meaning in enumerate(self.meanings) if meaning in used)
+        return sum(self.characters.get(index, 0) for index in places)
+
+    def without_columns(self, indexes: Collection[int]) -> "Table":
+        """Return a copy of the table in which these columns are not imported."""
+        meanings = ["" if n in indexes else meaning for n, meaning in enumerate(self.meanings)]
+        others = [problem for problem in self.problems if problem.problem != DUPLICATE]
+        return replace(
+            self, meanings=meanings, skipped=indexes, problems=(*_duplicates(meanings), *others)
+        )
+
+    def under_title(self, title: str) -> "Table":
+        """Return a copy of the table whose rows stand below ``title``, unless they have a heading of their own."""
+        section = _Section([title])
+
+        def rows() -> Iterator[NumberedCells]:
+            for line, cells in self.rows:
+                has_own = isinstance(cells, Cells) and cells.heading
+                yield line, cells if has_own else section.marked(cells)
+
+        return replace(self, rows=LazyRows(rows))
+
+    def cells_of(self, cells: Sequence[Cell]) -> dict[str, Cell] | Problem:
+        """Return a row's cells by column key, or a ``Problem`` if the row has too few or too many cells.
+
+        In an office's workbook, a note to the right of the table is not a problem.
+        """
+        marked = cells if isinstance(cells, Cells) else Cells(cells)
+        if len(cells) < len(self.names):
+            return Problem(None, "too few columns")
+        is_longer = any(cell != "" for cell in cells[len(self.names) :]) or (
+            marked.beyond and not marked.is_grid and len(self.names) < MAX_COLUMNS - 1
+        )
+        if is_longer and not (marked.is_grid and self.with_extras) and not self.far_names:
+            return Problem(None, "too many columns")
+        pairs = zip(self.meanings, cells, strict=False)
+        return {
+            meaning: ""
+            if self.with_extras and meaning in COLUMN_ALIASES and cell in EMPTY_PLACEHOLDERS
+            else cell
+            for meaning, cell in pairs
+            if meaning
+        }
+
+
+def find_table(
+    source: Sequence[NumberedCells] | LazyRows,
+    *,
+    search_rows: int = HEADER_SEARCH_ROWS,
+    names: Sequence[str] = (),
+) -> Table:
+    """Locate the header in the rows of a list and return the resulting table. ``source`` must not have blank rows.
+
+    ``names`` are the column names of a sheet that continues another one and has no header of its own.
+    """
+    rest = iter(source)
+    rows = list(islice(rest, search_rows + MAX_HEADER_ROWS))
+    if not rows:
+        return Table(1, (), (), (), (Problem(None, "no rows"),))
+    header = Header(list(names), 0, 0, 0) if names else find_header(rows, search_rows)
+    line, main = rows[header.main]
+    if isinstance(main, Problem):
+        return Table(line, (), (), (), (main,))
+    meanings = [column_for_header(name) for name in header.names]
+    above = rows[: header.start]
+    problems = _duplicates(meanings)
+    if first_unit_above := next((n for n, cells in above if has_identifier(cells)), 0):
+        problems.append(Problem(None, MEMBER_ABOVE_HEADER))
+    headers = [header.names, *(texts_of(cells) for _, cells in rows[header.start : header.end])]
+    titles = [describe_skipped_row(*row) for row in above]
+    notes = [*titles]
+    count, characters, identifiers = _measure(
+        unit_rows(chain(rows[header.end :], rest), meanings, headers, notes), meanings
+    )
+    return Table(
+        line,
+        header.names,
+        meanings,
+        LazyRows(lambda: unit_rows(islice(source, header.end, None), meanings, headers, [*titles])),
+        tuple(problems),
+        notes,
+        first_unit_above=first_unit_above,
+        count=count,
+        characters=characters,
+        identifiers=identifiers,
+        far_names=main.beyond if isinstance(main, Cells) and not names else {},
+    )
+
+
+def has_identifier(cells: Sequence[Cell] | Problem) -> bool:
+    """Check whether any cell of a row is a valid unified social credit code."""
+    return not isinstance(cells, Problem) and any(
+        isinstance(cell, str) and identifier_error(normalize_code(cell)) is None for cell in cells
+    )
+
+
+def _duplicates(meanings: Sequence[str]) -> list[Problem]:
+    counts = Counter(filter(None, meanings))
+    return [Problem(meaning, DUPLICATE) for meaning, count in counts.items() if count > 1]
+
+
+def _measure(
+    rows: Iterable[NumberedCells], meanings: Sequence[str]
+) -> tuple[int, Mapping[int, int], set[str]]:
+    """Return the row count, the number of characters in each column, and the texts in the identifier column."""
+    count, characters, identifiers = 0, Counter[int](), set[str]()
+    place = meanings.index("identifier") if "identifier" in meanings else len(meanings)
+    for _, cells in rows:
+        count += 1
+        texts = texts_of(cells)
+        for index, text in enumerate(texts):
+            characters[index] += len(text)
+        if place < min(len(texts), len(meanings)):
+            identifiers.add(normalize_code(texts[place][:40]))
+    return count, characters, identifiers - {""}
+
+
+def describe_skipped_row(line: int, cells: Sequence[Cell] | Problem) -> str:
+    """Describe a skipped row for the report, as its line number followed by its text."""
+    return f"{line}: {_own_text(texts_of(cells))}"
+
+
+def _own_text(texts: Sequence[str]) -> str:
+    """Join the texts of a row, except those repeated from a merged cell above."""
+    own = (t.strip()[:MAX_EXAMINED_LENGTH] for t in texts if not isinstance(t, MergedFromAbove))
+    return excerpt(" ".join(filter(None, own)), NOTE_LENGTH)
+
+
+def unit_rows(
+    rows: Iterable[NumberedCells],
+    meanings: Sequence[str],
+    headers: Sequence[Sequence[str]],
+    notes: list[str],
+) -> Iterator[NumberedCells]:
+    """Yield the rows that may describe a unit, and append the text of all other rows to ``notes``.
+
+    ``notes`` initially holds the title rows above the ``headers``. So many skipped rows that ``notes`` reaches
+    ``MAX_NOTES`` indicate a mistake, so any further ones are yielded and fail validation.
+    """
+    unit: NumberedCells | None = None
+    titles, section = " ".join(notes), _Section(note.partition(": ")[2] for note in notes)
+    # A lone 已退会 further right is a leftover status, and not a heading.
+    heading_columns = 1 + max((n for n, m in enumerate(meanings) if m in KEY_COLUMNS), default=0)
+    for line, cells in rows:
+        texts = texts_of(cells)
+        can_be_note = not isinstance(cells, Problem) and len(notes) < MAX_NOTES
+        if can_be_note and unit and _is_continuation_row(texts, meanings):
+            unit = _with_sectors(unit, texts, meanings)
+            notes.append(describe_skipped_row(line, cells))
+        elif can_be_note and any(repeats_header(texts, one) for one in headers):
+            notes.append(describe_skipped_row(line, cells))
+        elif can_be_note and (is_non_data_row(texts, meanings, titles) or _is_heading(texts)):
+            if any(texts[:heading_columns]):
+                section.read(_own_text(texts))
+            notes.append(describe_skipped_row(line, cells))
+        else:
+            if unit:
+                yield unit
+            unit = line, section.marked(cells)
+    if unit:
+        yield unit
+
+
+class _Section:
+    """Tracks whether the current row stands below a heading that announces former members."""
+
+    def __init__(self, titles: Iterable[str]) -> None:
+        self._titles = list(titles)
+        self._heading = next(filter(standing_in_heading, self._titles), "")
+        self._is_right_below = False  # A title can cover both current and former members.
+
+    def read(self, text: str) -> None:
+        """Take note of a row that is not a unit."""
+        if standing_in_heading(text):
+            self._heading, self._is_right_below = text, True
+        elif text not in self._titles and not is_note(text):
+            self._heading = "" if announces_members(text) else self._heading
+            self._is_right_below = False
+
+    def marked(self, cells: Sequence[Cell] | Problem) -> Sequence[Cell] | Problem:
+        if not self._heading or isinstance(cells, Problem):
+            return cells
+        marked = Cells.of(cells)
+        marked.heading, marked.is_right_below = self._heading, self._is_right_below
+        return marked
+
+
+def _is_heading(texts: Sequence[str]) -> bool:
+    own = [text for text in texts if text and not isinstance(text, MergedFromAbove)]
+    return 0 < len(own) <= 2 and is_only_heading(" ".join(own))
+
+
+def _is_continuation_row(texts: Sequence[str], meanings: Sequence[str]) -> bool:
+    """Check whether a row continues the unit above it, for example to list a second contact person.
+
+    In such a row, the name and identifier cells are merged with those of the row above.
+    """
+    keys = {m: text for m, text in zip(meanings, texts, strict=False) if m in KEY_COLUMNS and text}
+    return "identifier" in keys and all(isinstance(text, MergedFromAbove) for text in keys.values())
+
+
+def _with_sectors(
+    unit: NumberedCells, texts: Sequence[str], meanings: Sequence[str]
+) -> NumberedCells:
+    """Return the row ``unit`` with the sectors from its continuation row ``texts`` appended.
+
+    A unit can have several sectors. In all other columns, only the value of its first row is used.
+    """
+    line, cells = unit
+    if isinstance(cells, Problem):
+        return unit
+    joined = Cells.of(cells)
+    for index, (meaning, cell, more) in enumerate(zip(meanings, cells, texts, strict=False)):
+        if meaning == "sectors" and more and more != cell and isinstance(cell, str):
+            joined[index] = f"{cell};{more}"
+    return line, joined

@@ -1,0 +1,127 @@
+"""The questions about a member list, their answers, and lists that are imported again."""
+
+import asyncio
+
+import pytest
+
+from tests.integration.membership.imports.test_imports import report
+from tests.integration.membership.office import DAY, Office
+from tests.support.data import read_data_file
+from tests.unit.membership.imports.workbook import workbook
+
+KEYS = ("单位名称", "信用代码")
+
+
+async def upload(office: Office, file, query="", **options):
+    data = read_data_file(f"spreadsheets/{file}") if isinstance(file, str) else file
+    return await office.import_file(data, query=f"&with_extras=true{query}", **options)
+
+
+async def answer(office: Office, job, *answers):
+    path = f"/v1/imports/{job['id']}/continuation"
+    started = await office.registrar.post(path, {"answers": list(answers)}, expect=202)
+    await office.run_timer("run_imports")
+    return await office.registrar.get(f"/v1/imports/{started['id']}")
+
+
+async def member_names(office: Office):
+    return sorted(one["legal_name_zh"][:2] for one in await office.public.list_all("/v1/members"))
+
+
+async def test_nothing_is_imported_until_every_question_is_answered(office: Office):
+    first = await upload(office, "former-members.xlsx", "&ask=true")
+    assert (first["status"], first["open_questions"]) == ("checked", 4)
+    assert [(one["line"], one["name"][:2]) for one in first["warnings"]] == [
+        *((3, "云杉"), (4, "白塔"), (5, "红岩"), (7, "黄桥"))
+    ]
+    second = await answer(office, first, "has_left=leave_out", "hidden:4=include")
+    assert (second["open_questions"], await member_names(office)) == (1, [])
+    done = await answer(office, second, "crossed_out=leave_out")
+    assert (done["status"], done["rows_total"], done["rows_written"]) == ("done", 2, 2)
+    assert await member_names(office) == ["白塔", "青禾"]
+    for job in (first, done):
+        gone = await office.registrar.post(f"/v1/imports/{job['id']}/continuation", {}, expect=409)
+        assert gone["code"] == "import_file_gone"
+
+
+@pytest.mark.slow
+async def test_a_program_is_refused_only_for_rows_that_say_they_have_left(office: Office):
+    refused = await upload(office, "former-members.xlsx")
+    assert list(await report(office, refused, "?only_refused=true")) == [5, 7]
+    assert not refused["can_continue"]
+    done = await upload(office, "former-members.xlsx", "&answer=has_left=leave_out")
+    assert (done["status"], done["rows_written"], done["open_questions"]) == ("done", 3, 2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("format", ["xls", "ods"])
+async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(office: Office, format):
+    refused = await upload(office, f"marked.{format}", "&answer=has_left=leave_out")
+    (row,) = await office.registrar.list_all(f"/v1/imports/{refused['id']}/rows?only_refused=true")
+    assert (row["sheet"], row["line"], row["name"]) == ("会员单位", 3, "青禾示例物流有限公司")
+    assert "第 2 个工作表第 4 行" in row["reasons"][0]["zh"]
+    done = await upload(
+        office, f"marked.{format}", "&answer=has_left=leave_out&answer=namesake=include"
+    )
+    assert (done["status"], done["rows_written"]) == ("done", 10)
+
+
+@pytest.mark.slow
+async def test_invalid_rows_are_quoted_and_can_be_left_out(office: Office):
+    unit = office.unit()
+    file = workbook(KEYS, ("乙公司", "9111"), (unit.name, unit.identifier))
+    refused = await upload(office, file, "&ask=true")
+    row, _ = await office.registrar.list_all(f"/v1/imports/{refused['id']}/rows")
+    assert (row["name"], row["reasons"][0]["value"]) == ("乙公司", "9111")
+    twice = await asyncio.gather(*(answer(office, refused, "invalid=leave_out") for _ in range(2)))
+    assert len(await member_names(office)) == 1
+    assert all(job["warnings"][0]["name"] == "乙公司" for job in twice if job["finished_at"])
+
+
+@pytest.mark.slow
+async def test_a_stray_quotation_mark_cannot_be_left_out_with_the_rows_after_it(office: Office):
+    one, other = office.unit(), office.unit()
+    file = f'单位名称,信用代码\n{one.name},{one.identifier}\n"{other.name},{other.identifier}\n'
+    job = await upload(office, file.encode(), "&answer=invalid=leave_out")
+    assert job["status"] == "refused"
+
+
+@pytest.mark.slow
+async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(office: Office):
+    job = await upload(office, workbook((*KEYS, "邮箱"), ("乙公司", "9111", "见名片")), "&ask=true")
+    path = f"/v1/imports/{job['id']}"
+    for days, count in ((2, 1), (30, 0)):
+        await office.skip(days * DAY)
+        await office.run_timer("forget_extras")
+        job, (row,) = (
+            await office.registrar.get(path),
+            await office.registrar.list_all(f"{path}/rows"),
+        )
+        assert (job["can_continue"], len(job["warnings"]), bool(row["name"])) == (
+            False,
+            count,
+            count,
+        )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("stored", [("10010", "0.35"), ("010010", "35%")])
+async def test_a_cell_matches_its_stored_or_its_displayed_value(office: Office, stored):
+    unit, header = office.unit(), (*KEYS, "邮编", "比例")
+    await upload(office, workbook(header, (unit.name, unit.identifier, *stored)))
+
+    def shaped(book):
+        book.active["C2"].number_format, book.active["D2"].number_format = "000000", "0%"
+        book.active.row_dimensions[2].hidden = True
+
+    file = workbook(header, (unit.name, unit.identifier, 10010, 0.35), shaped=shaped)
+    job = await upload(office, file, "&ask=true", has_changes=True)
+    assert (job["status"], job["warnings"], await report(office, job)) == ("done", [], {})
+
+
+@pytest.mark.slow
+async def test_a_list_with_odd_cells_changes_nothing_when_it_is_imported_again(office: Office):
+    assert (await upload(office, "odd-cells.xlsx"))["rows_written"] == 5
+    job = await upload(office, "odd-cells.xlsx", "&ask=true", has_changes=True)
+    assert (job["status"], await report(office, job)) == ("done", {})
+    assert [one["value"] for one in job["warnings"]] == ["#N/A"]
