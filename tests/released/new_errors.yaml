@@ -144,7 +144,12 @@ reasons:
   - reason: >-
       Corrects a wrong result: the parser skipped a word that changes the meaning of a line, and could record a day as its opposite.
     codes:
-      days_ambiguous: [enter_days_off]
+      days_ambiguous: [agree_in_amendments, enter_days_off]
+
+  - reason: >-
+      An approval repeats the errors of the approved request. This one belongs to replacing the sectors, which no release could request.
+    codes:
+      sector_repeated: [agree_in_amendments]
 
   - reason: >-
       A size limit for spreadsheets, which 1e62f0d has too. JSON is not affected.

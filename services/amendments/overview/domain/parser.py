@@ -159,7 +159,7 @@ class _Field:
         is_remark = self.parsed.entries and modifiers.is_short(tokens)
         if is_remark or (is_label and not is_prose) or find(words.REFERENCE, tokens):
             modifiers.check_reversing(tokens)
-        refers_back = is_remark or (self.parsed.entries and find(words.REFERENCE, tokens))
+        refers_back = bool(is_remark or (self.parsed.entries and find(words.REFERENCE, tokens)))
         if self.parsed.entries and not find(words.OTHER_DAYS, tokens):
             refers_back = refers_back or any("常" in status.text for status in statuses)  # 照常上班
         if statuses and refers_back and not is_heading:
