@@ -16,6 +16,7 @@ ERRORS_WITHOUT_FIELD = {
     "MisprintTooLarge": IN_THE_DRAFT,
     "NotAMisprint": IN_THE_DRAFT,
     "MemberListUnreadable": "The file is read after the answer. The rows of the import say it.",
+    "TextFileUnreadable": "The whole body is the file.",
     "ReadmissionDayMissing": "It refuses an event.",
 }
 

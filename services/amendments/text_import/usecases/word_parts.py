@@ -97,7 +97,7 @@ def read_lists(parts: Sequence[Element], styles: Styles) -> dict[str | None, Num
     definitions = {d.get("abstractNumId"): d for part in parts for d in part.iter("abstractNum")}
     instances = {one.get("numId"): one for part in parts for one in part.iter("num")}
     counters: dict[str | None, dict[int, int]] = {}
-    lists = {}
+    lists: dict[str | None, NumberedList] = {}
     for id, instance in instances.items():
         key = value_of(instance, "abstractNumId")
         if link := value_of(definitions.get(key), "numStyleLink"):

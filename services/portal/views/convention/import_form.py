@@ -78,7 +78,9 @@ class RuleRow(RuleFields):
 class ImportForm(SectorFields, Form):
     pointers = {"title": "title_zh"}
 
-    title_zh = TextField(_l("Title of the convention"))
+    title_zh = TextField(
+        _l("Title of the convention"), _l("If you leave it blank, it is taken from the file.")
+    )
     title_en = TextField(
         _l("English title"),
         _l("If the convention exists only in English, fill in only this title."),

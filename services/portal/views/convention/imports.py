@@ -50,7 +50,8 @@ async def import_text(page: PublicPage) -> Response:
     form = await page.form(ImportForm, **initial_import(present, rulebook))
     form.bind(rulebook)
     files = await _read_files(page, form)
-    check = Check() if files is None else await _check(page, form, present.awaits_founding)
+    has_errors = form.file.errors or form.translation.errors
+    check = Check() if has_errors else await _check(page, form, present.awaits_founding)
     if check.text and not files and form.pressed == "import" and await form.is_valid():
         with form.sending() as api:
             body = form.body
@@ -65,14 +66,14 @@ async def import_text(page: PublicPage) -> Response:
         present=present,
         checked=check.text,
         doubts=check.doubts,
-        files=files or {},
+        files=files,
         has_members=register is None or register.members_count > 0,
         reference_sectors=REFERENCE_RULEBOOK.sectors,
     )
 
 
-async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction] | None:
-    """Put the text of the chosen files into the form, and return it by file name. None if a file cannot be read."""
+async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction]:
+    """Put the text of the chosen files into the form, and return it by file name."""
     found = {}
     for chooser in (form.file, form.translation):
         await chooser.prepare(page.api)
@@ -87,7 +88,7 @@ async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction] | N
                     raise
                 chooser.reject(message_of(refusal))
         if not chooser.validate(form):
-            return None
+            break
     return found
 
 

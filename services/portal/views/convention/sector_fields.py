@@ -76,5 +76,9 @@ def initial_sectors(rulebook: Rulebook, *, is_chosen: bool) -> dict[str, Any]:
     if not rulebook.sector_names:
         return {"division": "none", "sectors": blank}
     if is_chosen or present != [asdict(one) for one in REFERENCE_RULEBOOK.sectors]:
-        return {"division": "own", "sectors": present}
+        # An English name that only repeats the Chinese one would survive a renaming.
+        rows = [
+            {**one, "name_en": ""} if one["name_en"] == one["name_zh"] else one for one in present
+        ]
+        return {"division": "own", "sectors": rows}
     return {"sectors": blank}

@@ -151,6 +151,8 @@ async def _for_registrars(page: Page) -> list[Task]:
     if incomplete and (count := incomplete.total):
         title = ngettext("%(num)d member", "%(num)d members", count)
         label = pgettext("task", "Add a missing e-mail address, sector or legal representative")
+        if not await page.site.texts.sectors():
+            label = pgettext("task", "Add a missing e-mail address or legal representative")
         tasks.append(Task("members?lacks=anything", label, title))
     if unreachable and (count := unreachable.total):
         title = ngettext("%(num)d member", "%(num)d members", count)

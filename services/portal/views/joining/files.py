@@ -58,10 +58,12 @@ def heading(column: str) -> str:
     return text.zh if current_language.get() == "zh" else text.en
 
 
-def empty_member_list(*, with_sign_in_addresses: bool) -> bytes:
+def empty_member_list(*, with_sign_in_addresses: bool, with_sectors: bool = True) -> bytes:
     """Build a workbook with only the headings. Its columns are formatted as text, so that identifiers keep their digits."""
     extra = ("representative_email",) if with_sign_in_addresses else ()
-    headings = _headings((*MEMBER_LIST_COLUMNS, *extra))
+    headings = _headings(
+        one for one in (*MEMBER_LIST_COLUMNS, *extra) if with_sectors or one != "sectors"
+    )
     return as_xlsx(headings, (), wide=len(headings))
 
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from services.amendments.text_import.domain.word_numbering import Level, NumberedList
 from services.amendments.text_import.usecases.files import parse_file
 from tests.support.word_files import definition, instance, level, paragraph, run, table, word_file
 
@@ -36,10 +37,8 @@ def test_each_number_format():
         "upperRoman": (14, "XIV"),
         "ordinal": (22, "22nd"),
     }
-    lists = list(enumerate(expected.items(), start=1))
-    numbering = [definition(n, level(0, name, "%1", start=one[0])) for n, (name, one) in lists]
-    numbering += [instance(n, n) for n, _ in lists]
-    assert numbers(numbering, *((n,) for n, _ in lists)) == [one[1] for one in expected.values()]
+    for name, (start, shown) in expected.items():
+        assert NumberedList({0: Level(name, "%1", start)}, {}).advance(0) == shown
 
 
 def test_lists_with_one_definition_continue_each_other_unless_they_restart():

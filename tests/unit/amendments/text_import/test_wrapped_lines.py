@@ -2,8 +2,11 @@
 
 import pytest
 
+from services.amendments.text_import.domain.marks import parse_marked_lines
 from services.amendments.text_import.domain.proposed_marks import BROKEN
 from services.amendments.text_import.domain.text import read_published_text
+from services.amendments.text_import.domain.typography import without_added_spaces
+from services.amendments.text_import.domain.wrapped_lines import join_wrapped
 from tests.support.data import DATA
 from tests.unit.amendments.text_import.test_outline import mark_page
 
@@ -63,6 +66,17 @@ def test_a_bracket_or_quotation_mark_after_a_full_stop_ends_the_paragraph(end):
     marked, doubts = mark_page(f"{QUOTED}{end}\n报告应当盖章。\n{LAST}")
     assert "\n+ 报告应当盖章。" in marked
     assert not doubts
+
+
+def test_names_of_equal_length_are_not_taken_for_wrapped_lines():
+    names = [f"云川市第{n}茶叶种植加工销售有限责任公司" for n in "一二三四五六"]
+    lines = parse_marked_lines("\n".join([LAST, "附件一 名单", *names, "以上共六家。"]))
+    join_wrapped(lines, [])
+    assert [line.text for line in lines[2:-1]] == names
+
+
+def test_the_space_after_a_provisions_number_stays():
+    assert without_added_spaces("第 3 条 10 日内用 APP 报告。") == "第3条 10日内用APP报告。"
 
 
 def test_radicals_are_read_as_the_characters_that_they_look_like():

@@ -1,0 +1,109 @@
+"""An association without sectors never sees the general sector, and can introduce sectors later."""
+
+import re
+from random import Random
+
+import pytest
+
+from deploy.demo.member_list import invented_identifier
+from shared.kernel.actor import Role
+from tests.support.eventually import eventually
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, text_of
+from tests.support.topologies import embedded
+
+PAGE, TEXT = "/convention/imports", {"title_zh": "物流公约", "text": "第一条 守法。\n第二条 诚信。"}
+IMPORT = {"press": "import"}
+LIST = (
+    "单位名称,统一社会信用代码,法定代表人,联系邮箱,加入日期,英文名称\n"
+    f"青山物流有限公司,{invented_identifier(Random(1))},王芳,w@unit.example,2020-01-02,青山"
+)
+SECTOR = re.compile(r"[Ss]ector|\b[Gg]eneral\b")
+
+
+async def import_without_sectors(secretary):
+    checked = await secretary.submit(PAGE, TEXT)
+    assert "also by e-mail" not in text_of(checked)
+    form = HtmlForm(checked)
+    assert HtmlForm(await secretary.send(form, IMPORT)).invalid >= {"division"}
+    empty = await secretary.send(form, {"division": "own", **IMPORT})
+    assert "Enter at least one sector" in text_of(empty)
+    await secretary.follow(await secretary.send(form, {"division": "none", **IMPORT}))
+
+
+async def import_member(registrar):
+    job = await registrar.api.post(
+        "/v1/imports", content=LIST.encode(), headers={"Content-Type": "text/csv"}, expect=202
+    )
+
+    async def is_done():
+        found = await registrar.api.get(f"/v1/imports/{job['id']}")
+        return found if found["finished_at"] else None
+
+    done = await eventually(is_done)
+    assert (done["status"], done["warnings"]) == ("done", []), done
+    return f"/imports/{job['id']}", (await registrar.api.get("/v1/members"))["items"][0]["id"]
+
+
+@pytest.mark.timeout(300)
+async def test_the_general_sector_is_hidden_until_sectors_are_introduced(postgres):
+    async with embedded(postgres) as suite:
+        secretary = PortalClient(suite, "s", Role.SECRETARY)
+        registrar = PortalClient(suite, "r", Role.REGISTRAR)
+        await import_without_sectors(secretary)
+        assert [one["key"] for one in (await secretary.api.get("/v1/sectors"))["items"]] == [
+            "general"
+        ]
+        await eventually(lambda: knows(registrar, "general"))
+        job, id = await import_member(registrar)
+        pages = {
+            registrar: [
+                "/members",
+                f"/members/{id}",
+                f"/members/{id}/change",
+                "/imports/new",
+                job,
+            ],
+            secretary: ["/circulars/new"],
+            PortalClient(suite, "c", Role.CASE_OFFICER): ["/inspections/new"],
+            PortalClient(suite, "applicant"): ["/applications/new"],
+        }
+        shown = {
+            path: SECTOR.findall(await client.text(path))
+            for client, paths in pages.items()
+            for path in paths
+        }
+        assert {path for path, words in shown.items() if words} == set()
+        assert (await registrar.api.get("/v1/members?lacks=anything"))["items"] == []
+        assert "分支行业".encode() not in await registrar.download("/zh/sheets/members.csv")
+        assert "also by e-mail" in text_of(await secretary.submit(PAGE, TEXT))
+
+        own = {"division": "own", "sectors-0-name_zh": "仓储", "sectors-1-name_zh": "仓储"}
+        assert "Another sector has this name" in text_of(
+            await secretary.submit("/rulebook/sectors", own)
+        )
+        sent = await secretary.submit("/rulebook/sectors", own | {"sectors-1-name_zh": "运输"})
+        await registrar.complete(f"{sent.headers['location'].removeprefix('/en')}/agreement")
+        key = (await registrar.api.get("/v1/sectors"))["items"][0]["key"]
+        await eventually(lambda: knows(registrar, key))
+        assert "Missing: Sectors" in await registrar.text("/members?lacks=anything")
+        await registrar.complete(f"/members/{id}/change", {"sectors": key})
+        assert "青山" not in await registrar.text("/members?lacks=anything")
+
+
+async def test_founders_need_no_sector(postgres):
+    async with embedded(postgres) as suite:
+        secretary = PortalClient(suite, "s", Role.SECRETARY)
+        form = HtmlForm(await secretary.submit(PAGE, TEXT))
+        await secretary.send(form, {"division": "none", "signing": "unsigned", **IMPORT})
+        await secretary.complete("/founding/new", {"table": LIST})
+        for path in ("/founding/new", "/founding/new?each=1"):
+            assert not SECTOR.search(await secretary.text(path))
+            await secretary.complete(path)
+        (unit,) = (await secretary.api.get("/v1/founding"))["units"]
+        assert unit["particulars"]["sectors"] == ["general"]
+
+
+async def knows(client, key):
+    """Check whether the membership service has received the rulebook with this sector."""
+    return key in (await client.api.get("/v1/register"))["sector_counts"]
