@@ -36,14 +36,14 @@ async def approve(they):
     await PortalClient(they.suite, "r", Role.REGISTRAR).complete(f"{they.path}/agreement")
 
 
-async def keep_posted(they, name):
+async def keep_posted(they, name, route="/convention/imports"):
     """Keep a step of the import form, which cannot be opened by its address, in both languages."""
     fields = HtmlForm(Response(200, text=await they.page.content())).request({})
     url = they.page.url.partition("#")[0]
     for address in (url, url.replace("/en/", "/zh/")):
         form = {name: values[0] for name, values in fields["data"].items()}
         page = await they.page.request.post(address, form=form)
-        snapshot = Snapshot("secretary", f"/convention/imports {name}", address, await page.text())
+        snapshot = Snapshot("secretary", f"{route} {name}", address, await page.text())
         they.snapshots.append(snapshot)
 
 
@@ -80,7 +80,7 @@ async def found(they):
     )
     twice = {"table": read_data_file("spreadsheets/founders.tsv").decode()}
     await they.refused("Name the founding members", twice, "tick each entry")
-    await keep_posted(they, "same name")
+    await keep_posted(they, "same name", "/founding/new")
     await they.refused("Save the list", {"confirmed": "Row 2"}, "tick each entry")
     await they.do("Save the list", {"confirmed": "Row 3"})
     await they.do("Change the list", {"table": table})

@@ -135,7 +135,6 @@ async def answer_questions(they: CoveringVisitor) -> None:
         "crossed_out": "Choose one by one",
         "namesake": "They are different",
         "crossed_out_cell": "Treat these",
-        "month_only": "Treat them",
         "odd_cell": "Import these",
     }
     fields = {f"{kind}_answer": label for kind, label in answers.items()}

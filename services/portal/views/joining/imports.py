@@ -132,7 +132,7 @@ async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Re
             job = await api.imports.start(form.file.value.content, form.options, dry_run=dry_run)
             # An import does not report all its options, so the address keeps them for the next step.
             options = urlencode(form.options.model_dump(mode="json", exclude_none=True))
-            return page.redirect(f"imports/{job.id}?{options}")
+            return page.redirect(f"imports/{job.id}?{options}" if dry_run else f"imports/{job.id}")
     return await page.render("imports/new.html", form.status, form=form, is_checked=preset.checked)
 
 
@@ -157,8 +157,10 @@ async def continue_import(page: PublicPage, id: str) -> Response:
         answers = [answer for question in questions for answer in question.answers(form)]
         answers += ["invalid=leave_out"] if form.pressed == "skip" else []
         with form.sending() as api:
-            started = await api.imports.proceed(id, answers, dry_run=form.pressed != "import")
-            return page.redirect(f"imports/{started.id}?{urlencode(_options_of(page, job))}")
+            dry_run = form.pressed != "import"
+            started = await api.imports.proceed(id, answers, dry_run=dry_run)
+            options = f"?{urlencode(_options_of(page, job))}" if dry_run else ""
+            return page.redirect(f"imports/{started.id}{options}")
     return await _report(page, job, form, questions)
 
 
