@@ -4,17 +4,17 @@ from shared.kernel.text import Text
 from shared.lists.doubts import Doubt
 
 MESSAGES = {
-    "sheet": Text("该工作表有 {} 行单位。", "Rows in this sheet: {}."),
+    "sheet": Text("该工作表列有 {} 家单位。", "Rows in this sheet: {}."),
     "sheet by its name": Text(
-        "该工作表有 {} 行单位，但从名称看，可能不是现有成员。",
+        "该工作表列有 {} 家单位，但从名称看，可能不是现有成员。",
         "Rows in this sheet: {}. Its name suggests that they are not current members.",
     ),
     "sheet that repeats": Text(
-        "该工作表有 {} 行单位，其中有的已出现在其他工作表中。",
+        "该工作表列有 {} 家单位，其中有的已出现在其他工作表中。",
         "Rows in this sheet: {}. Some of these organizations are also in another sheet.",
     ),
     "sheet with other columns": Text(
-        "该工作表有 {} 行单位，但栏目与名单不同，可能另有用途。",
+        "该工作表列有 {} 家单位，但栏目与名单不同，可能另有用途。",
         "Rows in this sheet: {}. It has other columns than the list, so it may have another purpose.",
     ),
     "unread_sheet": Text(

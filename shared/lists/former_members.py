@@ -23,6 +23,8 @@ _IS_DOUBTFUL = re.compile(_DOUBTFUL, re.IGNORECASE)
 _NOT_YET = re.compile(
     r"(?i)[未不无没非拟待将]|申请|考虑|可能|恢复|重新|再次|曾|撤[回销].{0,2}退|\b(not|never|will|may|rejoin\w*)\b"
 )
+_AMBIGUOUS = re.compile(r"(?i)终止|撤销|破产|cancell?ed|removed")
+"""Words that can also be the status of something else, such as a payment."""
 _NEGATED = re.compile(rf"(?i)(?:[未不无没]有?|\bnot )(?:{_LEFT})")
 _IN_A_REMARK = re.compile(
     rf"(?i)退会|退會|脱会|除名|清退|(?:已经?|[\d年月日])\s*(?:{_LEFT})|(?:暂停|中止|取消|终止)(?:会员|成员|会籍)|退出[本协商学]"
@@ -80,7 +82,7 @@ def standing_in_cell(column_name: str, text: str) -> Standing | None:
         return Standing.LEFT if bool(_YES.fullmatch(text)) == (kind == "has left") else None
     if text in ("无", "暂无") or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
         return None
-    is_certain = _HAS_LEFT.search(text) and not _NOT_YET.search(text)
+    is_certain = _HAS_LEFT.search(_AMBIGUOUS.sub("", text)) and not _NOT_YET.search(text)
     return Standing.LEFT if is_certain else Standing.UNCLEAR
 
 

@@ -272,6 +272,7 @@ def _import(row: Row[Any], url: str, findings: Findings | None = None) -> Import
         requested_by=SubjectOut.of(row.requested_by),
         warnings=findings
         and [ListWarningOut.of(d, findings.sheet_at(d.place)) for d in findings.doubts],
+        sheets=findings and list(filter(None, findings.sheets)),
         warning_counts=findings and findings.counts,
     )
 

@@ -106,6 +106,10 @@ class ImportOut(View):
             description="The doubts about the list, at most 1,000 of each kind, for 30 days. Null in the list of imports, and until all rows are validated."
         ),
     ]
+    sheets: Annotated[
+        list[str] | None,
+        Field(description="The names of all sheets of a workbook. Null if `warnings` is."),
+    ]
     warning_counts: Annotated[
         dict[str, int] | None,
         Field(description="The number of warnings of each kind, including those not listed."),

@@ -29,7 +29,7 @@ from services.membership.members.usecases import follow_handover, notify_unit_of
 from services.membership.register.domain.mandate import Appointment, Mandate, Revocation
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import particulars_row_on
-from services.membership.register.errors import MandateUnknown, ParticularsNotValid, Problem
+from services.membership.register.errors import MandateUnknown, ParticularsNotValid
 from services.membership.register.store import members, second_registrar
 from services.membership.register.usecases import (
     LockedRegister,
@@ -47,6 +47,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Scope, Subject, subject_of
 from shared.kernel.ids import new_id
+from shared.kernel.problem import Problem
 from shared.kernel.versions import Expected
 
 

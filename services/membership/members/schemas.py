@@ -15,13 +15,14 @@ from services.membership.members.domain.extras import (
 from services.membership.register.domain.particulars import check_name, check_phone
 from services.membership.register.domain.period import AccessionBasis, Ending, EndingOutcome
 from services.membership.register.domain.rules import MembershipStatus, checked_identifier
-from services.membership.register.errors import ParticularsNotValid, Problem
+from services.membership.register.errors import ParticularsNotValid
 from shared.contracts.base import SectorKey
 from shared.http.paging import Page
 from shared.http.strict import Body, Day, Email, Flag, Line, Prose
 from shared.http.validation import KNOWN_SECTORS, Rule
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
 from shared.http.withheld_actions import WithheldActions
+from shared.kernel.problem import Problem
 
 
 class ExtraOut(View):

@@ -3,11 +3,9 @@
 from collections.abc import Iterable
 from typing import ClassVar
 
-from shared.kernel import problem
 from shared.kernel.errors import Conflict, Forbidden, Invalid, NotFound
+from shared.kernel.problem import Problem
 from shared.kernel.text import Text
-
-Problem = problem.Problem
 
 
 class IdentifierNotValid(Invalid):

@@ -45,6 +45,7 @@ class Import(Model):
     open_questions: int
     can_continue: bool
     warnings: list[ListWarning] | None
+    sheets: list[str] | None
     warning_counts: dict[str, int] | None
 
 

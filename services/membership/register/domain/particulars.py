@@ -12,10 +12,10 @@ from services.membership.register.errors import (
     NothingChanged,
     ParticularsBackDated,
     ParticularsNotValid,
-    Problem,
 )
 from shared.kernel.addresses import is_mail_address, normalize_email
 from shared.kernel.names import normalize_name, problems_of_name
+from shared.kernel.problem import Problem
 from shared.kernel.text import clean_text, normal_form
 
 _TELEPHONE = re.compile(

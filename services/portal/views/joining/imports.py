@@ -194,7 +194,7 @@ async def _report(
         options=_options_of(page, job),
         has_conflicts=has_conflicts(rows.items),
         columns=column_descriptions(job),
-        left_out=[describe_left_out(part) for part in job.left_out],
+        left_out=[describe_left_out(part, job.sheets or ()) for part in job.left_out],
         names=names,
         officers=officers,
         sectors=sectors,
@@ -228,8 +228,10 @@ def column_descriptions(job: Import) -> list[str]:
     return [*known, *job.extra_columns.values()]
 
 
-def describe_left_out(part: str) -> str:
+def describe_left_out(part: str, sheets: Sequence[str] = ()) -> str:
     """Describe an ignored part of a file. The API gives a row as ``31: text``, and a column without a name as ``#3``."""
+    if part in sheets:
+        return _("Sheet “%(name)s”", name=part)
     if row := re.fullmatch(r"(\d+): (.*)", part, re.DOTALL):
         return _("Row %(number)s: %(text)s", number=row[1], text=row[2])
     if column := re.fullmatch(r"#(\d+)", part):

@@ -64,6 +64,7 @@ async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(office: O
         office, f"marked.{format}", "&answer=has_left=leave_out&answer=namesake=include"
     )
     assert (done["status"], done["rows_written"]) == ("done", 10)
+    assert done["sheets"] == ["填表说明", "理事单位", "会员单位", "草稿"]
 
 
 @pytest.mark.slow

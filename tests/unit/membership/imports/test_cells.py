@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 
 from services.membership.members.domain.cells import GARBLED, cell_text
-from services.membership.register.errors import Problem
+from shared.kernel.problem import Problem
 from shared.lists.cells import Cell, NotText, unescape_cell
 from shared.lists.columns import parse_sectors
 from shared.lists.dates import parse_cell_date

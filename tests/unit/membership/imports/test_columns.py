@@ -3,7 +3,7 @@
 import pytest
 
 from services.membership.imports.domain.columns import COLUMNS
-from services.membership.register.errors import Problem
+from shared.kernel.problem import Problem
 from shared.lists.cells import Cell
 from shared.lists.columns import COLUMN_ALIASES, column_for_header
 from shared.lists.table import MEMBER_ABOVE_HEADER, find_table

@@ -14,7 +14,8 @@ from services.membership.register.domain.particulars import (
     ParticularsRow,
     history_with_changes,
 )
-from services.membership.register.errors import ParticularsNotValid, Problem
+from services.membership.register.errors import ParticularsNotValid
+from shared.kernel.problem import Problem
 from shared.lists.cells import Cell, NotText
 from shared.lists.table import Table, find_table
 

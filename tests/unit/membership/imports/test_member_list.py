@@ -9,7 +9,7 @@ import pytest
 
 from services.membership.imports.domain.columns import COLUMNS
 from services.membership.imports.domain.member_list import CheckedRow, validate_member_rows
-from services.membership.register.errors import Problem
+from shared.kernel.problem import Problem
 from shared.lists.cells import STRAY_QUOTE, Cell, NotText, non_blank_rows
 from shared.lists.csv_files import csv_rows
 from shared.lists.encodings import UNCLEAR_ENCODING

@@ -21,8 +21,8 @@ from services.membership.register.errors import (
     NothingChanged,
     ParticularsBackDated,
     ParticularsNotValid,
-    Problem,
 )
+from shared.kernel.problem import Problem
 from tests.unit.membership.examples import PARTICULARS, TODAY
 
 RENAMED = Particulars.checked(

@@ -11,7 +11,7 @@ UNIT = ["甲公司", "91110108QTY458N227"]
     ("column", "texts", "standing"),
     [
         ("会员状态", "退会|已退出|注销|除名|2023年自动退会|取消会员资格|Resigned", Standing.LEFT),
-        ("Status", "暂停|失联|拟退会|未入会|Suspended|inactive|0|其他", Standing.UNCLEAR),
+        ("Status", "暂停|失联|拟退会|未入会|Suspended|inactive|cancelled|0|其他", Standing.UNCLEAR),
         ("状态", "在会|正常|正式会员|在会（欠费）|未退会|Active|member|/", None),
         ("是否在会", "否|N", Standing.LEFT),
         ("是否在会", "是|TRUE|√", None),
