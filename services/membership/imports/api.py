@@ -1,6 +1,7 @@
 """API routes for importing member lists."""
 
 from collections.abc import Mapping
+from datetime import date
 from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Query, Request
@@ -145,28 +146,23 @@ async def import_members(
     """Upload a member list to add members to the register or to update them. The import runs in the background.
 
     The body is a CSV file in UTF-8, UTF-16 or GB18030, or an XLSX, XLS or ODS workbook, with at most 100,000 lines. The
-    format is detected from the content, because clients send many different media types for these files.
+    format is detected from the content. Columns are also recognized by their common Chinese and English names. They can
+    be in any order, and the header can be below a title. The English name, the phone number (`contact_phone`) and the
+    group (`group`) are optional. Without `with_extras`, other columns are ignored and listed in `left_out`.
 
-    Columns are also recognized by their common Chinese and English names. They can be in any order, and the header can
-    be below a title. The English name, the phone number (`contact_phone`) and the group (`group`) are optional. Without
-    `with_extras`, other columns are ignored and listed in `left_out`.
+    An identifier whose check digit is wrong on the certificate is accepted if the column `identifier_confirmed` repeats
+    it. Likewise, a name that another member or an earlier row has is accepted if `name_confirmed` repeats it.
 
-    Some units' certificates show an identifier with a wrong check digit. Such an identifier is accepted if it is
-    repeated in the optional column `identifier_confirmed`. Likewise, a name that another member or an earlier row
-    already has is accepted if it is repeated in `name_confirmed`.
-
-    A dry run shows the parsed values of the first rows. `warnings` names everything doubtful, such as hidden or
-    crossed-out rows, further sheets, and cells that do not fit their column, and says how it was read. Use `answer` to
-    choose otherwise. A namesake, or a row that says that the unit has left, is rejected unless it has an answer.
+    A dry run shows the parsed values of the first rows. `warnings` names hidden or crossed-out rows, further sheets and
+    odd cells; `answer` chooses how to read them. A namesake or a former member is rejected unless it has an answer.
 
     All rows are validated first. If any row has a problem, nothing is written. Otherwise the rows are written in small
     batches, and `rows_written` reports the progress. Other requests are served in the meantime and see the rows written
     so far. If the service stops, it resumes the import after a restart. If someone else changes a unit while rows are
     being written, its row is skipped and the row's result gives the reason.
 
-    If users sign in by e-mail, the optional column `representative_email` specifies each unit's legal representative.
-    These people can act for their units once a second registrar has approved them (see `GET /v1/claim-codes`). Until
-    then, you can correct addresses by importing a list with this column again.
+    If users sign in by e-mail, the column `representative_email` names each unit's legal representative, who can act once
+    a second registrar approves (see `GET /v1/claim-codes`). Until then, importing the list again corrects the addresses.
 
     With `has_changes`, the file is a spreadsheet exported from `GET /v1/members` in which members' details were edited.
     The column `id` or `identifier` identifies each member. A dry run shows the old and new values. The changes take
@@ -177,7 +173,6 @@ async def import_members(
     """
     if sector is not None:
         (await rulebook_in_force(ctx.tx)).check_sectors([sector], "?sector")
-    for_all = {"sectors": sector, "acceded_on": acceded_on}
     if not (file := await request.body()):
         raise InvalidRequest(errors=[{"pointer": "", "code": "missing"}])
     import_id = await store.add_import(
@@ -190,7 +185,7 @@ async def import_members(
         with_extras=with_extras,
         joins_today=joins_today and not has_changes,
         seen=seen,
-        for_all={name: str(value) for name, value in for_all.items() if value},
+        for_all=_defaults(sector, acceded_on),
         asks=ask,
         answers=choices_in(answer or ()),
     )
@@ -259,6 +254,11 @@ async def list_import_rows(
         lambda row: _row_out(row, job.columns, job.findings or Findings()),
         id=import_id,
     )
+
+
+def _defaults(sector: str | None, acceded_on: date | None) -> dict[str, str]:
+    given = {"sectors": sector, "acceded_on": acceded_on}
+    return {name: str(value) for name, value in given.items() if value}
 
 
 def _import(row: Row[Any], url: str, findings: Findings | None = None) -> ImportOut:
