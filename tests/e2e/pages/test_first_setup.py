@@ -1,4 +1,4 @@
-"""The first hour of an association, led by its home page. A list names the representatives, who sign in by e-mail and act."""
+"""The first hour of an association, led by its home page, until its members have signed in by e-mail and acted."""
 
 import csv
 import io
@@ -14,6 +14,7 @@ from tests.support.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 
+CONTACT = "info@unit.example"
 A_CIRCULAR = {
     "title_zh": "关于自查的通知",
     "body_zh": "请自查。",
@@ -22,10 +23,14 @@ A_CIRCULAR = {
 }
 
 
-def naming(address: str) -> tuple[str, bytes]:
-    """A list of two units, the first with the address of its representative. Also returns the English name of this unit."""
+def naming(address: str, contact: str) -> tuple[str, bytes]:
+    """Build a list of two members: one with its representative's address, and one with only ``contact``.
+
+    Also returns the English name of the first.
+    """
     header, first, second = csv.reader(io.StringIO(invented_member_list(2).decode()))
     out = io.StringIO()
+    first[header.index("contact_email")], second[header.index("contact_email")] = "", contact
     rows = [[*header, "representative_email"], [*first, address], [*second, ""]]
     csv.writer(out).writerows(rows)
     return first[1], out.getvalue().encode()
@@ -53,17 +58,50 @@ async def take_step(they: Guest, who: str, step: str) -> None:
 
 
 async def set_up_the_office(they: Guest) -> None:
-    """The secretary names the association, imports its text, and sends the first circular."""
+    """The secretary names the association, imports its text, and enters the staff."""
     await take_step(they, "secretary", "Enter the association’s name")
     await they.do("Edit the name", {"name_zh": "示例协会", "name_en": "Example Association"})
-    await take_step(they, "secretary", "Enter your staff")
-    await they.follow("secretary@unit.example")
-    await they.do("Edit details", {"name": "林晓"})
-    await take_step(they, "secretary", "Import the text")
+    await take_step(they, "secretary", "Import the convention")
     text = convention_import_body()
     titles = {f"title_{language}": words for language, words in text["title"].items()}
     await they.press("Check the text", {**titles, "text": text["text"]})
     await they.do("Import now", {"division": "The sectors of the Internet"})
+    await take_step(they, "secretary", "Enter your staff")
+    await they.follow("secretary@unit.example")
+    await they.do("Edit details", {"name": "林晓"})
+
+
+async def invite_contacts(they: Guest) -> None:
+    """The registrar sees the e-mail beforehand, and it is sent after the approval."""
+    await take_step(they, "registrar", "Invite the members")
+    await they.keep_snapshot("member access")
+    await they.follow("Invite members by e-mail")
+    await they.sees(CONTACT)
+    await they.keep_snapshot("invitation")
+    preview = await they.page.locator("main .written").inner_text()
+    await they.do("Submit for approval")
+    request = they.path
+    assert they.mails.to(CONTACT) == []
+    await they.become("registrar-2")
+    await they.open(request)
+    await they.keep_snapshot("invitation to approve")
+    await they.do("Approve")
+    permissions = preview[preview.index("Your permissions: read circulars") :]
+    assert " ".join(permissions.split()) in " ".join((await first_email(they, CONTACT)).split())
+
+
+async def first_email(they: Guest, address: str) -> str:
+    """Wait for the only e-mail to ``address``, and return its text."""
+
+    async def has_arrived() -> bool:
+        return bool(they.mails.to(address))
+
+    await eventually(has_arrived)
+    (email,) = they.mails.to(address)
+    return email.get_body(("plain",)).get_content()
+
+
+async def send_a_circular(they: Guest) -> None:
     await take_step(they, "secretary", "Send the first circular")
     await they.do("Save and preview", A_CIRCULAR)
     await they.do("Send now")
@@ -82,25 +120,30 @@ async def test_an_office_follows_its_first_steps_and_whom_its_list_names_acts(
 ) -> None:
     async with guests(postgres, monkeypatch, screenshots) as they:
         they.members_width, they.officers_width = widths
-        unit, file = naming("zhang@unit.example")
+        await set_up_the_office(they)
+        unit, file = naming("zhang@unit.example", CONTACT)
         await take_step(they, "registrar", "Import the list of members")
         await they.attach("Check the list first", "members.csv", "text/csv", file)
         await they.sees("zhang@unit.example")
         await they.do("Import")
         await they.sees("Imported members")
         assert they.mails.to("zhang@unit.example") == []
+        await invite_contacts(they)
         await release(they)
-
-        async def is_invited() -> bool:
-            return len(they.mails.to("zhang@unit.example")) == 1
-
-        await eventually(is_invited)
-        (email,) = they.mails.to("zhang@unit.example")
-        text, _ = (part.get_content() for part in email.iter_parts())
+        text = await first_email(they, "zhang@unit.example")
         assert f"you can act for {unit} under the convention. Your permissions: all" in text
         assert they.url in text
 
-        await set_up_the_office(they)
+        await send_a_circular(they)
+        await take_step(they, "info", A_CIRCULAR["title_zh"])
+        await they.do("Confirm receipt")
+        await they.open("/")
+        await they.sees("Need more permissions?")
+        await they.keep_snapshot("home of a contact")
+        await they.become("registrar")
+        await they.open("/member-access")
+        await they.sees("Has signed in 1")
+        await they.keep_snapshot("who has signed in")
         await take_step(they, "zhang", A_CIRCULAR["title_zh"])
         await they.sees("Example Association")
         await they.do("Confirm receipt")
