@@ -64,7 +64,7 @@ class Line:
     """The reading of one line.
 
     ``moved`` holds the days whose rest is moved to another day, each with the token that says so. Such a day can be a
-    working day or a holiday. ``skipped`` holds the clauses about days that have no date, such as "次日上班".
+    working day or a holiday. ``skipped`` holds the ignored clauses, such as "次日上班" and "请勿酒驾".
     """
 
     def __init__(self, tokens: list[Token], default: bool) -> None:
@@ -153,6 +153,9 @@ class Line:
                 modifiers.check_reversing(clause)
             self.skipped += [clause] if statuses else []
             return
+        if last and last.status and _is_courtesy(clause):
+            self.skipped.append(clause)
+            return
         if is_short or (statuses and self._pending):
             modifiers.check_modifying(clause)
         modifiers.check_reversing(clause)
@@ -221,6 +224,15 @@ class Line:
             if entry is last or not has_own_words or entry.is_off(self.default) != status.is_off:
                 entry.trailing = status
         self._pending = []
+
+
+def _is_courtesy(clause: list[Token]) -> bool:
+    """Check whether a clause without a date only advises the reader, and says nothing about work or a change."""
+    return bool(find(words.COURTESY, clause[:2])) and not (
+        of_kind(clause, "status")
+        or find(words.REVERSING["changed"], clause)
+        or find(words.HINTS[False], clause)
+    )
 
 
 def _leads(clause: list[Token], at: int) -> bool:
@@ -303,7 +315,8 @@ def _check_reach(before: Entry, entry: Entry, default: bool) -> None:
         is_last = of_kind(before.following, "status")[-1:] == [status]
         is_attached = is_last and status.start == before.token.end
         is_separate = entry.clause is not before.clause or is_attached
-        is_new_item = is_separate and (entry.has_label or len(entry.token.days) > 2)
+        is_usual = is_typical(entry.token.days, default) and not of_kind(before.following, "and")
+        is_new_item = is_separate and (entry.has_label or len(entry.token.days) > 2 or is_usual)
         is_clear = bool(is_new_sentence or (is_last and status.in_brackets) or is_new_item)
     if status.is_off != default and not is_clear:
         raise Ambiguous(status, "unclear")
@@ -314,7 +327,7 @@ def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None
     status, is_off = entry.status, entry.is_off(default)
     around = entry.clause + ([] if entry.trailing else entry.remarks + introduction)
     if not (status and find(words.OTHER_DAYS, entry.clause)):
-        modifiers.check_absent(words.HINTS[not is_off], around, "unclear")
+        modifiers.check_absent(words.HINTS[not is_off], _without_subject(entry, around), "unclear")
     if is_off:
         modifiers.check_start(entry.clause)
     if not entry.trailing:
@@ -324,9 +337,22 @@ def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None
     if status.text.startswith(("原", "本")):
         raise Ambiguous(status, "changed")
     is_description = status.in_brackets and words.DAY_TYPE.fullmatch(status.text)
-    is_doubtful = is_description or status.text in ("补休", "补假") or find(words.SWAP, around)
-    if is_off != default and is_doubtful and not is_typical(entry.token.days, is_off):
+    is_swap = status.text in ("补休", "补假", "放假调休") or find(words.SWAP, around)
+    if (
+        is_off != default
+        and (is_description or is_swap)
+        and not is_typical(entry.token.days, is_off)
+    ):
         raise Ambiguous(status, "unclear")
+
+
+def _without_subject(entry: Entry, around: list[Token]) -> list[Token]:
+    """Leave out the words before 放假, which say who is off or why, as in "10月1日工业园放假"."""
+    status = entry.trailing
+    if status and status.is_off and status.text.endswith("放假") and not status.in_brackets:
+        is_only = of_kind(entry.clause, "date", "status") == [entry.token, status]
+        return around[around.index(status) :] if is_only else around
+    return around
 
 
 def _check_unmarked(entry: Entry, around: list[Token], is_off: bool) -> None:

@@ -11,6 +11,9 @@ from services.amendments.overview.domain import words
 from services.amendments.overview.domain.tokens import Ambiguous, Token
 
 _SHORT = re.compile(rf"{words.HAN}|[a-z']+")
+_HARMLESS_AFTER_RANGE = ("之间", "为止", "无")
+"""无 stands in the column for working days of a table of holidays."""
+
 MAX_SHORT_WORDS = 5
 """A clause with more words or Chinese characters is prose, in which a word such as 不 need not refer to a date."""
 
@@ -45,6 +48,9 @@ def check_reversing(tokens: list[Token]) -> None:
 
 def check_modifying(tokens: list[Token]) -> None:
     check_reversing(tokens)
+    dates = of_kind(tokens, "date")
+    if dates and all(len(token.days) > 1 for token in dates):
+        tokens = [token for token in tokens if token.text not in _HARMLESS_AFTER_RANGE]
     for reason, pattern in words.MODIFYING.items():
         check_absent(pattern, tokens, reason)
     if not of_kind(tokens, "status"):
@@ -74,11 +80,15 @@ def check_range_ends(clause: list[Token]) -> None:
 
 
 def check_count(tokens: list[Token]) -> None:
-    """Reject a single date that is said to last longer than a day, as in "10月1日放假3天"."""
-    if sum(len(token.days) for token in tokens) == 1 and not any("周末" in t.text for t in tokens):
-        for count in of_kind(tokens, "count"):
-            if not re.match(r"[1一](?![\d十周])", count.text):
-                raise Ambiguous(count, "open_range")
+    """Reject single dates that are said to last longer, as in "10月1日放假3天" and "10月1日 10月7日 共7天"."""
+    days = [day for token in tokens for day in token.days]
+    if len(days) not in (1, 2) or any("周末" in token.text for token in tokens):
+        return
+    span = (days[-1] - days[0]).days + 1
+    for count in of_kind(tokens, "count"):
+        is_longer = len(days) == 1 and not re.match(r"[1一](?![\d十周])", count.text)
+        if is_longer or (span > len(days) and re.match(rf"{span}\D", count.text)):
+            raise Ambiguous(count, "open_range")
 
 
 def check_start(clause: list[Token]) -> None:

@@ -175,7 +175,7 @@ class _Field:
     def _read_dated(self, line: str) -> None:
         extensions = [match.end() for match in words.EXTENSION.finditer(line)]
         line = words.EXTENSION.sub(lambda match: "放假".rjust(len(match[0])), line)
-        tokenizer = Tokenizer(line, self.years)
+        tokenizer = Tokenizer(_with_plain_exchanges(line), self.years)
         tokens = tokenizer.tokens
         if self.default is None:
             modifiers.check_absent(words.EXCLUDING, tokens, "partial")
@@ -234,6 +234,16 @@ class _Field:
 
 def _blank(match: re.Match[str]) -> str:
     return " " * len(match[0])
+
+
+def _with_plain_exchanges(line: str) -> str:
+    """Reword "上班(补2月11日)" as "上班(休2月11日)", and drop the 调至 of "放假(调至2月20日上班)". Dates keep their positions."""
+
+    def as_day_off(match: re.Match[str]) -> str:
+        head = line[match.start() : match.start("verb")]
+        return (head + "休".rjust(len(match["verb"])) + match["dates"]).ljust(len(match[0]))
+
+    return words.WORK_MOVED_TO.sub(_blank, words.MADE_UP_FOR.sub(as_day_off, line))
 
 
 def _tokens(line: str) -> list[Token]:

@@ -77,14 +77,39 @@ READ = """
 2027-02-12 holiday, 2027-02-20 workday | 02-12 | 02-20
 Working days: 2027-02-20; holidays: 2027-02-12 | 02-12 | 02-20
 Closed from 5 February through 12 February 2027, back to work on Feb 15 | 02-05/02-12 | 02-15
+2027-10-01..2027-10-07 | 10-01/10-07 |
+10月1日一7日放假，值班电话：010-12345678 | 10-01/10-07 |
+2月16日上午9:00上班 | | 02-16
+2月20日不休 | | 02-20
 """
+AS_RELEASED = """
+2月20日上班（补2月11日） | 02-11 | 02-20
+2月20日（周六）上班，补2月11日（周四）的班 | 02-11 | 02-20
+2月11日休息（调至2月20日上班） | 02-11 | 02-20
+5月1日至5日放假 5月8日上班 10月1日至7日放假 | 05-01/05-05 10-01/10-07 | 05-08
+2月20日上班，2月12日 | 02-12 | 02-20
+2月20日我会正常上班，不得请假，请勿迟到 | | 02-20
+2月15日收假上班 | | 02-15
+10月1日至7日放假，期间不再受理申请。如有变更，另行通知。 | 10-01/10-07 |
+根据有关部门通知10月1日起至7日为止放假 | 10-01/10-07 |
+为方便员工返乡2月3日至13日提前放假 | 02-03/02-13 |
+10月1日至7日工作人员放假（不安排值班） | 10-01/10-07 |
+10月1日至7日 不对外办公 | 10-01/10-07 |
+元旦\t1月1日至3日\t无\t3天 | 01-01/01-03 |
+7月26日 换届大会 | 07-26 |
+"""
+"""Lines that release 4706886b reads in the same way."""
+
 REJECTED = """
 2月12日取消放假 | 取消 | changed
 2月12日放假。这一安排现已作废。 | 作废 | changed
 2月12日放假⏎以上安排取消 | 以上安排取消 | changed
 2月20日不是不上班 | 不是 | changed
 2月7日放假挪到2月10日 | 挪 | changed
-2月20日上班（补2月11日） | 补 | changed
+2月20日补2月11日的班 | 补 | changed
+2月20日 待确认 | 待确认 | changed
+2月20日上班，不得到岗 | 不得 | changed
+5月1日 劳动节不用补休 | 不用补休 | changed
 2月20日公休日调至2月11日 | 公休日调至 | changed
 2027-02-12 Cancelled | Cancelled | changed
 2月5日起放假 | 起 | open_range
@@ -92,16 +117,18 @@ REJECTED = """
 2月15日前不上班 | 前 | open_range
 2月5日放假，持续一周 | 一周 | open_range
 10月1日放假3天 | 3天 | open_range
+国庆节 10月1日 10月7日 共7天 | 7天 | open_range
 3月8日放假半天 | 半天 | partial
 3月8日女職工放假 | 女職工 | partial
 10月1日至7日（不含10月3日） | 不含 | partial
-2月16日9点上班 | 9点 | partial
+2月16日14点上班 | 14点 | partial
 2月20日调休 | 调休 | unclear
 2月12日放假，2月13日归队 | 归队 | unclear
 2月12日放假⏎注：当天照常上班 | 照常上班 | unclear
 2月11日与2月20日调休 | 调休 | unclear
-2月12日放假，2月13日归队 | 归队 | unclear
-2月12日放假⏎注：当天照常上班 | 照常上班 | unclear
+2月20日 串休 | 串休 | unclear
+2月20日 远程 | 远程 | unclear
+2月19日加班和2月22日放假 | 加班 | unclear
 2月20日上周四的班 | 上 | unclear
 8月16日犯不着上班 | 犯不着 | changed
 8月16日懒得上班 | 懒得 | unclear
@@ -119,7 +146,7 @@ def table(text):
 
 
 def test_common_forms_are_read():
-    for text, off, working in table(READ):
+    for text, off, working in table(READ) + table(AS_RELEASED):
         assert read(text) == (days(off), days(working)), text
 
 
@@ -158,8 +185,9 @@ def test_working_days_and_removed_days_have_their_own_defaults():
         set(),
         days("02-20/02-21"),
     )
-    with pytest.raises(DaysAmbiguous):
-        read("2027-02-12 holiday", "working_days")
+    for text in ("2027-02-12 holiday", "2月20日 春节放假调休"):
+        with pytest.raises(DaysAmbiguous):
+            read(text, "working_days")
     removed = parse_days(DayTexts(YEAR, days_taken_back="取消2月12日放假")).entries
     assert removed == [(date(YEAR, 2, 12), None)]
     with pytest.raises(DaysAmbiguous):
@@ -181,4 +209,5 @@ def test_skipped_text_and_wrong_weekdays_are_warnings():
         (3, "weekday_differs", "2027-02-20"),
         (4, "text_skipped", "次日上班"),
     ]
+    assert warnings_of("5月1日放假，请勿酒驾") == [(1, "text_skipped", "请勿酒驾")]
     assert warnings_of("春节\t2月5日至12日\t2月20日") == [(1, "weekend_off", "2027-02-20")]
