@@ -64,9 +64,21 @@ _SEVERAL_BLANKS = re.compile(r"\s*[_＿]{2}[^:：]*[:：]")
 _TIME = re.compile(r"(?<![\d.])(?:[01]?\d|2[0-4])：[0-5]\d(?![\d人位个名元万岁年月天间次%])")
 _BEFORE_TIME_OR_RATIO = re.compile(r"(?:[午晚早晨日比按照于]|晚上|早上|比例为?) ?\d+$")
 _NUMBERING = re.compile(
-    r"(?:问题|题目?|第|Q|Question)? ?[\d一二三四五六七八九十]+ ?题?", re.IGNORECASE
+    r"(?:问题|题目?|[议提]案|议题|(?:表决)?事项|第|Q|Question)? ?[\d一二三四五六七八九十]+ ?题?",
+    re.IGNORECASE,
 )
-_INTRODUCTION = re.compile(r"(?:请|是否|please ).{2,}|.*[:：?？]|[（(][^）)]*[）)]", re.IGNORECASE)
+_INTRODUCTION = re.compile(
+    r"(?:请|是否|关于|审议|您|贵单位|please ).{2,}|.*[:：?？]|[（(][^）)]*[）)]", re.IGNORECASE
+)
+_SEPARATOR = re.compile(f"[/／{BOXES}]")
+_SECOND_QUESTION = re.compile(
+    rf"[\s；;](?:[^\s/／:：{BOXES}]{{2,20}}[:：] ?[{BOXES}]|是否[^\s/／:：]{{1,20}}[:：])"
+)
+_ASKS_TO_CHOOSE = re.compile(r"是否|[议提]案|请勾?选|单选|[?？]")
+_OPTIONS_BELOW = re.compile(
+    rf"^(?P<question>[^\n{{{BOXES}]+)(?P<options>(?:\n[ \t\u3000]*[{BOXES}][^\n:：]+$)+)",
+    re.MULTILINE,
+)
 
 _PLAINLY_MULTIPLE = (
     r"(?:可以?|允许)[多复]选|可选择?多[项个]|(?:select|choose|tick|check|mark) all that apply"
@@ -81,6 +93,9 @@ _MULTIPLE = re.compile(
     r"|至少选择?[\d一两二三][项个]"
     r"|(?:select|choose|tick|pick) (?:one or more|several|up to (?:[2-9]|two|three|four|five))",
     re.IGNORECASE,
+)
+_FORBIDS_MULTIPLE = re.compile(
+    r"(?:勿|禁|不准)[多复]选|[多复]选[^，,。；;）)]{0,8}(?:无效|作废|弃权)"
 )
 _ONLY_MULTIPLE = re.compile(
     rf"\W*(?:{_PLAINLY_MULTIPLE}|{_MULTIPLE_IN_BRACKETS})\W*", re.IGNORECASE
@@ -98,7 +113,26 @@ _NOTES = (
 
 def allows_several(text: str) -> bool:
     """Check whether ``text`` says that several options can be chosen, as （可多选） does."""
-    return _MULTIPLE.search(text) is not None
+    return _MULTIPLE.search(_FORBIDS_MULTIPLE.sub("", text)) is not None
+
+
+def split_lines(slip: str) -> list[str]:
+    """Split a slip into lines, joining a question with the boxes on the lines below it.
+
+    Boxes can also be bullets, or options without a question. They are joined only if the question allows several
+    options, or if it asks for a choice and the next line has several boxes.
+    """
+
+    def joined(found: re.Match[str]) -> str:
+        question, lines = read_line(found["question"]), found["options"].strip().split("\n")
+        if not isinstance(question, Question) or question.kind is not AnswerKind.TEXT:
+            return found[0]
+        line = f"{question.text}：{' '.join(map(str.strip, lines))}"
+        is_choice = _ASKS_TO_CHOOSE.search(question.text) and len(find_marks(lines[0])) > 1
+        are_options = is_choice or allows_several(question.text)
+        return line if are_options and split_options(found["options"]) else found[0]
+
+    return _OPTIONS_BELOW.sub(joined, "\n".join(slip.splitlines())).split("\n")
 
 
 def read_line(line: str) -> Question | str | None:
@@ -136,6 +170,9 @@ def _readings(line: str) -> Iterator[tuple[str, str]]:
         yield line[: colons[1]], line[colons[1] + 1 :]
     if _SEVERAL_BLANKS.match(line, first + 1) and not marks:
         return
+    separator = _SEPARATOR.search(masked, first)
+    if separator and _SECOND_QUESTION.search(masked, separator.end()):
+        return  # as in "是否住宿：是/否 是否用餐：是/否"
     if colons and not _is_within_options(line, first, marks):
         yield line[:first], line[first + 1 :]
     digits = re.search(r"(?<=\d)：(?=\d)", masked[:first])
@@ -171,7 +208,7 @@ def _ends_question(line: str, colon: int, marks: list[int]) -> bool:
         return True
     is_time = any(_TIME.match(line, at) for at in range(max(colon - 2, 0), colon))
     # Boxes that precede their options follow the whole question, as in 1：2是否合适 □是 □否.
-    has_leading_boxes = marks and marks[-1] < len(line) - 1
+    has_leading_boxes = len(marks) > 1 and marks[-1] < len(line) - 1
     if has_leading_boxes and (
         is_time or not options[1][0].isdigit() or line[marks[0] - 1].isspace()
     ):
@@ -205,7 +242,10 @@ def _typed(text: str, answer: str) -> Question | None:
     marks = find_marks(answer)
     if len(marks) > 1 and marks[-1] < len(answer) - 1:
         introduction = answer[: marks[0]].strip()
-        if _INTRODUCTION.fullmatch(introduction) and _starts_options(answer, marks[0]):
+        is_title = introduction and _NUMBERING.fullmatch(text) and answer[marks[0] - 1].isspace()
+        if (is_title or _INTRODUCTION.fullmatch(introduction)) and _starts_options(
+            answer, marks[0]
+        ):
             text, answer = f"{text}：{introduction.rstrip(':：')}", answer[marks[0] :]
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)
@@ -256,7 +296,8 @@ def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool
     else:
         lines = [text, *(f"{text}：{word}" for word in _KINDS if _KINDS[word] == kind)]
     for line in lines:
-        if read_line(line) == question:
+        # A line that begins with a box could be joined to the line above it.
+        if read_line(line) == question and not line.startswith(tuple(BOXES)):
             return line
     fields = {"text": text, "kind": kind, "options": options, "multiple": multiple}
     return json.dumps({key: value for key, value in fields.items() if value}, ensure_ascii=False)

@@ -32,7 +32,7 @@ _BRACKETS = {
 }
 _BRACKET = re.compile(f"(?!“/)[{re.escape(''.join(_BRACKETS))}]")
 _NOT_A_MARK = re.compile(
-    rf"[{BOXES}]{{2,}}|[一二][○一二三四五六七八九]{{3}}年|请在[{BOXES}]|[{BOXES}][内中里][打划画填]"
+    rf"[{BOXES}]{{2,}}|(?<!○)(?:二○|一九)[○一二三四五六七八九]{{2}}|请在[{BOXES}]|[{BOXES}][内中里][打划画填]"
 )
 _ENUMERATIONS = (
     ("①", re.compile("([①-⑳])")),
@@ -78,6 +78,7 @@ _DATE_PARTS = frozenset(("年", "月", "日", "yy", "yyyy", "mm", "dd"))
 _AFTER_DATE = re.compile(
     r" ?(?:[上中下]午|晚|全天|之?[前后]|起|截?止|周[一二三四五六日]|星期|\d\d?[:：]\d\d)"
 )
+_AFTER_NUMBER = re.compile(r" ?(?:[点时天人月]|(?<=1/2)晚|(?<=2/3)晚)")
 _AFTER_FRACTION = re.compile(r"(?:天|小时|版|以[上下内])")
 _BEFORE_FRACTION = ("超过", "不足", "于", "占", "约")
 
@@ -195,6 +196,8 @@ def _split_at_slashes(text: str, question: str) -> list[str]:
 def _is_date(pair: re.Match[str], asks_date: bool) -> bool:
     is_valid = 1 <= int(pair[1]) <= 12 and 1 <= int(pair[2]) <= 31
     is_range = pair[0].count("/") > 1
+    if not is_range and _AFTER_NUMBER.match(pair.string, pair.end()):
+        return False  # as in "到达时间：9/10点" and "住宿：1/2晚"
     return is_valid and bool(asks_date or is_range or _AFTER_DATE.match(pair.string, pair.end()))
 
 

@@ -6,7 +6,7 @@ answered several times.
 
 from dataclasses import dataclass, replace
 
-from shared.kernel.slip_lines import Question, read_line
+from shared.kernel.slip_lines import Question, read_line, split_lines
 from shared.kernel.text import clean_text, normal_form
 
 
@@ -29,7 +29,7 @@ def parse_questions(
     if corrected and corrected.questions and _cleaned(slip) == _cleaned(corrected.reply_slip):
         return corrected.questions
     found, counts, repeated = dict[str, Question](), dict[str, int](), False
-    for question in map(read_line, (slip or "").splitlines()):
+    for question in map(read_line, split_lines(slip or "")):
         if isinstance(question, Question):
             text, count = question.text, counts.get(question.text, 1)
             while text in found:

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from services.notifications.notices.domain.reply_slip import parse_questions
-from shared.kernel.slip_lines import AnswerKind, Question
+from shared.kernel.slip_lines import AnswerKind, Question, write_line
 
 AS_RELEASED = """
 Here by 9:30: yes/no → Here by 9:30 | yes | no
@@ -16,7 +16,14 @@ Here by 9:30: yes/no → Here by 9:30 | yes | no
 问题1：10人/20人 → 问题1 | 10人 | 20人
 满意度1-5：1/2/3/4/5 → 满意度1-5 | 1 | 2 | 3 | 4 | 5
 套餐2：1人□2人 → 套餐2 | 1人 | 2人
+套餐2：1人□单位 → 套餐2 | 1人 | 单位
 人数：1/2 → 人数 | 1 | 2
+评分：5/10 → 评分 | 5 | 10
+到达时间：9/10点 → 到达时间 | 9 | 10点
+住宿：1/2晚 → 住宿 | 1 | 2晚
+年份：二○二六/二○二七 → 年份 | 二○二六 | 二○二七
+论坛（请勿多选）：甲/乙 → 论坛（请勿多选） | 甲 | 乙
+表决（单选，多选或不选无效）：甲/乙 → 表决（单选，多选或不选无效） | 甲 | 乙
 规模：1-10/11-50/51-100 → 规模 | 1-10 | 11-50 | 51-100
 年份：2026/2027 → 年份 | 2026 | 2027
 年份：二○二六年/二○二七年 → 年份 | 二○二六年 | 二○二七年
@@ -54,6 +61,9 @@ Room: $120/night / $80/person/night → Room | $120/night | $80/person/night
 时长：1/2天/1天 → 时长 | 1/2天 | 1天
 按1：2配比：同意/反对 → 按1：2配比 | 同意 | 反对
 问题1：是否参加：是/否 → 问题1：是否参加 | 是 | 否
+议案1：修改章程：同意/反对 → 议案1：修改章程 | 同意 | 反对
+议案3：2026年度报告 □同意 □反对 → 议案3：2026年度报告 | 同意 | 反对
+表决：关于会费的议案 □同意 □反对 → 表决：关于会费的议案 | 同意 | 反对
 参会人：法人和/或负责人/其他 → 参会人 | 法人和/或负责人 | 其他
 Agree: Yes/No/N/A → Agree | Yes | No | N/A
 方式：线上（https://a.example/b）/线下 → 方式 | 线上（https://a.example/b） | 线下
@@ -119,6 +129,8 @@ def test_a_note_allows_several_options(example):
         "配比1：2/1：3",
         "9：30到达的车次/航班",
         "姓名：____ 职务/职称：____",
+        "是否住宿：是/否 是否用餐：是/否",
+        "住宿：□是 □否 用餐：□是 □否",
         "请就条款①和条款②提出意见",
         "意见：请就条款①和条款②提出意见",
         "日期：○年○月○日",
@@ -130,6 +142,33 @@ def test_a_note_allows_several_options(example):
 )
 def test_a_line_without_clear_options_asks_for_text(line):
     assert parse_questions(re.sub("[“”]", '"', line)) == (Question(line),)
+
+
+def test_boxes_below_a_question_that_asks_for_a_choice_are_its_options():
+    assert parse_questions("是否参加：\r\n□是 □否\r\n论坛（可多选）\n□甲\n □乙\n姓名") == (
+        Question("是否参加", AnswerKind.CHOICE, ("是", "否")),
+        Question("论坛（可多选）", AnswerKind.CHOICE, ("甲", "乙"), multiple=True),
+        Question("姓名"),
+    )
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ["单位名称", "□参加 □不参加"],
+        ["有何变更？", "□名称", "□地址"],
+        ["是否参加：是/否", "□单住 □合住"],
+        ["论坛（可多选）", "□来否：是/否"],
+    ],
+)
+def test_other_boxes_stay_separate_questions(lines):
+    assert parse_questions("\n".join(lines)) == tuple(parse_questions(one)[0] for one in lines)
+
+
+def test_a_written_question_is_not_joined_to_the_one_above():
+    texts = ["是否参加", "□是 □否"]
+    slip = "\n".join(write_line(text, "text", (), multiple=False) for text in texts)
+    assert parse_questions(slip) == tuple(map(Question, texts))
 
 
 SYNTAX = [*'/／□☐○①②：:（）()【】"、，_ ?', "A.", "B.", "3/15", "9：00", "元/晚", "和/或", "://"]
