@@ -95,7 +95,9 @@ class Extraction:
     def title(self) -> str | None:
         """The first line above the provisions that looks like the title of a convention."""
         lines = (line for line in self.text.split("\n") if line and not line.startswith(LEFT_OUT))
-        for line in takewhile(lambda one: not any(parse_labels(one)), lines):
+        for line in takewhile(
+            lambda one: all(label.is_annex for label in parse_labels(one)), lines
+        ):
             if len(line) <= 100 and _TITLE.search(line) and not is_sentence(line):
                 return line
         return None

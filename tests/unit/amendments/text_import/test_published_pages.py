@@ -125,6 +125,13 @@ def test_unknown_heading_style_can_be_given_as_a_pattern_or_marked() -> None:
     assert wordings(marked) == {"art_1": "第一款 守法。", "art_2": "第二款 诚信。"}
 
 
+@pytest.mark.parametrize("number", ["附件", "附件1", "附件2："])
+def test_attachment_number_above_the_title_does_not_make_the_text_an_annex(number) -> None:
+    page = f"{number}\n物流行业自律公约\n第一条 公平。\n第二条 友善。"
+    read = read_published_text(page, {"zh": "公约"})
+    assert wordings(read) == {"art_1": "公平。", "art_2": "友善。"}
+
+
 def test_wrapped_line_is_not_a_title_and_repeated_text_is_not_a_table_of_contents() -> None:
     broken = parse_errors(ENGLISH.replace("if two", "if\ntwo"), en="Code")
     assert broken["This code is amended if"].startswith("neither a heading")
