@@ -17,7 +17,7 @@ from shared.kernel.names import comparison_key, normalize_name
 from shared.kernel.problem import Problem
 from shared.kernel.rulebook import GENERAL_SECTOR, Sector, has_sectors
 from shared.lists.cells import NumberedCells, excerpt, texts_of, unescape_cell
-from shared.lists.columns import parse_sectors
+from shared.lists.columns import column_for_header, parse_sectors
 from shared.lists.csv_files import text_rows
 from shared.lists.doubts import Doubt, membership_doubt
 from shared.lists.headers import count_known_columns
@@ -64,10 +64,12 @@ def parse_initiating_units(
     """
     if not (issuer.names_addresses or issuer.is_for_trials):
         raise _list_error("no_sign_in_by_mail")
-    table = find_table(list(_rows(text)), search_rows=MAX_TITLE_ROWS)
+    rows = list(_rows(text))
+    table = find_table(rows, search_rows=MAX_TITLE_ROWS)
     # An association without sectors needs no such column, and ignores it.
     fixed = {} if has_sectors(s.key for s in sectors) else {"sectors": GENERAL_SECTOR.key}
     _check_header(table, fixed)
+    _check_signatory_column(table, rows)
     if not table.count or table.count > limit:
         raise _list_error("too_many_units" if table.count else "no_units")
     known = {comparison_key(name): s.key for s in sectors for name in (s.key, s.name_zh, s.name_en)}
@@ -154,6 +156,18 @@ def _check_header(table: Table, fixed: Mapping[str, str]) -> None:
     ]
     if wrong:
         raise ListNotAcceptable(errors=wrong)
+
+
+def _check_signatory_column(table: Table, rows: Sequence[NumberedCells]) -> None:
+    """Reject a header with two plain e-mail columns, as in 法定代表人, 邮箱, 联系人, 邮箱.
+
+    The contact person would otherwise get the right to sign, although the list has the legal representative's address.
+    """
+    first_unit = next((line for line, _ in table.rows), 0)
+    for line, cells in rows if SIGN_IN_COLUMN not in table.meanings else ():
+        is_header = table.line <= line < first_unit
+        if is_header and [*map(column_for_header, texts_of(cells))].count("contact_email") > 1:
+            raise _list_error("column_twice", column="contact_email")
 
 
 def _unit(cells: Mapping[str, str], sectors: Mapping[str, str], issuer: Issuer) -> InitiatingUnit:

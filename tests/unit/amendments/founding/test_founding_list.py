@@ -105,6 +105,13 @@ def test_one_company_with_two_identifiers_is_named():
     assert [(one.place, one.detail) for one in namesake_doubts(entries)] == [(2, "3"), (3, "2")]
 
 
+def test_the_contact_person_does_not_sign_in_place_of_the_legal_representative():
+    header = "单位名称\t信用代码\t行业\t法人\t邮箱\t联系人\t邮箱"
+    with pytest.raises(ListNotAcceptable) as refusal:
+        units_in(f"{header}\n{row(1, signs_in='李例', note='clerk@tea.example')}")
+    assert refusal.value.errors == [{"code": "column_twice", "column": "contact_email"}]
+
+
 def test_line_break_in_a_unit_name_is_removed() -> None:
     (unit,) = founding_from_rows(row(1).replace("第1公司", '"示例\n公司"')).units
     assert unit.particulars["legal_name_zh"] == "示例公司"
