@@ -6,8 +6,8 @@ from shared.lists.doubts import Doubt
 MESSAGES = {
     "sheet": Text("该工作表列有 {} 家单位。", "Rows in this sheet: {}."),
     "sheet by its name": Text(
-        "该工作表列有 {} 家单位，但从名称看，可能不是现有成员。",
-        "Rows in this sheet: {}. Its name suggests that they are not current members.",
+        "该工作表列有 {} 家单位，但从名称或标题看，可能不是现有成员。",
+        "Rows in this sheet: {}. Its name or title suggests that they are not current members.",
     ),
     "sheet that repeats": Text(
         "该工作表列有 {} 家单位，其中有的已出现在其他工作表中。",

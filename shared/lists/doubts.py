@@ -5,6 +5,7 @@ A doubt is a warning in the API. If it has choices, it is also a question on the
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import zip_longest
 from typing import Literal
 
 from shared.lists.cells import Cell, Cells, displayed, excerpt
@@ -132,7 +133,7 @@ def name_in(table: Table, cells: Sequence[Cell]) -> str:
 
 def _statements(table: Table, row: Cells, name: str) -> Iterator[tuple[Standing, str, str, str]]:
     """Yield what the row and its heading say about the membership, with the reason, the column and the text."""
-    for column, meaning, cell in zip(table.names, table.meanings, row, strict=False):
+    for column, meaning, cell in zip_longest(table.names, table.meanings, row, fillvalue=""):
         is_examined = cell != "" and (meaning not in COLUMN_ALIASES or meaning == "sectors")
         if is_examined and (standing := standing_in_cell(column, displayed(cell))):
             yield standing, "status", column, excerpt(cell)

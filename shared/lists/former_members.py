@@ -1,33 +1,51 @@
-"""Recognizes the words with which a list says that an organization is no longer a member, or may not be one."""
+"""Recognizes the words with which a list says that an organization is no longer a member, or may not be one.
+
+The API rejects a row that has ``LEFT``, so that needs a text in which every word is known. Anything else is ``UNCLEAR``.
+"""
 
 import re
+from collections.abc import Callable
 from enum import Enum
-from functools import lru_cache
+from functools import lru_cache, partial
 
 from shared.kernel.names import normalize_pasted
 
 MAX_EXAMINED_LENGTH = 200
 
-_LEFT = (
-    "退会|退會|退出|退盟|退群|脱会|离会|注销|註銷|除名|开除|清退|劝退|吊销|撤销|终止|解散|破产|倒闭|"
-    "(?:取消|丧失)(?:会员|成员)?(?:资格|会籍)|"
-    r"\b(?:withdrawn|withdrew|resigned|left|ceased|terminated|expelled|dissolved|deregistered|cancell?ed|"
-    r"former|ex-members?|struck off|removed)\b"
+
+class Standing(Enum):
+    """What a text says about a membership."""
+
+    LEFT = "left"
+    UNCLEAR = "unclear"
+
+
+_NOTHING = ("无", "暂无")
+_PUNCTUATION = str.maketrans("，；）", ",;)")
+_ENDED = (
+    "退会|退會|退出|退盟|脱会|离会|注销|註銷|除名|开除|清退|劝退|解散|倒闭|(?:取消|丧失)(?:会员|成员)?(?:资格|会籍)|"
+    r"\b(?:withdrawn|withdrew|resigned|left|ceased|terminated|expelled|dissolved|deregistered|former|ex-members?|"
+    r"struck off)\b"
 )
+_AMBIGUOUS = r"退群|吊销|撤销|终止|破产|\b(?:cancell?ed|removed)\b"
+"""Words that can also be about something else, such as a payment, a licence or a chat group."""
+_LEFT = f"{_ENDED}|{_AMBIGUOUS}"
 _DOUBTFUL = (
     "暂停|中止|停权|冻结|休眠|休会|失联|停业|歇业|流失|失效|过期|不再续|不续|未续|不在会|非会员|拟入会|待入会|待审|意向|申请中|"
     r"\b(?:suspended|inactive|lapsed|expired|dormant|pending|prospective|applicants?|non-members?|past members)\b"
 )
-_HAS_LEFT = re.compile(_LEFT, re.IGNORECASE)
-_IS_DOUBTFUL = re.compile(_DOUBTFUL, re.IGNORECASE)
-_NOT_YET = re.compile(
-    r"(?i)[未不无没非拟待将]|申请|考虑|可能|恢复|重新|再次|曾|撤[回销].{0,2}退|\b(not|never|will|may|rejoin\w*)\b"
+_HAS_ENDED = re.compile(_ENDED, re.IGNORECASE)
+_IS_DOUBTFUL = re.compile(f"{_AMBIGUOUS}|{_DOUBTFUL}", re.IGNORECASE)
+_ENDED_STATUS = re.compile(
+    rf"(?i){_ENDED}|已经?|于|[年月日]|自动|主动|自愿|视为|被|因|欠费|[本协商学]会|会员|成员|单位|企业|公司"
+    r"|\b(?:members?|has|in|on)\b|[^\w?]|[\d_]"
 )
-_AMBIGUOUS = re.compile(r"(?i)终止|撤销|破产|cancell?ed|removed")
-"""Words that can also be the status of something else, such as a payment."""
+"""The words of which the status of a former member consists."""
 _NEGATED = re.compile(rf"(?i)(?:[未不无没]有?|\bnot )(?:{_LEFT})")
+_UNTIL_REJOINING = re.compile(r"^(?:.*[年月日后已又\d])?(?:重新|再次|恢复)(?:入会|加入|会籍|会员)")
 _IN_A_REMARK = re.compile(
-    rf"(?i)退会|退會|脱会|除名|清退|(?:已经?|[\d年月日])\s*(?:{_LEFT})|(?:暂停|中止|取消|终止)(?:会员|成员|会籍)|退出[本协商学]"
+    rf"(?i)退[会會](?![费費])|脱会|除名|清退|不再?续会|不再是(?:会员|成员)|(?:已经?|[被\d年月日])\s*(?:{_LEFT})(?![费費])"
+    rf"|(?:暂停|中止|取消|终止)(?:会员|成员|会籍)|退出[本协商学]|(?:公司|企业|单位)(?:{_LEFT})(?:[,;。)]|$)"
     rf"|^[\W\d_]*已?(?:{_LEFT}|暂停|失联|停业|suspended|lapsed)(?:[\W\d_]|\b(?:in|on)\b)*$"
 )
 _ACTIVE = re.compile(
@@ -40,10 +58,14 @@ _STATUS_HEADING = re.compile(
     r"(?i)((会员|會員|成员|会籍|在会|入会|资格|单位|当前|目前|现)*(状态|狀態|现状)|(会籍|在会|在册)(情况)?|会员资格"
     r"|(member(ship)?|current)?status|membership|standing)"
 )
-_IS_MEMBER_HEADING = re.compile(
-    r"(?i)是否(仍|还)?(在会|在册|在籍|有效|正常|[为是]?会员)|(is)?active|currentmember"
+_YES_NO_HEADINGS = (
+    (r"是否(仍|还)?(在会|在册|在籍|[为是]?会员)|currentmember", "no", Standing.LEFT),
+    (r"是否(仍|还)?(有效|正常)|(is)?active", "no", Standing.UNCLEAR),
+    (rf"(是否)?已?({_ENDED})(与否)?", "yes", Standing.LEFT),
+    (rf"(是否)?已?({_AMBIGUOUS})(与否)?", "yes", Standing.UNCLEAR),
 )
-_HAS_LEFT_HEADING = re.compile(rf"(?i)(是否)?已?({_LEFT})(与否)?")
+"""The names of columns that hold yes or no, each with the answer that casts doubt on the membership and its meaning."""
+_EXIT_HEADING = re.compile(rf"(?i)({_ENDED})(日期|时间|年份|年度|年月|原因|理由)")
 _YES = re.compile(r"(?i)是|y|yes|true|1|[√✓✔]")
 _NO = re.compile(r"(?i)否|不是|n|no|false|0|[x×✗✘]")
 _SECTION = re.compile(
@@ -52,16 +74,10 @@ _SECTION = re.compile(
 )
 """The words of which a heading for former members consists."""
 _EXCLUDING = re.compile(r"(?i)含|包括|除外|以上|上述|[合总小]计|\b(incl|excl|without|total)")
-_CURRENT_SECTION = re.compile(
-    r"(?i)在会|在册|正常|现有|现任|新入会|新增|会员|成员|理事|监事|会长|members"
+_MEMBERS = re.compile(r"(?i)在会|在册|正常|现有|现任|新入会|新增|会员|成员|理事|监事|会长|members")
+_NEW_SECTION = re.compile(
+    r"(?i)在会|在册|正常|现有|现任|新|current|active|new|^[一二三四五六七八九十]+、"
 )
-
-
-class Standing(Enum):
-    """What a text says about a membership."""
-
-    LEFT = "left"
-    UNCLEAR = "unclear"
 
 
 def _plain(text: str) -> str:
@@ -73,33 +89,54 @@ def standing_in_cell(column_name: str, text: str) -> Standing | None:
 
     In a status column, every value that is not known to mean a current member is unclear.
     """
-    kind = _kind_of_column(column_name)
-    if not kind:
-        is_said = _IN_A_REMARK.search(text[:MAX_EXAMINED_LENGTH].strip())
-        return Standing.UNCLEAR if is_said and not _NEGATED.search(text) else None
-    text = _plain(text)
-    if kind != "status" and (_YES.fullmatch(text) or _NO.fullmatch(text)):
-        return Standing.LEFT if bool(_YES.fullmatch(text)) == (kind == "has left") else None
-    if text in ("无", "暂无") or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
-        return None
-    is_certain = _HAS_LEFT.search(_AMBIGUOUS.sub("", text)) and not _NOT_YET.search(text)
-    return Standing.LEFT if is_certain else Standing.UNCLEAR
+    return _reader_for(column_name)(text)
 
 
 @lru_cache(maxsize=1024)
-def _kind_of_column(name: str) -> str:
-    bare = re.sub(r"\(.*\)|[\W_]", "", _plain(name))
+def _reader_for(column_name: str) -> Callable[[str], Standing | None]:
+    bare = re.sub(r"\(.*\)|[\W_]", "", _plain(column_name))
     if _STATUS_HEADING.fullmatch(bare):
-        return "status"
-    if _IS_MEMBER_HEADING.fullmatch(bare):
-        return "is member"
-    return "has left" if _HAS_LEFT_HEADING.fullmatch(bare) else ""
+        return _in_status
+    for pattern, answer, standing in _YES_NO_HEADINGS:
+        if re.fullmatch(pattern, bare, re.IGNORECASE):
+            return partial(_in_answer, answer, standing)
+    return _in_exit_details if _EXIT_HEADING.fullmatch(bare) else _in_remark
+
+
+def _in_status(text: str) -> Standing | None:
+    text = _UNTIL_REJOINING.sub("", _plain(text))
+    if text in _NOTHING or not (_ACTIVE.sub("", text) or _NO.fullmatch(text)):
+        return None
+    is_certain = _HAS_ENDED.search(text) and not _ENDED_STATUS.sub("", text)
+    return Standing.LEFT if is_certain else Standing.UNCLEAR
+
+
+def _in_answer(doubtful: str, standing: Standing, text: str) -> Standing | None:
+    text = _plain(text)
+    if _YES.fullmatch(text) or _NO.fullmatch(text):
+        return standing if doubtful == ("yes" if _YES.fullmatch(text) else "no") else None
+    is_exit_date = doubtful == "yes" and re.search(r"\d{4}", text)
+    return Standing.UNCLEAR if is_exit_date or _in_status(text) else None
+
+
+def _in_exit_details(text: str) -> Standing | None:
+    text = _plain(text)
+    return Standing.UNCLEAR if re.search(r"[^\W0]", text) and text not in _NOTHING else None
+
+
+def _in_remark(text: str) -> Standing | None:
+    text = text[:MAX_EXAMINED_LENGTH].strip().translate(_PUNCTUATION)
+    # Most cells say nothing of the kind, and need only the first search.
+    is_said = _IN_A_REMARK.search(text) and _IN_A_REMARK.search(
+        _NEGATED.sub("", _UNTIL_REJOINING.sub("", text))
+    )
+    return Standing.UNCLEAR if is_said else None
 
 
 def is_marked_in_name(name: str) -> bool:
     """Check whether a name ends with a remark such as （已退会）."""
     remark = re.search(r"[(（\[【]([^(（\[【]{2,30})[)）\]】]\s*$", name[-MAX_EXAMINED_LENGTH:])
-    return bool(remark and _IN_A_REMARK.search(remark[1]))
+    return bool(remark and _in_remark(remark[1]))
 
 
 def standing_in_heading(text: str) -> Standing | None:
@@ -107,17 +144,16 @@ def standing_in_heading(text: str) -> Standing | None:
     text = _plain(text)
     if _EXCLUDING.search(text) or _NEGATED.search(text):
         return None
-    has_left = _HAS_LEFT.search(text)
-    if not (has_left or _IS_DOUBTFUL.search(text)):
+    if not (_HAS_ENDED.search(text) or _IS_DOUBTFUL.search(text)):
         return None
     if not _SECTION.sub("", text):
-        return Standing.LEFT if has_left and not _IS_DOUBTFUL.search(text) else Standing.UNCLEAR
+        return Standing.UNCLEAR if _IS_DOUBTFUL.search(text) else Standing.LEFT
     # The words may be part of an instruction, or of the association's name.
     words = re.sub(".*([协商学]会|联盟|促进会)", "", text)
     is_instruction = (len(text) > 40 or re.search("[。请]|:.", text)) and not re.search(
         "以下|下列|如下", text
     )
-    is_said = _HAS_LEFT.search(words) or _IS_DOUBTFUL.search(words)
+    is_said = _HAS_ENDED.search(words) or _IS_DOUBTFUL.search(words)
     return Standing.UNCLEAR if is_said and not is_instruction else None
 
 
@@ -128,4 +164,9 @@ def is_only_heading(text: str) -> bool:
 
 def announces_members(text: str) -> bool:
     """Check whether a heading or the name of a sheet announces current members, as 理事单位 does."""
-    return bool(_CURRENT_SECTION.search(text)) and standing_in_heading(text) is None
+    return bool(_MEMBERS.search(text)) and standing_in_heading(text) is None
+
+
+def ends_former_members(text: str) -> bool:
+    """Check whether a heading ends a section of former members. A plain 理事单位 may only subdivide that section."""
+    return announces_members(text) and _NEW_SECTION.search(text) is not None

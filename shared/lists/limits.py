@@ -10,6 +10,9 @@ MAX_IMPORTED_CHARACTERS = 50_000_000
 The file size does not limit this, because a workbook can repeat a long text in thousands of cells without growing.
 """
 
+MIN_ROW_HEIGHT = 3
+"""The height in points below which a row counts as hidden."""
+
 TOO_LARGE = "larger than a member list can be"
 NO_WORKBOOK = "not an XLSX workbook"
 DAMAGED = "a damaged workbook, or not a workbook"

@@ -1,7 +1,7 @@
 """Renders numbers and dates as a spreadsheet displays them, given a number format of ECMA-376 (section 18.8.31).
 
 Scientific notation, fractions and numerals in words are not rendered, so such cells keep their stored value. The
-libraries on PyPI drop leading zeros or units, or have no wheels for their dependencies.
+available libraries drop leading zeros or units, or need a compiler to install.
 """
 
 import operator

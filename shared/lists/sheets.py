@@ -18,8 +18,10 @@ from shared.lists.table import Table, find_table, has_identifier
 MAX_NAMED_COLUMNS = 200
 
 _NOT_THE_LIST = re.compile(
-    r"(?i)说明|示例|样例|样表|范例|模板|备份|副本|旧|作废|历史|往届|候选|潜在|拟|example|sample|template|instruction|backup|copy|\bold\b"
+    r"(?i)备份|旧|作废|历史|往届|候选|潜在|拟|backup|\bold\b|说明|示例|样例|样表|范例|example|sample|instruction"
 )
+_COPY = re.compile("(?i)模板|副本|template|copy")
+"""Matches the name of a sheet that is the list only if it comes first. People fill in templates and copies."""
 
 
 @dataclass(slots=True)
@@ -116,26 +118,36 @@ def _may_list_units(sheet: Sheet, table: Table) -> bool:
 def _sheet_doubts(sheets: Sequence[Sheet], lists: dict[int, Table]) -> Iterator[Doubt]:
     """Yield a question for each of several lists.
 
-    A further sheet is included by default if it looks like more members. A sheet of fees, last year's list or a list
+    The first list is included by default unless its name speaks against it and a later one can take its place. A
+    further sheet is included if it looks like more members. A sheet of fees, last year's list or a list
     of suppliers is not.
     """
-    unlikely = {
-        n
-        for n in lists
-        if standing_in_heading(sheets[n].name) or _NOT_THE_LIST.search(sheets[n].name)
-    }
-    main = min(lists.keys() - unlikely or lists)
+    first = min(lists)
+
+    def is_unlikely(n: int) -> bool:
+        name = sheets[n].name
+        if standing_in_heading(name) or _NOT_THE_LIST.search(name):
+            return True
+        return n != first and bool(
+            _COPY.search(name) or any(map(standing_in_heading, lists[n].titles))
+        )
+
+    def resembles(n: int, other: int) -> bool:
+        return _columns(lists[n]) == _columns(lists[other]) or (
+            announces_members(sheets[n].name) and "legal_name_zh" in lists[n].meanings
+        )
+
+    likely = [n for n in lists if not is_unlikely(n)]
+    main = next((n for n in likely if resembles(n, first) or "名单" in sheets[n].name), first)
     seen = set(lists[main].identifiers)
     for n, table in lists.items():
         if n == main:
             reason = "sheet"
-        elif n in unlikely:
+        elif n not in likely:
             reason = "sheet by its name"
         elif seen & set(table.identifiers):
             reason = "sheet that repeats"
-        elif _columns(table) == _columns(lists[main]) or (
-            announces_members(sheets[n].name) and "legal_name_zh" in table.meanings
-        ):
+        elif resembles(n, main):
             reason = "sheet"
             seen.update(table.identifiers)
         else:

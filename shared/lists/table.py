@@ -20,7 +20,7 @@ from shared.lists.cells import (
     texts_of,
 )
 from shared.lists.columns import COLUMN_ALIASES, column_for_header
-from shared.lists.former_members import announces_members, is_only_heading, standing_in_heading
+from shared.lists.former_members import ends_former_members, is_only_heading, standing_in_heading
 from shared.lists.headers import HEADER_SEARCH_ROWS, MAX_HEADER_ROWS, Header, find_header
 from shared.lists.limits import MAX_COLUMNS
 from shared.lists.row_kinds import (
@@ -48,6 +48,7 @@ class Table:
     - ``names``: the column names as written in the file.
     - ``meanings``: for each column, its key in ``COLUMN_ALIASES``, or an empty string if it is not recognized.
     - ``notes``: the line number and text of each row that does not describe a unit, such as a total.
+    - ``titles``: the text of each row above the header.
     - ``with_extras``: True if the list is read leniently, as an office's own spreadsheet. Unrecognized columns then
       become extra fields, and cells may be empty.
     - ``count``: the number of data rows.
@@ -65,6 +66,7 @@ class Table:
     rows: Iterable[NumberedCells]
     problems: tuple[Problem, ...] = ()
     notes: Sequence[str] = ()
+    titles: Sequence[str] = ()
     with_extras: bool = False
     count: int = 0
     characters: Mapping[int, int] = field(default_factory=dict)
@@ -180,6 +182,7 @@ def find_table(
         LazyRows(lambda: unit_rows(islice(source, header.end, None), meanings, headers, [*titles])),
         tuple(problems),
         notes,
+        titles=[_own_text(texts_of(cells)) for _, cells in above],
         first_unit_above=first_unit_above,
         count=count,
         characters=characters,
@@ -275,7 +278,7 @@ class _Section:
         if standing_in_heading(text):
             self._heading, self._is_right_below = text, True
         elif text not in self._titles and not is_note(text):
-            self._heading = "" if announces_members(text) else self._heading
+            self._heading = "" if ends_former_members(text) else self._heading
             self._is_right_below = False
 
     def marked(self, cells: Sequence[Cell] | Problem) -> Sequence[Cell] | Problem:

@@ -10,6 +10,7 @@ from zipfile import ZipFile, ZipInfo
 from shared.lists.limits import (
     MAX_COLUMNS,
     MAX_LINES,
+    MIN_ROW_HEIGHT,
     NO_WORKBOOK,
     TOO_LARGE,
     ListUnreadable,
@@ -166,8 +167,8 @@ class _Scan:
             self._begin(int(float(attributes.get("r", self._line + 1))))
             if kind != "si":
                 self._characters = 0
-            is_hidden = attributes.get("hidden") in _TRUE or attributes.get("ht") in ("0", "0.0")
-            if is_hidden and self._line <= MAX_LINES:
+            is_flat = float(attributes.get("ht") or MIN_ROW_HEIGHT) < MIN_ROW_HEIGHT
+            if (is_flat or attributes.get("hidden") in _TRUE) and self._line <= MAX_LINES:
                 self._found.hidden_lines.add(self._line)
         elif kind in ("mergeCell", "col", "strike", "dxf", "cfRule"):
             self._formatting(kind, attributes)

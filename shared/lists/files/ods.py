@@ -15,6 +15,7 @@ from shared.lists.limits import (
     MAX_CELL_LENGTH,
     MAX_COLUMNS,
     MAX_SHEETS,
+    MIN_ROW_HEIGHT,
     PROTECTED,
     TOO_LARGE,
     ListUnreadable,
@@ -22,6 +23,8 @@ from shared.lists.limits import (
 )
 
 _GROUPS = re.compile(r"table:table-(header-)?(rows|columns|row-group|column-group)")
+_POINTS = {"pt": 1, "in": 72, "cm": 28.35, "mm": 2.835}
+_LENGTH = re.compile(r"(\d*\.?\d+)(pt|in|cm|mm)")
 
 
 def parse_ods(data: bytes) -> list[Grid] | str:
@@ -47,7 +50,7 @@ def parse_ods(data: bytes) -> list[Grid] | str:
 
 
 class _Styles:
-    """The names of the styles that cross out text (``crossing``), may do so (``conditional``) or hide a sheet."""
+    """The names of the styles that cross out text (``crossing``), may do so (``conditional``) or hide a sheet or a row."""
 
     def __init__(self, document: Document) -> None:
         parts = [document.content, *([document.styles] if "styles.xml" in document.parts else [])]
@@ -68,6 +71,7 @@ class _Styles:
             name
             for name, style in styles.items()
             if style.get_elements("style:table-properties[@table:display='false']")
+            or any(map(_is_flat, style.get_elements("style:table-row-properties")))
         }
 
     def _crosses(self, name: str) -> bool:
@@ -109,7 +113,9 @@ class _SheetReader:
                 if cells := self._cells(element, line, style):
                     check_line_limit(line + count - 1)
                     self._budget.spend(cells, count)
-                    cells.is_hidden = is_hidden
+                    cells.is_hidden = (
+                        is_hidden or attributes.get("table:style-name") in self._styles.hiding
+                    )
                     self._grid.rows += [(number, cells) for number in range(line, line + count)]
                 line += count
         return self._grid
@@ -148,6 +154,11 @@ class _SheetReader:
         if beyond and line <= HEADER_LINES:
             cells.beyond = beyond
         return cells
+
+
+def _is_flat(row_properties: Element) -> bool:
+    height = _LENGTH.fullmatch(row_properties.attributes.get("style:row-height", ""))
+    return height is not None and float(height[1]) * _POINTS[height[2]] < MIN_ROW_HEIGHT
 
 
 def _rows_and_columns(parent: Element) -> Iterator[Element]:

@@ -20,6 +20,7 @@ from shared.lists.limits import (
     DAMAGED,
     MAX_COLUMNS,
     MAX_SHEETS,
+    MIN_ROW_HEIGHT,
     PROTECTED,
     TOO_LARGE,
     ListUnreadable,
@@ -28,6 +29,7 @@ from shared.lists.number_formats import CHINESE_DATE_FORMATS
 
 _ENCRYPTED_XLSX = "EncryptedPackage".encode("utf-16-le")
 """The name of the stream that holds an XLSX workbook with a password. Such a file has the signature of .xls."""
+_TWIPS_PER_POINT = 20
 _BLANK = (xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK)
 
 
@@ -75,7 +77,9 @@ def _grid(book: Any, sheet: Any, budget: Budget) -> Grid:
         grid.far_columns.update(beyond)
         if beyond and number < HEADER_LINES:
             cells.beyond = beyond
-        if (row := sheet.rowinfo_map.get(number)) and row.hidden:
+        if (row := sheet.rowinfo_map.get(number)) and (
+            row.hidden or 0 < row.height < MIN_ROW_HEIGHT * _TWIPS_PER_POINT
+        ):
             cells.is_hidden = True
         if cells:
             budget.spend(cells)

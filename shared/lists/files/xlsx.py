@@ -61,17 +61,22 @@ def xlsx_sheets(data: bytes) -> list[Sheet]:
         reader: Any = _Reader(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
         reader.archive = archive
         reader.read()
-        reader.wb._date_formats = set()  # noqa: SLF001 - openpyxl would turn 20140821 in a date column into an error value
+        # openpyxl would turn 20140821 in a date column into an error value, and has no option to leave numbers alone.
+        reader.wb._date_formats = set()  # noqa: SLF001
         outlines = archive.outlines
         strings = reader.shared_strings
         crossed = {
             strings[n] for o in outlines.values() for n in o.crossed_strings if n < len(strings)
         }
         rules = {n for outline in outlines.values() for n in outline.crossing_styles}
-        # openpyxl can rename a sheet, so its title cannot be used to find the part.
+        parts = [
+            relation.target
+            for _, relation in reader.parser.find_sheets()
+            if relation.target in reader.valid_files and "chartsheet" not in relation.Type
+        ]
         return [
-            _SheetReader(sheet, outlines[sheet._worksheet_path], crossed).sheet(rules)  # noqa: SLF001
-            for sheet in reader.wb.worksheets
+            _SheetReader(sheet, outlines[part], crossed).sheet(rules)
+            for sheet, part in zip(reader.wb.worksheets, parts, strict=True)
         ]
 
 

@@ -88,11 +88,12 @@ class Reviewer:
         place, name, found = table.offset + line, name_in(table, cells), table.cells_of(cells)
         original = {} if isinstance(found, Problem) else dict(found)
         doubt, column = membership_doubt(table, line, cells), None
+        # A change of details admits no one, and in an exported register only the exit date counts.
+        if doubt and (self.has_changes or "id" in table.meanings):
+            doubt = replace(doubt, default="include")
         if not self.has_changes and (ended := excerpt(original.get("ceased_on", ""))):
             column = "ceased_on"
             doubt = Doubt("has_left", "status", place, name, names[column], ended, default=None)
-        if doubt and self.has_changes:  # Changing the details of such a member misreads nothing.
-            doubt = replace(doubt, default="include")
         doubts = [self.answers.to(doubt)] if doubt else []
         is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
         if not isinstance(found, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
@@ -161,8 +162,10 @@ class _RowEditor:
             self._ask("kept_as_text", "date not compared", key)
             self._cells[key] = odd.usable if shows_no_day(cell) else displayed(cell)
             return
-        usable = self._date(odd, cell) if key == "acceded_on" else odd.usable
-        if key != "acceded_on":
+        if key == "acceded_on":
+            usable = self._date(odd, cell)
+        else:
+            usable = odd.usable
             self._ask("odd_cell", odd.reason, key, odd.usable)
         if can_save and not (usable and (odd.reason == "lost zero" or shows_no_day(cell))):
             self._cells[source_column(self._names[key])] = Formatted(stored(cell), displayed(cell))

@@ -25,6 +25,7 @@ from shared.db.database import Database
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.names import comparison_key
+from shared.kernel.rulebook import has_sectors
 from shared.lists.cells import excerpt
 from shared.lists.doubts import Answers, Doubt
 from shared.lists.files.formats import open_sheets
@@ -68,7 +69,7 @@ async def check_list(
         }
     answers = Answers(job.answers or {}, job.asks)
     try:
-        tables, left_out, findings = await asyncio.to_thread(_read, job, answers)
+        tables, left_out, findings = await asyncio.to_thread(_read, job, answers, sectors)
     except MemberListUnreadable as error:
         async with database.begin() as tx:
             await store.save_checked(tx, job.id, 1, 1, [RowReport(1, [str(error.facts["reason"])])])
@@ -109,7 +110,9 @@ def rejects_list(job: ImportJob, reports: Sequence[RowReport]) -> bool:
     )
 
 
-def _read(job: ImportJob, answers: Answers) -> tuple[list[Table], list[str], Findings]:
+def _read(
+    job: ImportJob, answers: Answers, sectors: Mapping[str, str]
+) -> tuple[list[Table], list[str], Findings]:
     """Parse an import's file. Returns its tables, the ignored sheets, columns and rows, and the doubts so far."""
     try:
         sheets = open_sheets(job.file, job.media_type)
@@ -118,7 +121,9 @@ def _read(job: ImportJob, answers: Answers) -> tuple[list[Table], list[str], Fin
         raise MemberListUnreadable(reason=error.reason) from None
     findings = Findings([excerpt(sheet.name) for sheet in sheets])
     findings.add(selection.doubts)
-    tables = [with_extras(table) if job.with_extras else table for table in selection.tables]
+    tables = selection.tables
+    if job.with_extras:
+        tables = [with_extras(t, has_sectors=has_sectors({*sectors.values()})) for t in tables]
     characters, ignored, notes = 0, list[str](), list[str]()
     for table in tables:
         used = [*(CHANGE_LIST_COLUMNS if job.has_changes else MEMBER_LIST_COLUMNS), *table.extras]

@@ -4,6 +4,8 @@ import asyncio
 
 import pytest
 
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
 from tests.integration.membership.imports.test_imports import report
 from tests.integration.membership.office import DAY, Office
 from tests.support.data import read_data_file
@@ -103,6 +105,34 @@ async def test_the_file_expires_after_a_day_and_the_quoted_texts_after_thirty(of
             count,
             count,
         )
+
+
+@pytest.mark.slow
+async def test_erasing_an_address_deletes_its_quotations_and_the_stored_files(office: Office):
+    address, header = "liaison@unit.example", (*KEYS, "邮箱", "状态")
+    await office.member()  # with that contact address
+    rows = [("乙公司", "9111", f"{address};b@unit.example"), ("丙公司", address)]
+    quoting = await upload(office, workbook(header, *rows), "&ask=true")
+    silent = await upload(
+        office, workbook(header, ("丁公司", "9112", address, "暂停")), "&ask=true"
+    )
+
+    async def state(job):
+        path = f"/v1/imports/{job['id']}"
+        job, rows = (
+            await office.registrar.get(path),
+            await office.registrar.list_all(f"{path}/rows"),
+        )
+        return job["can_continue"], len(job["warnings"]), address in str(rows)
+
+    assert [await state(quoting), await state(silent)] == [(True, 1, True), (True, 1, False)]
+    request = await office.app.as_("person").post(
+        "/v1/deletion-requests", {"person_email": address}, 201
+    )
+    waits = await office.registrar.request("POST", f"{path_of(request)}/deletion")
+    if waits.status_code == 202:
+        await office.app.as_("second", Role.REGISTRAR).approve(waits.json())
+    assert [await state(quoting), await state(silent)] == [(False, 0, False), (False, 1, False)]
 
 
 @pytest.mark.slow

@@ -87,6 +87,23 @@ def test_errors_in_a_row_that_is_left_out_do_not_count():
     assert (read.names, read.problems) == (["甲公"], {})
 
 
+def test_a_status_beside_the_table_and_a_flattened_row_are_asked_about():
+    def shaped(book):
+        book.active.row_dimensions[3].height = 0.75
+
+    assert Read(workbook(KEYS, (*ONE, "已退会"), OTHER, shaped=shaped)).ids == [
+        "status:2",
+        "hidden:3",
+    ]
+
+
+def test_a_custom_column_of_a_downloaded_register_rejects_no_row():
+    read = Read(
+        workbook((*KEYS, "名册记录编号", "会员状态"), (*ONE, "mem_1", "已退会")), asks=False
+    )
+    assert (read.names, read.ids) == (["甲公"], ["has_left:2"])
+
+
 def test_custom_columns_keep_their_displayed_values():
     (entry,) = Read("cell-formats.xlsx").entries
     assert list(entry.extras.values()) == ["010010", "35%", "500万元", "0007"]
@@ -144,6 +161,7 @@ def test_a_sheet_of_instructions_is_named_as_left_out():
         ("会员单位", [(*KEYS, "备注"), OTHER], "include"),
         ("会费", [KEYS, ONE, OTHER], "leave_out"),
         ("已退会", [KEYS, OTHER], "leave_out"),
+        ("Sheet2", [("2024年度退会单位名单",), KEYS, OTHER], "leave_out"),
         ("供应商", [(*KEYS, "合同号"), OTHER], "leave_out"),
         ("会员单位", [("单位名称", "电话"), ("乙公司", "62550001")], "leave_out"),
     ],
@@ -152,6 +170,19 @@ def test_a_further_sheet_is_read_by_default_only_if_it_has_more_members(name, ro
     read = Read(with_sheets(名单=[KEYS, ONE], **{name: rows}))
     assert (read.doubts[-1].outcome, read.doubts[-1].is_open) == (outcome, True)
     assert (len(read.entries), read.problems) == (2 if outcome == "include" else 1, {})
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "header", "name"),
+    [
+        ("导入模板", "Sheet2", KEYS, "甲公"),
+        ("废旧物资企业", "供应商", (*KEYS, "合同号"), "甲公"),
+        ("示例", "名单", (*KEYS, "备注"), "乙公"),
+    ],
+)
+def test_the_first_sheet_gives_way_only_to_a_likelier_list(first, second, header, name):
+    read = Read(with_sheets(**{first: [KEYS, ONE], second: [header, OTHER]}))
+    assert read.names[0] == name
 
 
 def test_a_unit_on_two_sheets_is_reported_with_the_first_sheet():
@@ -208,6 +239,15 @@ def test_a_second_column_that_could_mean_sectors_is_a_custom_column():
     (entry,) = Read(workbook((*KEYS, "单位类别", "行业"), (*ONE, "民营企业", "应用服务"))).entries
     assert entry.particulars.sectors == ("application_service",)
     assert entry.extras == {"原表单位类别": "民营企业"}
+
+
+def test_without_sectors_a_column_of_industries_is_a_custom_column():
+    file = workbook((*KEYS, "所属行业"), (*ONE, "仓储"))
+    (table,) = select_tables(open_sheets(file, media_type_of(file)), Answers()).tables
+    tables = [with_extras(table, has_sectors=False)]
+    (row,) = validate_member_rows(tables, TODAY, {"general": "general"})
+    assert (row.entry.particulars.sectors, row.review.doubts) == (("general",), ())
+    assert row.entry.extras == {"原表所属行业": "仓储"}
 
 
 @pytest.mark.parametrize(("format_id", "ids"), [(31, []), (57, ["month_only:2"])])
