@@ -114,7 +114,9 @@ def impure_domains(service: Path) -> Iterator[str]:
     module may not import a domain module.
     """
     for layer, lower in (("domain", "domain|errors"), ("errors", "errors")):
-        allowed = rf"shared\.(kernel|lists)\.|services\.{service.name}\.(optional\.)?\w+\.({lower})\."
+        allowed = (
+            rf"shared\.(kernel|lists)\.|services\.{service.name}\.(optional\.)?\w+\.({lower})\."
+        )
         for file in layer_files(service, layer):
             for module, name in imports_of(file):
                 is_pure = module.partition(".")[0] in PURE_LIBRARIES

@@ -26,7 +26,7 @@ reasons:
     codes:
       email_sign_in_disabled: [agree_in_membership]
       nobody_to_invite: [agree_in_membership]
-      paper_dated_in_future: [agree_in_membership]
+      paper_date_not_valid: [agree_in_membership]
       periods_would_overlap: [agree_in_membership]
 
   - reason: >-

@@ -18,7 +18,10 @@ async def return_paper(world: World) -> Request:
 
 async def record_paper(world: World) -> Request:
     made = await world.application("approval")
-    json = {"signed_on": "2026-03-10", "clerk": {"name": "李敏", "scopes": ["circulars"]}}
+    json = {
+        "signed_on": made["created_at"][:10],
+        "clerk": {"name": "李敏", "scopes": ["circulars"]},
+    }
     return post(f"{path_of(made)}/paper-signature", Who.REGISTRAR, json, headers=if_match(made))
 
 

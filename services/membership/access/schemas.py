@@ -58,6 +58,7 @@ class AccessSummaryOut(View):
             "invited": 30,
             "no_access": 8,
             "can_be_invited": 5,
+            "unreachable": 3,
             "without_full_rights": 41,
         }
     )
@@ -66,6 +67,9 @@ class AccessSummaryOut(View):
     invited: int
     no_access: int
     can_be_invited: int
+    unreachable: Annotated[
+        int, Field(description="Members that have no access and cannot be invited.")
+    ]
     without_full_rights: int
 
 

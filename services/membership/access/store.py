@@ -90,6 +90,9 @@ _each = _of_members(
 SUMMARY = select(
     *(func.count().filter(_each.c.status == one.value).label(one.value) for one in AccessStatus),
     func.count().filter(_each.c.obstacle.is_(None)).label("can_be_invited"),
+    func.count()
+    .filter(_each.c.status == AccessStatus.NO_ACCESS.value, _each.c.obstacle.is_not(None))
+    .label("unreachable"),
     func.count().filter(~_each.c.is_full).label("without_full_rights"),
 )
 
@@ -102,7 +105,7 @@ _INVITEES = _of_members(*_MEMBER, _CONTACT_PERSON.label("contact_person")).order
 _ALL_INVITEES = _INVITEES.where(_OBSTACLE.is_(None))
 _ONE_INVITEE = _INVITEES.where(
     members.c.id == _member_id,
-    or_(_OBSTACLE.is_(None), InvitationObstacle.MANDATE_ENDED.value == _OBSTACLE),
+    or_(_OBSTACLE.is_(None), _OBSTACLE.in_([InvitationObstacle.MANDATE_ENDED.value])),
 )
 
 

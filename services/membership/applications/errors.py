@@ -117,11 +117,11 @@ class HandledByRepresentative(Forbidden):
     )
 
 
-class PaperDatedInFuture(Invalid):
-    """The date on the instrument of accession cannot be later than today."""
+class PaperDateNotValid(Invalid):
+    """The date on the instrument of accession cannot be later than today, or more than a year before the application."""
 
-    zh = "加入书的签署日期不得晚于今天。"
-    title = Text("签署日期晚于今天", "The instrument is dated in the future")
+    zh = "加入书的签署日期不得晚于今天，也不得早于申请日期一年以上。"
+    title = Text("签署日期有误", "The date of the instrument is not valid")
     places = ("/signed_on",)
 
 

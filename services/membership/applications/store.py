@@ -11,6 +11,7 @@ from typing import Any
 
 from sqlalchemy import (
     ARRAY,
+    Date,
     Row,
     Select,
     Text,
@@ -133,21 +134,35 @@ _REMINDED_ON: Any = case(
     (_IS_APPROVED, applications.c.signature_due_on - REMINDER_DAYS),
     else_=applications.c.review_due_on + 1,
 )
+_IS_RECORDING = and_(
+    func.concat("applications/", applications.c.id) == any_(pending_acts.c.about),
+    pending_acts.c.created_at > applications.c.decided_at,
+)
 IS_BEING_RECORDED = and_(
-    _IS_APPROVED,
-    exists().where(
-        pending_acts.c.status == PendingStatus.WAITING,
-        func.concat("applications/", applications.c.id) == any_(pending_acts.c.about),
-    ),
+    _IS_APPROVED, exists().where(_IS_RECORDING, pending_acts.c.status == PendingStatus.WAITING)
 )
 """SQL condition that the recording of an application's paper instrument is pending a second registrar's approval."""
 
+RECORDING_GRACE_DAYS = 10
+"""Number of days for which an application stays open after a request to record its paper has ended unapproved."""
+
+_RECORDING_ENDS_ON = (
+    select(cast(func.max(func.coalesce(*pending_acts.c["decided_at", "lapses_at"])), Date))
+    .where(_IS_RECORDING)
+    .scalar_subquery()
+)
+_EXPIRES_AFTER = func.greatest(
+    applications.c.signature_due_on, _RECORDING_ENDS_ON + RECORDING_GRACE_DAYS, type_=Date
+)
 _AWAITS_SIGNATURE = and_(
-    _IS_APPROVED, cast(applications.c.paper, JSONB)["sent_at"].astext.is_(None), ~IS_BEING_RECORDED
+    _IS_APPROVED, cast(applications.c.paper, JSONB)["sent_at"].astext.is_(None)
 )
 _AWAITS_REMINDER = and_(
     applications.c.reminded_at.is_(None),
-    or_(applications.c.status == ApplicationStatus.SUBMITTED, _AWAITS_SIGNATURE),
+    or_(
+        applications.c.status == ApplicationStatus.SUBMITTED,
+        and_(_AWAITS_SIGNATURE, applications.c.signature_due_on == _EXPIRES_AFTER),
+    ),
 )
 
 
@@ -210,7 +225,7 @@ async def count_in_progress(tx: Transaction, applicant: Subject) -> int:
 
 _UNSIGNED = (
     select(applications.c.id)
-    .where(_AWAITS_SIGNATURE, applications.c.signature_due_on < TODAY)
+    .where(_AWAITS_SIGNATURE, _EXPIRES_AFTER < TODAY)
     .order_by(applications.c.id)
 )
 
@@ -244,7 +259,7 @@ async def next_reminder_on(tx: Transaction) -> date | None:
     return day
 
 
-_FIRST_DUE = select(func.min(applications.c.signature_due_on)).where(_AWAITS_SIGNATURE)
+_FIRST_DUE = select(func.min(_EXPIRES_AFTER)).where(_AWAITS_SIGNATURE)
 
 
 async def first_signature_due_on(tx: Transaction) -> date | None:

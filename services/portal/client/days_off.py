@@ -47,6 +47,8 @@ class DaysWarning(Model):
 
 
 class Preview(Model):
+    days: list[Days]
+    entered: list[Days]
     changes: list[DayChange]
     warnings: list[DaysWarning]
 

@@ -20,6 +20,7 @@ class AccessSummary(Model):
     invited: int
     no_access: int
     can_be_invited: int
+    unreachable: int
     without_full_rights: int
 
 

@@ -47,8 +47,15 @@ class Accession:
             name=name,
             convention=self._text(),
         )
-        body: list[Block] = [salutation(self.office.name), Paragraph(declaration), self._details()]
-        body += self._authorization()
+        # The seal must be on the same page as the authorization, so the instrument says no more than it has to.
+        rows = [
+            (_("Unified social credit code"), self.application.identifier),
+            (_("Legal representative"), self.application.particulars.legal_representative),
+        ]
+        body: list[Block] = [salutation(self.office.name), Paragraph(declaration)]
+        if authorization := self._authorization():
+            body.append(Paragraph(_("We authorize the person below to act for us.")))
+        body.append(Table([*rows, *authorization]))
         if signed_at:
             paper = self.application.paper
             signed_on = (paper and paper.signed_on) or signed_at
@@ -70,7 +77,7 @@ class Accession:
             _("Instrument of accession"), signed_at or self.application.updated_at, body
         )
 
-    def _authorization(self) -> list[Block]:
+    def _authorization(self) -> list[tuple[str, str]]:
         """State the applicant's mandate. If none was applied for, the signer can fill it in by hand."""
         application, clerk = self.application, self.application.clerk
         if application.signed_at and not clerk:
@@ -81,16 +88,14 @@ class Accession:
             "vote": pgettext("permission", "Proposals and voting"),
             "cases": pgettext("permission", "Cases and disputes"),
         }
-        permissions = "  ".join(f"□ {label}" for label in scopes.values())
+        permissions = " ".join(f"□{label}" for label in scopes.values())
         if clerk:
             permissions = _(", ").join(scopes.get(scope, scope) for scope in clerk.scopes)
-        rows = [
+        return [
             (_("Authorized person"), clerk.name if clerk else ""),
             (_("Sign-in account"), application.applicant.sub),
             (_("Permissions"), permissions),
         ]
-        opening = _("We authorize this person to act for us under the convention:")
-        return [Paragraph(opening), Table(rows)]
 
     def _text(self) -> str:
         title, version = title_of(self.convention), self.convention.version.version
@@ -119,7 +124,9 @@ class Accession:
     def _signed(self, title: str, day: date, body: Sequence[Block]) -> Document:
         lines = [
             _("%(party)s (stamp):", party=pgettext("signer", "Organization")),
-            _("Signature of the legal or authorized representative:"),
+            _("Signature of the legal or authorized representative:")
+            if self.application.entrusted
+            else _("Signature of the legal representative:"),
             _("Date:"),
         ]
         return replace(self.office.document(title, day, body), signers=[lines])

@@ -69,6 +69,8 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
             await they.become(person)
             await they.open(path)
             await they.follow(link)
+        await they.page.goto(f"{they.url}/zh{page_of(application)}/papers/instrument")
+        assert len(await printed(they.page)) == 1  # the seal covers the authorization
         for person, path, link in (
             ("secretary", page_of(circular), "Download as Word"),
             ("case_officer", f"/case-results/{result}", "Download as Word"),

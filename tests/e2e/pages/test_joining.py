@@ -91,7 +91,9 @@ async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
     await they.sees("Record a signed instrument")
     await they.follow(name)
     await they.keep_snapshot("paper to be recorded")
-    await they.do("Record the signed paper", {"signed_on": "2026-03-10", "has_clerk": "Yes"})
+    await they.do(
+        "Record the signed paper", {"signed_on": str(await they.today()), "has_clerk": "Yes"}
+    )
     await they.keep_snapshot("paper")
     await approve_pending(they, office)
     await they.become("applicant-3")

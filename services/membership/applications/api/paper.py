@@ -7,7 +7,7 @@ from services.membership.applications.errors import (
     HandlerDecidedCancellation,
     HandlerIsParty,
     NotTheApplicant,
-    PaperDatedInFuture,
+    PaperDateNotValid,
     PaperNotAttached,
     ReasonsMissing,
 )
@@ -88,7 +88,7 @@ async def return_paper(
     AlreadyMember,
     HandlerDecidedCancellation,
     HandlerIsParty,
-    PaperDatedInFuture,
+    PaperDateNotValid,
     PeriodsWouldOverlap,
     etag=True,
     approval=True,

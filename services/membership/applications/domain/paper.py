@@ -4,7 +4,7 @@ This path never appoints a legal representative. The applicant gets the mandate 
 """
 
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from services.membership.applications.domain.application import (
     HANDLING_RULES,
@@ -15,10 +15,12 @@ from services.membership.applications.domain.application import (
     check_is_applicant,
 )
 from services.membership.applications.domain.lifecycle import APPLICATION, ApplicationAction
-from services.membership.applications.errors import PaperDatedInFuture, ReasonsMissing
+from services.membership.applications.errors import PaperDateNotValid, ReasonsMissing
 from services.membership.register.domain.mandate import Appointment, MandateKind
 from shared.kernel.actor import Subject
-from shared.kernel.lifecycle import NotAllowedNow
+
+MAX_PAPER_AGE = timedelta(days=365)
+"""How long before the application the paper can be dated. An earlier date is probably mistyped."""
 
 
 def submit_paper(
@@ -39,12 +41,9 @@ def submit_paper(
 def return_paper(application: Application, by: Subject, reasons: str, due_on: date) -> None:
     """Ask the applicant for another copy, because this one is not valid or has not arrived.
 
-    The applicant then has until ``due_on``. Raises ``NotAllowedNow`` if no copy was sent, ``ReasonsMissing``, or an
-    error from ``HANDLING_RULES``.
+    The applicant then has until ``due_on``. Raises ``ReasonsMissing`` or an error from ``HANDLING_RULES``.
     """
     APPLICATION.after(application.status, ApplicationAction.PAPER_RETURN)
-    if not application.awaits_recording:
-        raise NotAllowedNow(state=application.status.value, allowed_actions=[])
     for rule in HANDLING_RULES:
         rule(application, by)
     if not reasons.strip():
@@ -68,21 +67,20 @@ def record_paper(
     """Record that the instrument was signed on paper. The membership begins ``now``, not on ``signed_on``.
 
     ``clerk`` is the applicant's mandate as the paper states it, which can differ from the one applied for. Raises
-    ``PaperDatedInFuture`` or an error from ``HANDLING_RULES``.
+    ``PaperDateNotValid`` or an error from ``HANDLING_RULES``.
     """
     status = APPLICATION.after(application.status, ApplicationAction.PAPER_SIGNATURE)
     for rule in HANDLING_RULES:
         rule(application, by)
-    if signed_on > today:
-        raise PaperDatedInFuture
+    if not application.submitted_at.date() - MAX_PAPER_AGE <= signed_on <= today:
+        raise PaperDateNotValid
     application.status, application.signed_at, application.clerk = status, now, clerk
     application.paper = replace(application.paper, signed_on=signed_on, returned_because=None)
     application.member_id = application.member_id or new_member_id
     application.handlers |= {by}
     application.version += 1
-    appointment = clerk and Appointment(
-        MandateKind.ENTRUSTED, application.applicant, clerk.name, clerk.scopes, now
-    )
+    kind, account = MandateKind.ENTRUSTED, application.applicant
+    appointment = Appointment(kind, account, clerk.name, clerk.scopes, now) if clerk else None
     return Accession(
         application.id, application.member_id, application.kind, None, now, appointment
     )

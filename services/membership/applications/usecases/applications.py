@@ -18,6 +18,7 @@ from services.membership.applications.errors import TooManyApplications
 from services.membership.applications.store import find_text_to_sign
 from services.membership.applications.usecases.notifications import (
     close_applications,
+    end_paper_recording,
     notify_applicant,
     notify_registrars_of_application,
 )
@@ -141,6 +142,7 @@ async def name_successor(
         **asdict(application.particulars) | {"legal_representative": name}
     )
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
+    await end_paper_recording(tx, application)
     application.name_successor(subject_of(applicant), checked.legal_representative, subject, due_on)
     await store.save_application(tx, application)
     await notify_registrars_of_application(tx, application, "resubmitted")
@@ -226,6 +228,7 @@ async def close_application(
 ) -> Application:
     """Close an application because the applicant is not authorized to act for the unit."""
     application = await locked_application(tx, application_id, registrar, expected)
+    await end_paper_recording(tx, application)
     application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
     await store.save_application(tx, application)
     await notify_applicant(tx, application, "closed", issuer)
@@ -254,6 +257,7 @@ async def retract_application(
     tx: Transaction, application_id: str, applicant: Actor, expected: Expected
 ) -> Application:
     application = await locked_application(tx, application_id, applicant, expected)
+    await end_paper_recording(tx, application)
     application.retract(subject_of(applicant), tx.now)
     await store.save_application(tx, application)
     return application
@@ -265,6 +269,7 @@ async def sign_instrument(
     """Sign the instrument of accession, which makes the unit a member (Art. 26)."""
     register = await lock_register(tx)
     application = await locked_application(tx, application_id, signatory, expected)
+    await end_paper_recording(tx, application)
     accession = application.sign(subject_of(signatory), tx.now, new_id("mem"))
     await admit(tx, register, application, accession, tx.today)
     return application

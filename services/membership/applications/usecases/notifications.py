@@ -9,8 +9,9 @@ from typing import Any, Literal
 from services.membership.applications import store
 from services.membership.applications.domain.application import Application, ClosingReason
 from services.membership.members.domain.lifecycle import ApplicationStatus
-from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
+from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits, MembershipActAdvanced
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
+from shared.db.pending import lapse_requests_about
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Issuer, Subject
 from shared.kernel.time_limits import start_of
@@ -87,6 +88,12 @@ def _event_fields(application: Application) -> dict[str, Any]:
     }
 
 
+async def end_paper_recording(tx: Transaction, application: Application) -> None:
+    """Expire a request to record an approved application's paper. Call this before the application is changed."""
+    if application.status is ApplicationStatus.APPROVED:
+        await lapse_requests_about(tx, MembershipActAdvanced, f"applications/{application.id}")
+
+
 async def remind_of_applications(tx: Transaction, issuer: Issuer | None = None) -> int:
     """Send reminders: to applicants whose signing deadline is near, and to registrars about overdue reviews.
 
@@ -117,6 +124,7 @@ async def close_applications(
 ) -> None:
     """Close the given organizations' applications in progress as superseded, except those whose id is in ``but``."""
     for application in await store.lock_applications_in_progress(tx, identifiers, but=but):
+        await end_paper_recording(tx, application)
         application.close(ClosingReason.SUPERSEDED)
         await store.save_application(tx, application)
         await notify_applicant(tx, application, "superseded")

@@ -1,6 +1,7 @@
 """Use cases for an instrument of accession that is signed and stamped on paper (Art. 26)."""
 
 from datetime import date
+from zoneinfo import ZoneInfo
 
 from services.membership.applications import store
 from services.membership.applications.domain import paper
@@ -8,11 +9,13 @@ from services.membership.applications.domain.application import (
     REVIEW_TERM,
     SIGNATURE_TERM,
     Application,
+    ApplicationKind,
     Clerk,
 )
 from services.membership.applications.errors import PaperNotAttached
 from services.membership.applications.usecases.applications import admit, locked_application
 from services.membership.applications.usecases.notifications import (
+    end_paper_recording,
     notify_applicant_of_paper,
     notify_registrars_of_paper,
 )
@@ -25,6 +28,7 @@ from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.roles import format_scopes
 from shared.kernel.text import Text
+from shared.kernel.time_limits import civil_day
 from shared.kernel.versions import Expected
 
 
@@ -60,6 +64,7 @@ async def return_paper(
     """Ask the applicant for another copy of the instrument, and restart the period for signing."""
     application = await locked_application(tx, application_id, registrar, expected)
     due_on = (await rulebook_in_force(tx)).last_day(SIGNATURE_TERM, tx.today)
+    await end_paper_recording(tx, application)
     paper.return_paper(application, subject_of(registrar), reasons, due_on)
     await store.save_application(tx, application)
     await notify_applicant_of_paper(tx, application, issuer)
@@ -91,24 +96,29 @@ async def record_paper(
         today=tx.today,
         new_member_id=new_id("mem"),
     )
-    if second := await require_approval(tx, _question(application, signed_on)):
+    if second := await require_approval(tx, _question(application, signed_on, tx.zone)):
         application.handlers |= {second}
-    await admit(tx, register, application, accession, signed_on)
+    applied_on = civil_day(application.submitted_at, tx.zone)
+    await admit(tx, register, application, accession, max(signed_on, applied_on))
     await notify_applicant_of_paper(tx, application, issuer)
     return application
 
 
-def _question(application: Application, signed_on: date) -> ApprovalQuestion:
+def _question(application: Application, signed_on: date, zone: ZoneInfo) -> ApprovalQuestion:
     unit, clerk = application.particulars, application.clerk
     changes = [
         Change("signed_on", None, signed_on.isoformat()),
         Change("legal_representative", None, unit.legal_representative),
-        Change("representative", None, clerk and clerk.name),
+        Change("representative", None, clerk.name if clerk else None),
     ]
     if clerk:
         changes.append(Change("account", None, application.applicant.sub))
         changes.append(Change("scopes", None, format_scopes(clerk.scopes)))
-    is_returning = application.kind == "return" and application.member_id
+    if application.paper.document_id and (sent_at := application.paper.sent_at):
+        # If the applicant replaces the copy, the approver is asked to look again.
+        uploaded = f"{sent_at.astimezone(zone):%Y-%m-%d %H:%M:%S}"
+        changes.append(Change(Text("扫描件上传时间", "Copy uploaded"), None, uploaded))
+    former = application.member_id if application.kind is ApplicationKind.RETURN else None
     return ApprovalQuestion(
         title=Text(
             f"登记{unit.legal_name_zh}的纸质加入书",
@@ -116,6 +126,6 @@ def _question(application: Application, signed_on: date) -> ApprovalQuestion:
         ),
         changes=tuple(changes),
         roles=frozenset({Role.REGISTRAR}),
-        members=(is_returning,) if is_returning else (),
+        members=(former,) if former else (),
         parties=application.parties | application.cancellation_deciders,
     )

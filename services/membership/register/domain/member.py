@@ -23,8 +23,10 @@ from services.membership.register.domain.mandate import (
     Appointment,
     Mandate,
     MandateKind,
+    check_is_not_first_legal_representative,
     check_legal_representative_agrees,
     superseded_by,
+    with_contact_scopes,
 )
 from services.membership.register.domain.particulars import (
     Particulars,
@@ -303,6 +305,9 @@ class Member:
             rule(requested, held)
         replaced = superseded_by(requested, held)
         check_legal_representative_agrees(replaced, held, by, now)
+        if by is not None and period.basis is AccessionBasis.APPLICATION:
+            check_is_not_first_legal_representative(requested, held)
+        requested = with_contact_scopes(requested, replaced)
         removals = [_end_mandate(m, requested.valid_from) for m in replaced]
         given = Mandate.from_appointment(mandate_id, period.id, requested)
         self.mandates.append(given)

@@ -79,9 +79,12 @@ async def _email_mandate_started(tx: Transaction, representative_id: str, sender
         raise NotFound
     texts = email_parts(MANDATE_EMAIL, tx.zone, _fields(mandate, sender))
     columns = {"representative_id": representative_id, "member_id": mandate.member_id}
-    await queue_urgent_email(
-        tx, representative_id, mandate.subject.sub, texts, HOME_LINK, **columns
-    )
+    id, address = representative_id, mandate.subject.sub
+    if mandate.scopes == [Scope.CIRCULARS]:
+        # Thousands of contact addresses can be invited at once. They must not delay urgent e-mails.
+        await emails.add_email(tx, id, address, texts, HOME_LINK, tx.now, **columns)
+    else:
+        await queue_urgent_email(tx, id, address, texts, HOME_LINK, **columns)
 
 
 def invitation_text(

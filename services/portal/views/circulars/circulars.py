@@ -268,11 +268,18 @@ async def confirm_action(
 
 
 async def _render_form(page: Page, form: Form, action: str, circular: Circular) -> Response:
+    is_sending = action in ("issue", "scheduling")
+    by_post = (
+        await page.optional(page.api.dashboard.members(1, lacks="contact_email"))
+        if is_sending
+        else None
+    )
     return await page.render_form(
         form,
         ACTIONS[action],
         back_to(circular),
         "circulars/form.html",
-        is_sending=action in ("issue", "scheduling"),
+        is_sending=is_sending,
+        without_email=by_post.total if by_post else 0,
         **await _read_letter(page, circular),
     )

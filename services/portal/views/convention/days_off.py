@@ -5,12 +5,12 @@ import hashlib
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.days_off import DaysWarning
+from services.portal.client.days_off import DaysWarning, Preview
 from services.portal.views.convention.months import months_of
 from services.portal.web.fields import HiddenField, RadioField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, pgettext
-from services.portal.web.page import Back, PublicPage
+from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.params import OptionalInt
 
 router = APIRouter(prefix="/days-off")
@@ -53,7 +53,12 @@ class DaysForm(Form):
         _l("Working weekends"), _l("For example, 2027-09-26, 2027-10-09."), required=False, rows=2
     )
     days_taken_back = TextAreaField(
-        _l("Days to remove"), _l("Only days that were recorded by mistake."), required=False, rows=2
+        _l("Days to remove"),
+        _l(
+            "Only days that the association recorded by mistake. To cancel an official working weekend, enter it under “Holidays”."
+        ),
+        required=False,
+        rows=2,
     )
 
     @property
@@ -143,6 +148,22 @@ async def record_days(
         calendar=calendar,
         preview=preview,
         months=await months_of(page, preview.changes) if preview else [],
-        warnings=[form.describe(one) for one in doubts if one.code != "text_skipped"],
+        warnings=[form.describe(one) for one in doubts if one.code != "text_skipped"]
+        + (_remaining_working_days(page, preview) if preview else []),
         skipped=[form.describe(one) for one in doubts if one.code == "text_skipped"],
     )
+
+
+def _remaining_working_days(page: Page, preview: Preview) -> list[str]:
+    """Name the official working weekends that stay in the changed months, although the text does not mention them."""
+    months = {one.day.replace(day=1) for one in preview.changes if not one.is_removed}
+    return [
+        _(
+            "%(day)s stays a working day, as in the official calendar. If that is wrong, add it to the holidays.",
+            day=page.formats.day(run.first_day),
+        )
+        for run in preview.days
+        if not run.is_off
+        and run.first_day.replace(day=1) in months
+        and not any(own.first_day <= run.first_day <= own.last_day for own in preview.entered)
+    ]

@@ -57,7 +57,9 @@ class HouseRuleForm(RuleFields, Form):
     pointers = {"reasons/zh": "reasons", "reasons/en": "reasons"}
 
     effective_on = DateField(
-        _l("Effective date"), _l("Leave blank for the earliest possible date."), required=False
+        _l("Effective date"),
+        _l("Leave blank for the change to take effect as soon as possible."),
+        required=False,
     )
     reasons = TextAreaField(_l("Reasons"), _l("Anybody can read them."), rows=3)
 

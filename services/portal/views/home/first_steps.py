@@ -8,6 +8,7 @@ from datetime import timedelta
 from services.portal.client.circulars import ListedCircular
 from services.portal.client.dashboard import OwnMember
 from services.portal.client.lookups import Convention, Register
+from services.portal.views.members.member_context import lacks_second_registrar
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
 
@@ -32,7 +33,7 @@ async def association_steps(
     has_members = register.members_count > 0
     has_name, has_staff, has_people, has_circular = await asyncio.gather(
         _has_name(page),
-        _has_staff(page),
+        _has_staff(page, has_members=has_members),
         _has_representatives(page),
         _has_sent_a_circular(page, circulars),
     )
@@ -77,7 +78,7 @@ async def association_steps(
     ]
     if not any(step.is_done is False and page.has_role(step.role) for step in steps):
         return []
-    return _unless_done(page, [step for step in steps if step.is_done is not None])
+    return _unless_done(page, steps)
 
 
 async def member_steps(page: Page, register: Register, member: OwnMember) -> list[Step]:
@@ -122,7 +123,11 @@ async def _has_name(page: Page) -> bool:
     return bool(association and association.name_zh)
 
 
-async def _has_staff(page: Page) -> bool:
+async def _has_staff(page: Page, *, has_members: bool) -> bool:
+    """Until there are members, this also waits for the visitor's own name and for a second registrar."""
+    is_unnamed = page.name == page.visitor.sub
+    if not has_members and (is_unnamed or await lacks_second_registrar(page)):
+        return False
     known = page.site.officers.names
     return bool(known or await page.optional.items(page.api.lookups.officer_names()))
 

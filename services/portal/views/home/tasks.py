@@ -71,7 +71,9 @@ def overflow(path: str, principal: Principal | None = None) -> Task:
 
 def task_of(due: Due) -> Task:
     """Turn a deadline into a task. It counts as waiting if the visitor cannot take its action."""
-    is_mine = due.is_mine and not due.waits_for and not due.withheld_actions
+    # A registrar who cannot approve an application without acceptance of the rules must return or refuse it.
+    barred = [one for one in due.withheld_actions if one.code != "rules_not_accepted"]
+    is_mine = due.is_mine and not due.waits_for and not barred
     label = TASKS.get(due.rule) if is_mine else WAITING_FOR.get(due.waits_for or "")
     if is_mine and due.binds == ["applicant"]:
         label = pgettext("task", "Send the signed and stamped instrument of accession")
@@ -82,7 +84,7 @@ def task_of(due: Due) -> Task:
         due_on=None if due.then == "second_officer" else due.due_on,
         is_overdue=due.then == WAITING,
         is_waiting=not is_mine,
-        who_can=due.withheld_actions[0].who_can if due.withheld_actions else None,
+        who_can=barred[0].who_can if barred else None,
     )
 
 

@@ -21,7 +21,7 @@ router = APIRouter()
 NEW = Action(
     _l("Issue access codes"),
     _l(
-        "Each member that has no representative gets a code, with which it can start using this site."
+        "Each member that has no representative with all permissions gets a code for its legal representative."
     ),
     "",
     button=_l("Issue and download the codes"),
@@ -29,8 +29,8 @@ NEW = Action(
 FOR_IMPORT = Action(
     NEW.label,
     _l(
-        "Each member in this import that has no representative gets a code, with which it can start using this site. "
-        "Earlier codes stay valid."
+        "Each member in this import that has no representative with all permissions gets a code for its legal "
+        "representative. Earlier codes stay valid."
     ),
     "",
     button=NEW.button,

@@ -13,6 +13,7 @@ from services.portal.client.imports import Import, ImportOptions, ImportRow
 from services.portal.client.models import Listing
 from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
 from services.portal.views.joining.import_questions import Question, form_for, questions_of
+from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import (
     CheckboxField,
     DateField,
@@ -198,6 +199,7 @@ async def _report(
         names=names,
         officers=officers,
         sectors=sectors,
+        needs_approval=await needs_approval(page),
     )
 
 

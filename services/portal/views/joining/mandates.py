@@ -68,6 +68,13 @@ async def use_code(page: PublicPage) -> Response:
         form.code.add_error(
             unknown if form.refusal.code == "not_found" else message_of(form.refusal)
         )
+    if form.refusal and form.refusal.code == "subject_has_mandate":
+        form.form_errors = [
+            _(
+                "You already represent this organization. Ask the colleague who invited you to remove your present "
+                "authorization, then enter this code again."
+            )
+        ]
     return await page.render_form(form, CLAIM, Back("mandates", _("My organizations")))
 
 

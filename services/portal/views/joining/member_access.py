@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from fastapi import APIRouter, Response
 
-from services.portal.views.members.member_context import needs_approval
+from services.portal.views.members.member_context import lacks_second_registrar, needs_approval
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, PublicPage
@@ -63,6 +63,8 @@ async def invite_members(page: PublicPage, member: str = "", cursor: str | None 
         invitees=invitees,
         next_cursor=listed.next_cursor,
         count=1 if member else summary.can_be_invited,
+        left_out=0 if member else summary.unreachable,
         email=await page.optional(api.invitation_email(invitees[0].name)),
         needs_approval=has_four_eyes,
+        is_alone=await lacks_second_registrar(page),
     )

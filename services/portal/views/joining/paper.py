@@ -16,6 +16,7 @@ from services.portal.views.joining.application_forms import (
     DocumentsField,
     ReasonsForm,
 )
+from services.portal.views.members.member_context import lacks_second_registrar
 from services.portal.web.fields import CheckboxesField, DateField, Option, RadioField, TextField
 from services.portal.web.forms import FORM, Form
 from services.portal.web.i18n import _l
@@ -104,4 +105,5 @@ async def record_paper(page: PublicPage, id: str) -> Response:
         application,
         "applications/paper_recording.html",
         documents=(await page.api.applications.documents(id)).items,
+        is_alone=await lacks_second_registrar(page),
     )

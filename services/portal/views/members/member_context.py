@@ -53,6 +53,14 @@ async def needs_approval(page: Page) -> bool:
     return ratio.Ratio(share.numerator, share.denominator, share.inclusive).needed_of(2) == 2
 
 
+async def lacks_second_registrar(page: Page) -> bool:
+    """Whether two-person approval is on, although the association is known to have only one registrar."""
+    if not (page.site.signs_in_by_mail and await needs_approval(page)):
+        return False
+    staff = await Optionals().items(page.api.officers.listing())
+    return sum("registrar" in (one.roles or ()) for one in staff) == 1
+
+
 async def author_names(page: Page, accounts: Iterable[str]) -> dict[str, str]:
     """Look up registrars' names. An approver should know if the author of an entry has left the association."""
     names = await page.officer_names(accounts)

@@ -317,9 +317,12 @@ def _end_of(last_day: date, zone: ZoneInfo) -> datetime:
 
 
 def _kinds_offered(page: Page, people: Sequence[Representative]) -> dict[str, Option]:
-    """Only the legal representative can name a successor, unless there is no legal representative."""
+    """Only the legal representative can name a successor, unless their mandate has ended. The first needs an access
+    code.
+    """
     legal = [p for p in people if p.kind == "legal_representative" and p.status == "valid"]
-    may_hand_over = all(one.subject.sub == page.visitor.sub for one in legal)
+    had_one = any(person.kind == "legal_representative" for person in people)
+    may_hand_over = had_one and all(one.subject.sub == page.visitor.sub for one in legal)
     return {
         k: option for k, option in KINDS.items() if may_hand_over or k != "legal_representative"
     }

@@ -97,6 +97,7 @@ async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
         "invited": 1,
         "no_access": 0,
         "can_be_invited": 0,
+        "unreachable": 0,
         "without_full_rights": 2,
     }
     assert (await office.registrar.post(INVITATIONS, {}, 409))["code"] == "nobody_to_invite"
@@ -109,6 +110,7 @@ async def test_members_that_must_not_be_invited_are_left_out_with_the_reason(off
     reasons = [one["not_invitable_because"] for one in await access(office)]
 
     assert reasons == ["no_address", "officer", "manages_itself", None]
+    assert (await office.registrar.get("/v1/member-access/summary"))["unreachable"] == 2
     waiting = await office.registrar.post(INVITATIONS, {}, 202)
     assert [one["new"] for one in waiting["changes"]] == ["info@d.example"]
     await office.registrar.post(INVITATIONS, {"member_id": managed.member_id}, 409)

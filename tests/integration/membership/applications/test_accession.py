@@ -308,7 +308,11 @@ async def test_allowed_actions_depend_on_the_caller(office: Office) -> None:
         "paper-submission",
     ]
     assert (await office.chair(unit).get(path))["allowed_actions"] == ["instrument"]
-    assert (await office.registrar.get(path))["allowed_actions"] == ["closing", "paper-signature"]
+    assert (await office.registrar.get(path))["allowed_actions"] == [
+        "closing",
+        "paper-return",
+        "paper-signature",
+    ]
 
 
 async def test_callers_list_their_own_applications_and_the_registrar_lists_all(

@@ -11,11 +11,14 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, an_appl
 CLERK = {"name": "李敏", "scopes": ["circulars", "vote"]}
 ON_PAPER = {"legal_representative_subject": None, "clerk": CLERK}
 POSTED = {"document_id": None}
-SIGNED_ON = "2026-03-10"
 
 
-async def record(office: Office, application: Json, clerk=CLERK, expect=202, on=SIGNED_ON) -> Json:
-    body = {"signed_on": on, "clerk": clerk}
+async def signed_on(office: Office) -> str:
+    return (await office.today() - 3 * DAY).isoformat()
+
+
+async def record(office: Office, application: Json, clerk=CLERK, expect=202, on=None) -> Json:
+    body = {"signed_on": on or await signed_on(office), "clerk": clerk}
     return await office.registrar.act(application, "paper-signature", body, expect)
 
 
@@ -50,8 +53,8 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
 
     on_the_paper = {"name": "李敏", "scopes": ["circulars"]}
     waiting = await record(office, approved, on_the_paper)
-    assert {one["name"]: one["new"] for one in waiting["changes"]} == {
-        "signed_on": SIGNED_ON,
+    assert {one["name"]: one["new"] for one in waiting["changes"][:-1]} == {
+        "signed_on": await signed_on(office),
         "legal_representative": "张磊",
         "representative": "李敏",
         "account": unit.liaison,
@@ -63,7 +66,7 @@ async def test_the_clerk_gets_the_mandate_on_the_paper_once_two_registrars_agree
 
     joined, today = await clerk.get(path), (await office.today()).isoformat()
     assert (joined["status"], joined["clerk"]) == ("acceded", on_the_paper)
-    assert joined["paper"]["signed_on"] == SIGNED_ON
+    assert joined["paper"]["signed_on"] == await signed_on(office)
     assert (await office.public.get(f"/v1/members/{joined['member_id']}"))["member_since"] == today
     assert await mandates_of(office, unit.liaison) == [("entrusted", ["circulars"])]
     (told,) = await office.published_events(PaperDecided)
@@ -114,11 +117,53 @@ async def test_an_application_does_not_expire_while_it_is_the_registrars_turn(of
     await confirm(office, waiting)
 
 
+async def test_a_mistyped_recording_can_be_repeated_after_the_deadline(office: Office):
+    approved = await office.approved(office.unit(), **ON_PAPER)
+    await office.skip(date.fromisoformat(approved["signature_due_on"]) - await office.today())
+    waiting = await record(office, approved)
+    await office.skip(2 * DAY)
+    await office.registrar.post(f"{path_of(waiting)}/retraction")
+
+    assert await office.run_timer("close_unsigned_applications") == 0
+    await office.skip(12 * DAY)
+    assert await office.run_timer("close_unsigned_applications") == 1
+
+
+async def test_an_approval_covers_only_the_paper_that_was_recorded(office: Office):
+    unit, second = office.unit(), office.app.as_("second registrar", Role.REGISTRAR)
+    approved = await office.approved(unit, **ON_PAPER)
+    clerk, path = office.liaison(unit), path_of(approved)
+
+    waiting = await record(office, approved)
+    scan = await clerk.post(f"{path}/documents?title=a.pdf", content=b"%PDF-1.7", expect=201)
+    await clerk.post(f"{path}/paper-submission", {"document_id": scan["id"]})
+    assert (await second.approve(waiting, expect=409))["code"] == "changed_since"
+
+    await office.registrar.act(approved, "paper-return", {"reasons": "公章不符。"})
+    assert (await second.get(path_of(waiting)))["status"] == "lapsed"
+
+    waiting = await record(office, approved)
+    await clerk.post(f"{path}/retraction")
+    assert (await second.get(path_of(waiting)))["status"] == "lapsed"
+
+
+async def test_a_clerk_with_all_permissions_cannot_name_the_legal_representative(office: Office):
+    unit = office.unit()
+    approved = await office.approved(unit, **ON_PAPER)
+    await confirm(office, await record(office, approved, {"name": "李敏", "scopes": ["all"]}))
+    member = f"/v1/members/{(await office.registrar.get(path_of(approved)))['member_id']}"
+    legal = {"kind": "legal_representative", "name": "李敏", "scopes": ["all"]}
+
+    own = legal | {"subject": {"sub": unit.liaison}}
+    for action, body in (("representatives", own), ("invitations", legal)):
+        refused = await office.liaison(unit).post(f"{member}/{action}", body, 403)
+        assert refused["code"] == "not_the_legal_representative"
+
+
 async def test_a_returned_paper_gives_the_clerk_a_new_deadline(office: Office):
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
     why, sending = {"reasons": "未加盖公章。"}, f"{path_of(approved)}/paper-submission"
-    await office.registrar.act(approved, "paper-return", why, 409)
     for _ in range(2):
         await office.liaison(unit).post(sending, POSTED)
     assert len(await office.published_events(PaperSubmitted)) == 1
@@ -137,15 +182,16 @@ async def test_wrong_dates_documents_and_registrars_are_rejected(office: Office)
     unit = office.unit()
     approved = await office.approved(unit, **ON_PAPER)
     tomorrow = (await office.today() + DAY).isoformat()
+    await record(office, approved, expect=422, on="1926-03-10")
     assert (await record(office, approved, expect=422, on=tomorrow))[
         "code"
-    ] == "paper_dated_in_future"
+    ] == "paper_date_not_valid"
     unknown = {"document_id": "doc_" + "0" * 32}
     refused = await office.liaison(unit).post(f"{path_of(approved)}/paper-submission", unknown, 422)
     assert refused["code"] == "paper_not_attached"
 
     clerk_as_registrar = office.app.as_(unit.liaison, Role.REGISTRAR)
-    body = {"signed_on": SIGNED_ON, "clerk": CLERK}
+    body = {"signed_on": await signed_on(office), "clerk": CLERK}
     await clerk_as_registrar.act(approved, "paper-signature", body, 403)
     refused = await clerk_as_registrar.approve(await record(office, approved), expect=403)
     assert refused["code"] == "officer_is_concerned"

@@ -29,13 +29,13 @@ def test_it_covers_only_circulars_and_lasts_while_the_address_is_the_contact():
     assert scopes_of_contact(unit) == []
 
 
-def test_a_mandate_from_the_member_replaces_it_and_is_not_replaced_itself():
+def test_a_mandate_from_the_member_extends_it_and_then_stays():
     unit = member()
     unit.appoint_contact("rep_contact", APPOINTMENT, NOW)
 
-    unit.appoint("rep_own", replace(APPOINTMENT, scopes=frozenset({Scope.ALL})), NOW)
+    unit.appoint("rep_own", replace(APPOINTMENT, scopes=frozenset({Scope.VOTE})), NOW)
 
     assert unit.end_former_contacts("other@a.example", NOW) == ()
-    assert scopes_of_contact(unit) == [{Scope.ALL}]
+    assert scopes_of_contact(unit) == [{Scope.VOTE, Scope.CIRCULARS}]
     with pytest.raises(SubjectHasMandate):
         unit.appoint("rep_third", APPOINTMENT, NOW)
