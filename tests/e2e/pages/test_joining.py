@@ -99,6 +99,8 @@ async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
     await they.become("applicant-3")
     await they.open(path)
     await they.sees("The paper is dated")
+    await they.open("/menu")
+    assert await they.page.get_by_role("link", name="Violation cases").count() == 0
     await they.open("/violation-cases")
     await they.sees("Need more permissions?")
 

@@ -1,6 +1,6 @@
 """The lines of a pasted convention that the secretary must decide."""
 
-from services.portal.views.convention.doubts import doubts_in, with_decisions
+from services.portal.views.convention.doubts import doubts_in, rule_sentences, with_decisions
 
 MARKED = "# 第一章 总则\n## 第一条 甲。\n? + 附则\n? // 附则\n? + 附则"
 
@@ -20,3 +20,11 @@ def test_decisions_find_their_lines_in_an_edited_text() -> None:
     decisions = [("? + 附则", ""), ("? // 已删除", "+"), ("? + 附则", "#")]
     decided = with_decisions(f"// 新的一行\n{MARKED}", decisions)
     assert decided.split("\n")[3:] == ["? + 附则", "? // 附则", "# 附则"]
+
+
+def test_periods_and_majorities_are_quoted_but_dates_are_not():
+    marked = (
+        "// 10日内\n# 第一条 退出须提前30日通知。秘书处予以公告。\n+ 经三分之二以上同意。\n"
+        "# 第二条 本公约自2027年3月18日起施行，每年十二月三十一日截止。"
+    )
+    assert rule_sentences(marked) == ["第一条 退出须提前30日通知。", "经三分之二以上同意。"]

@@ -63,3 +63,13 @@ def test_news_is_the_latest_message_on_each_topic_and_no_call_to_act():
         )
     ]
     assert news_in(unread) == unread[:1]
+
+
+def test_a_task_that_its_reader_is_barred_from_is_only_waited_for():
+    def is_waiting(code):
+        barred = {"action": "approval", "code": code, "reason": {}, "who_can": {}}
+        (task,) = tasks_in([agenda("applications/app_1", withheld_actions=[barred])], None)
+        return task.is_waiting
+
+    assert is_waiting("handler_is_party")
+    assert not is_waiting("rules_not_accepted")  # the registrar can still return or refuse it

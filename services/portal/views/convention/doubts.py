@@ -1,4 +1,4 @@
-"""The lines of a pasted text that the secretary must decide or correct.
+"""The lines of a pasted text that the secretary must decide, correct, or compare with the rules.
 
 The API puts a mark before each line: ``#`` starts a provision (``##`` one inside it), ``+`` continues it, and ``//``
 leaves the line out. ``?`` precedes a mark that is only a guess.
@@ -11,6 +11,11 @@ from typing import Any
 
 _GUESS = re.compile(r"\?\s*(//|#+\+?|\+)\s*(.*)")
 _HEADING = re.compile(r"(?:\?\s*)?(#+)(?![#+])")
+_RULE = re.compile(
+    r"(?<![月\d一二三四五六七八九十])[\d一二两三四五六七八九十]{1,4}\s?(?:个?工作日|日|天|个月)|分之|半数"
+    r"|\b(?:\d{1,3}|ten|fifteen|thirty|sixty) (?:working )?(?:days|months)\b|majority|two[- ]thirds"
+)
+MAX_RULE_SENTENCES = 20
 
 
 @dataclass(frozen=True)
@@ -60,3 +65,10 @@ def with_decisions(text: str, decisions: Iterable[tuple[str, str]]) -> str:
         if index is not None and (guess := _GUESS.fullmatch(unvisited.pop(index))) and mark:
             lines[index] = f"{mark} {guess[2]}"
     return "\n".join(lines)
+
+
+def rule_sentences(marked: str) -> list[str]:
+    """Return the sentences that state a period or a majority, so that the defaults do not contradict them unnoticed."""
+    lines = (line.lstrip("#+ ") for line in marked.split("\n") if not line.startswith("//"))
+    sentences = (one.strip() for line in lines for one in re.split(r"(?<=[。；;])", line))
+    return [one for one in sentences if _RULE.search(one)][:MAX_RULE_SENTENCES]

@@ -10,7 +10,7 @@ from starlette.datastructures import FormData
 
 from services.portal.api import Refused
 from services.portal.client.convention import CheckedText, Extraction
-from services.portal.views.convention.doubts import Doubt, doubts_in, with_decisions
+from services.portal.views.convention.doubts import Doubt, doubts_in, rule_sentences, with_decisions
 from services.portal.views.convention.import_form import ImportForm, initial_import
 from services.portal.web.forms import FORM, Action
 from services.portal.web.i18n import _, _l
@@ -66,6 +66,7 @@ async def import_text(page: PublicPage) -> Response:
         present=present,
         checked=check.text,
         doubts=check.doubts,
+        rule_sentences=rule_sentences(check.text.marked) if check.text else [],
         files=files,
         has_members=register is None or register.members_count > 0,
         reference_sectors=REFERENCE_RULEBOOK.sectors,

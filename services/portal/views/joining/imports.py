@@ -195,6 +195,7 @@ async def _report(
         options=_options_of(page, job),
         has_conflicts=has_conflicts(rows.items),
         columns=column_descriptions(job),
+        rank_headings=rank_headings(job),
         left_out=[describe_left_out(part, job.sheets or ()) for part in job.left_out],
         names=names,
         officers=officers,
@@ -228,6 +229,14 @@ def column_descriptions(job: Import) -> list[str]:
         for key, name in job.columns.items()
     ]
     return [*known, *job.extra_columns.values()]
+
+
+def rank_headings(job: Import) -> list[str]:
+    """Return the skipped headings, such as 理事单位, that are the list's only record of the members' positions."""
+    if "function" in job.extra_columns:
+        return []
+    found = (re.fullmatch(r"\d+: (.{0,8}(?:会长|理事|监事).{0,12})", part) for part in job.left_out)
+    return [match[1] for match in found if match]
 
 
 def describe_left_out(part: str, sheets: Sequence[str] = ()) -> str:
