@@ -68,6 +68,10 @@ MESSAGES = {
         "无法作为加入日期，改用 {}。原文另存一栏。",
         "This is not a possible joining date, so {} is used. The text is saved in a separate column.",
     ),
+    "no_date": Text(
+        "未填写，按导入当日（{}）加入。如不正确，请补填后重新上传。",
+        "This is empty, so the member joins on the day of the import, {}. If that is wrong, fill it in and upload the list again.",
+    ),
     "date not compared": Text(
         "无法识别该日期，名册中的加入日期不变。",
         "This date is not recognized. The joining date in the register stays as it is.",

@@ -36,6 +36,7 @@ CHOICES: Mapping[str, tuple[Choice, ...]] = {
     "month_only": ("first_day", *_EITHER),
     "odd_cell": _EITHER,
     "invalid": ("leave_out",),
+    "no_date": (),
     "kept_as_text": (),
     "far_columns": (),
     "not_a_unit": (),

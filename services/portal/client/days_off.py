@@ -37,6 +37,7 @@ class Calendar(Model):
 class DayChange(Model):
     day: date
     is_off: bool
+    is_removed: bool
 
 
 class DaysWarning(Model):

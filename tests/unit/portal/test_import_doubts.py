@@ -28,3 +28,9 @@ def test_periods_and_majorities_are_quoted_but_dates_are_not():
         "# 第二条 本公约自2027年3月18日起施行，每年十二月三十一日截止。"
     )
     assert rule_sentences(marked) == ["第一条 退出须提前30日通知。", "经三分之二以上同意。"]
+
+
+def test_a_guess_before_the_first_provision_is_asked_about_as_a_preamble():
+    errors = [{"line": line, "message": "?"} for line in (1, 3)]
+    doubts = doubts_in("? # 为规范经营，制定本公约。\n# 第一条 甲。\n? + 附则", errors)
+    assert [doubt.precedes_text for doubt in doubts] == [True, False]

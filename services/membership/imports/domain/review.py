@@ -100,6 +100,12 @@ class Reviewer:
             row = _RowEditor(self, found, names, Doubt("", "", place, name))
             row.edit(table, cells)
             doubts += row.doubts
+            today = self.today.isoformat()
+            joins_today = not self.has_changes and self.default_day == today
+            if joins_today and table.with_extras and original.get("acceded_on") == "":
+                doubts.append(
+                    Doubt("no_date", "no_date", place, name, names["acceded_on"], detail=today)
+                )
         problems = (Problem(column, HAS_LEFT),) if is_rejected else ()
         return ReviewedRow(place, found, Review(name, original, tuple(doubts)), problems)
 

@@ -30,6 +30,7 @@ class Doubt:
     words: str
     messages: list[str]
     marks: list[str]
+    precedes_text: bool = False
 
 
 def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
@@ -42,8 +43,15 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
         line = lines[number - 1].strip() if number and number <= len(lines) else ""
         guess = _GUESS.fullmatch(line)
         marks = _marks(guess[1], lines[: number - 1]) if guess and number else []
-        doubts.append(Doubt(number, line, guess[2] if guess else line, own, marks))
+        precedes = bool(marks) and number is not None and _precedes_text(lines, number)
+        doubts.append(Doubt(number, line, guess[2] if guess else line, own, marks, precedes))
     return doubts
+
+
+def _precedes_text(lines: Sequence[str], number: int) -> bool:
+    """Check whether a line comes before the first certain provision, and so may be a preamble."""
+    first = next((n for n, line in enumerate(lines, 1) if line.startswith("#")), 0)
+    return number < first
 
 
 def _marks(guess: str, lines_above: Sequence[str]) -> list[str]:

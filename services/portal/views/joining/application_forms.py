@@ -163,12 +163,7 @@ GROUNDS = {
     "rules_not_accepted": _l("The organization does not accept the convention"),
 }
 
-CLERK_SCOPES = {
-    "all": Option(_lp("permission", "All"), KINDS["all"].hint),
-    "circulars": Option(_lp("permission", "Circulars and replies"), SCOPES["circulars"].hint),
-    "vote": Option(_lp("permission", "Proposals and voting"), SCOPES["vote"].hint),
-    "cases": Option(_lp("permission", "Cases and disputes"), SCOPES["cases"].hint),
-}
+CLERK_SCOPES = {"all": Option(_lp("permission", "All"), KINDS["all"].hint), **SCOPES}
 """The labels are those on the printed instrument."""
 
 

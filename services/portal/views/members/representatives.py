@@ -106,9 +106,10 @@ KINDS = {
 
 SCOPES = {
     "circulars": Option(
-        _l("Circulars and messages"), _l("Read them, confirm receipt and send reply forms.")
+        _lp("permission", "Circulars and replies"),
+        _l("Read circulars and messages, confirm receipt and send reply forms."),
     ),
-    "vote": Option(_l("Proposals and ballots"), _l("Propose, second and vote.")),
+    "vote": Option(_lp("permission", "Proposals and voting"), _l("Propose, second and vote.")),
     "cases": Option(
         _l("Cases and disputes"), _l("Complaints, violation cases, disputes and inspections.")
     ),

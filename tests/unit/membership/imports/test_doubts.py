@@ -68,6 +68,12 @@ def with_sheets(**sheets):
     return workbook(shaped=shaped)
 
 
+def test_an_empty_join_date_is_reported_without_a_question():
+    read = Read(with_sheets(名单=[(*KEYS, "入会日期"), (*ONE, "2020-01-06"), (*OTHER, None)]))
+    (doubt,) = read.doubts
+    assert (doubt.id, doubt.detail, doubt.is_open) == ("no_date:3", str(TODAY), False)
+
+
 def test_rows_of_former_members_are_named_and_can_be_left_out():
     read = Read("former-members.xlsx")
     assert read.ids == ["crossed_out:3", "hidden:4", "has_left:5", "has_left:7"]
@@ -199,7 +205,11 @@ def test_the_only_sheet_is_asked_about_if_its_name_announces_former_members():
 def test_odd_cells_reject_nothing_and_lose_no_text():
     read = Read("odd-cells.xlsx", asks=False)
     phone, emails, month, truth, error = read.entries
-    assert read.ids == ["odd_cell:3", "month_only:4", "kept_as_text:6"]
+    assert [id for id in read.ids if not id.startswith("no_date")] == [
+        "odd_cell:3",
+        "month_only:4",
+        "kept_as_text:6",
+    ]
     assert phone.particulars.contact_phone == "62550001"
     assert emails.particulars.contact_email == "a@unit.example"
     assert emails.extras == {"原表邮箱": "a@unit.example;b@unit.example"}

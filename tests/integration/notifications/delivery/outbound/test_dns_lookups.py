@@ -74,8 +74,10 @@ async def test_a_slow_lookup_delays_no_other_and_is_not_repeated() -> None:
 async def test_a_host_fails_fast_while_its_timed_out_lookup_is_still_running() -> None:
     resolver = Resolver(lookup=NameServers(), limit_seconds=0.5)
     await outcomes(resolver, ["dead.example.com"])
-    async with asyncio.timeout(0.4):
-        assert await outcomes(resolver, ["dead.example.com"] * 100) == [UNRESOLVED] * 100
+    again = asyncio.create_task(outcomes(resolver, ["dead.example.com"] * 100))
+    for _ in range(20):  # enough turns of the event loop for calls that wait for nothing
+        await asyncio.sleep(0)
+    assert again.result() == [UNRESOLVED] * 100
 
 
 async def test_200_unresponsive_hosts_do_not_delay_previously_resolved_hosts() -> None:
