@@ -27,7 +27,7 @@ async def january_the_office_sets_up_the_system(they: People) -> None:
     await they.go(LIN, "工作人员")
     await they.follow("添加工作人员")
     await they.page.get_by_label("调解员").check()
-    await they.do("提交审批", {"name": "赵敏", "account": address_of(ZHAO), "roles": "会籍管理员"})
+    await they.do("保存", {"name": "赵敏", "account": address_of(ZHAO), "roles": "会籍管理员"})
     await they.go(LIN, "工作人员")
     await they.reads("林晓", "王磊", "赵敏")
     await they.follow("备用码")
