@@ -33,6 +33,10 @@ async def read_member_access_summary(_: World) -> Request:
     return get("/v1/member-access/summary", Who.REGISTRAR)
 
 
+async def report_sign_in(_: World) -> Request:
+    return post("/v1/me/sign-in", Who.FULL)
+
+
 async def invite_contacts(_: World) -> Request:
     return post("/v1/member-access/invitations", Who.REGISTRAR, {})
 
@@ -46,5 +50,6 @@ JOINING_REQUESTS = (
     record_paper,
     list_member_access,
     read_member_access_summary,
+    report_sign_in,
     invite_contacts,
 )

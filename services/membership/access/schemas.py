@@ -37,7 +37,7 @@ class MemberAccessOut(View):
     first_used_on: Annotated[
         date | None,
         Field(
-            description="When one of the valid mandates was first used. A mandate counts as used once its holder has read `/v1/me` or `/v1/mandates`, as every sign-in to the web pages does."
+            description="When one of the valid mandates was first used. The web pages report this with `POST /v1/me/sign-in`."
         ),
     ]
     has_full_rights: Annotated[

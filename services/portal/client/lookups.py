@@ -19,6 +19,7 @@ class OwnMandate(Named):
     scopes: list[str]
     may_read: list[str]
     may_do: list[str]
+    is_used: bool = True
     valid_until: datetime | None
 
 
@@ -154,6 +155,9 @@ class Upload(Model):
 
 
 class LookupsApi(Endpoints):
+    async def report_sign_in(self) -> None:
+        await self._request("POST", "me", "sign-in")
+
     async def me(self) -> Me:
         return await self._get(Me, "me")
 

@@ -1,4 +1,4 @@
-"""The ``/v1/me`` route, which returns the caller's identity and permissions."""
+"""Routes under ``/v1/me``: the caller's identity and permissions."""
 
 from collections.abc import Sequence
 from typing import Annotated, Any, Literal
@@ -7,7 +7,6 @@ from fastapi import APIRouter, Depends
 from pydantic import Field
 
 from services.membership.mandates import store
-from services.membership.mandates.api.first_use import CurrentNoteUse
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
 from services.membership.register.domain.mandate import effective_scopes
@@ -18,7 +17,12 @@ from shared.kernel.actor import Actor, Role, Scope
 
 router = APIRouter(prefix="/v1/me", tags=["representatives"], route_class=ServiceRoute)
 
-_UNIT: dict[str, Any] = {**MANDATE, "may_read": sorted(Scope), "may_do": sorted(Scope)}
+_UNIT: dict[str, Any] = {
+    **MANDATE,
+    "may_read": sorted(Scope),
+    "may_do": sorted(Scope),
+    "is_used": True,
+}
 
 
 class OwnMandateOut(MandateOut):
@@ -36,6 +40,9 @@ class OwnMandateOut(MandateOut):
         Field(
             description="The scopes in which you can act for the unit. Empty while you have an officer role."
         ),
+    ]
+    is_used: Annotated[
+        bool, Field(description="False until you call `POST /v1/me/sign-in` with this mandate.")
     ]
 
 
@@ -61,14 +68,13 @@ class MeOut(View):
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Get your identity and permissions")
-async def read_me(ctx: CurrentContext, note_use: CurrentNoteUse) -> MeOut:
+async def read_me(ctx: CurrentContext) -> MeOut:
     """Returns your name, officer roles and mandates, for example for a portal's home page.
 
     The actions that you can currently take on a specific object are listed in that object's `allowed_actions`.
     """
     me = ctx.own_subject
     held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
-    note_use(held)
     in_office = await ctx.db.value(
         "SELECT name FROM officers WHERE subject = :subject", subject=str(me)
     )
@@ -81,10 +87,32 @@ async def read_me(ctx: CurrentContext, note_use: CurrentNoteUse) -> MeOut:
     )
 
 
+@router.post(
+    "/sign-in",
+    dependencies=[Depends(SIGNED_IN)],
+    status_code=204,
+    summary="Report that you have signed in",
+)
+async def report_sign_in(ctx: CurrentContext) -> None:
+    """Marks your valid mandates as used, so that registrars see in `/v1/member-access` that your members have signed
+    in. A frontend calls this when `/v1/me` has a mandate whose `is_used` is false.
+
+    Only the first use is recorded, because later times could reveal who wrote an anonymous complaint.
+    """
+    if not ctx.actor.roles:
+        held = await ctx.db.rows(store.MANDATES_HELD, subject=ctx.own_subject, day=None)
+        await store.note_first_use(ctx.tx, [row.id for row in held])
+
+
 def _mandate(row: Any, actor: Actor) -> OwnMandateOut:
     reads, does = effective_scopes(
         row.scopes, reads_all=row.reads_all, is_member=row.is_member, is_officer=bool(actor.roles)
     )
     return OwnMandateOut.from_row(
-        row, object="mandate", scopes=sorted(row.scopes), may_read=reads, may_do=does
+        row,
+        object="mandate",
+        scopes=sorted(row.scopes),
+        may_read=reads,
+        may_do=does,
+        is_used=row.first_used_at is not None,
     )

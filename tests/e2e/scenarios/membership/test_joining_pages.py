@@ -65,7 +65,7 @@ async def test_a_refused_application_marks_only_the_wrong_field_and_keeps_the_in
     sent = await applicant.submit(NEW, application(1, **wrong))
     form = HtmlForm(sent)
     assert (sent.status_code, field in form.invalid) == (422, True)
-    assert form.invalid <= {field, "account"}
+    assert form.invalid <= {field, "account", "clerk_name", "clerk_scopes"}
     assert form.values["legal_representative"] == ["张磊"]
     assert (await applicant.api.get("/v1/applications"))["items"] == []
 

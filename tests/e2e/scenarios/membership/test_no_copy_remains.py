@@ -104,7 +104,8 @@ async def application_of(person: PortalClient, markers: Markers, identifier: str
     body = {"identifier": identifier, **application_fields(), "remark": markers["remark"]}
     for name in ("legal_representative", "contact_email", "contact_phone"):
         body["particulars"][name] = markers[f"particulars.{name}"]
-    del body["legal_representative_subject"]
+    body["legal_representative_subject"] = {"sub": "chair@home.example"}
+    body["clerk"] = {"name": markers["clerk.name"], "scopes": ["circulars"]}
     agent = {"name": markers["entrusted.name"], "subject": {"sub": "agent@home.example"}}
     body["entrusted"] = [{**agent, "valid_from": LONG_AGO}]
     made = await person.api.post("/v1/applications", body, 201, headers=idempotency_header())

@@ -365,17 +365,18 @@ async def test_the_papers_for_joining_name_the_company_and_the_version(work):
     convention = f"《{text['titles']['zh']}》（第{text['version']['version']}版）"
     for paper, title in (("application", "加入公约申请书"), ("instrument", "公约加入书")):
         file = await word_of(clerk, f"{path}/{paper}")
-        parts = (
+        name, code, person = (
             details["legal_name_zh"],
             application["identifier"],
-            "应用服务",
             details["legal_representative"],
         )
-        assert_in_order(file.text, title, NAME, convention, *parts, "单位（盖章）", "（签字）")
-        assert (
-            details["legal_name_en"]
-            in (await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")).lines
-        )
+        parts = {
+            "application": (convention, name, code, "应用服务", person),
+            "instrument": (name, convention, code, person, "经办人", "clerk", "□全部"),
+        }
+        assert_in_order(file.text, title, NAME, *parts[paper], "单位（盖章）", "（签字）")
+        english = await word_of(staff(work, Role.REGISTRAR), f"{path}/{paper}", "en")
+        assert details["legal_name_en"] in english.text
         assert await status(PortalClient(work.suite, "third-party"), f"{path}/{paper}.docx") == 404
     await clerk.api.act(application, "retraction")
     assert await status(clerk, f"{path}/instrument") == 404

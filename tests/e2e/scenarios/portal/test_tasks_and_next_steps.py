@@ -75,7 +75,8 @@ async def test_an_association_and_its_members_are_led_through_their_first_steps(
     async with association(suite, 1) as scenario:
         assert await done(officer) == [False, True, False, True, True, False]
         steps = await lines(PortalClient(suite, "secretary", Role.SECRETARY), "First steps")
-        assert ["For a registrar" in step for step in steps] == [n == 4 for n in range(6)]
+        # A secretary cannot know whether the members have been invited.
+        assert [step[0] for step in steps] == ["1", "2", "3", "4", "6"]
         await officer.api.put("/v1/association", {"name_zh": "示例协会"})
         await officer.api.post("/v1/officers", {"name": "林晓", "account": "founder"}, 201)
         await issue_circular(scenario, kind="all")

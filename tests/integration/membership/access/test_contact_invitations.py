@@ -12,7 +12,6 @@ from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.integration.membership.conftest import ALONE
 from tests.integration.membership.office import Json, Office, Unit, an_application, particulars_of
-from tests.support.eventually import eventually
 from tests.support.suite import ISSUER
 
 FIRST, SECOND = "first@association.example", "second@association.example"
@@ -69,7 +68,7 @@ async def claim(office: Office, unit: Unit) -> Caller:
     await second(office).post(f"/v1/claim-codes/{code['batch_id']}/release")
     chair = office.app.as_(unit.chair)
     await chair.post("/v1/claims", {"code": code["code"], "name": "张磊"}, 201)
-    await chair.get("/v1/mandates")
+    await chair.request("POST", "/v1/me/sign-in", expect=204)
     return chair
 
 
@@ -85,10 +84,8 @@ async def test_an_approved_invitation_gives_circulars_only_and_its_use_is_shown(
     await second(office).approve(waiting)
     assert await scopes_of(office, "info@a.example") == [["circulars"]]
 
-    async def has_signed_in():
-        return await access(office, "?status=signed_in")
-
-    (shown,) = await eventually(has_signed_in)
+    await office.app.as_("info@a.example").request("POST", "/v1/me/sign-in", expect=204)
+    (shown,) = await access(office, "?status=signed_in")
     assert (shown["member_id"], shown["has_full_rights"]) == (used.member_id, False)
     assert shown["first_used_on"] == (await office.today()).isoformat()
     assert [one["member_id"] for one in await access(office, "?status=invited")] == [idle.member_id]
