@@ -36,11 +36,12 @@ async def test_head_gets_the_status_and_the_headers_of_get(world: World) -> None
         httpx.AsyncClient(base_url=f"http://127.0.0.1:{server.port}", timeout=30) as http,
     ):
         for path, headers in paths.items():
-            before, head, after = None, None, await status_and_headers(http, "GET", path, headers)
-            while before != after:  # background workers change some resources meanwhile
-                before, head = after, await status_and_headers(http, "HEAD", path, headers)
-                after = await status_and_headers(http, "GET", path, headers)
-            assert head == before, path
+            for _ in range(50):  # background workers change some resources, and change them back
+                get = await status_and_headers(http, "GET", path, headers)
+                head = await status_and_headers(http, "HEAD", path, headers)
+                if head == get:
+                    break
+            assert head == get, path
 
 
 async def test_head_matches_get_on_portal_pages() -> None:

@@ -91,7 +91,7 @@ async def test_a_representative_appointed_by_email_address_gets_one_email(
     (email,) = mail_server.to("li@unit.example")
     text, _ = (part.get_content() for part in email.iter_parts())
     assert ": vote, read circulars, confirm receipt and send replies." in text
-    assert "：投票、查阅通知并确认收悉。" in text
+    assert "：投票、查阅通知、确认收悉并填写回执。" in text
 
     async with office.database.begin() as tx:
         await rebuild_roster(tx)
