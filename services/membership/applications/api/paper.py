@@ -96,7 +96,7 @@ async def return_paper(
 async def record_paper(
     application_id: ApplicationId,
     body: RecordPaper,
-    expected: RequiredIfMatch,
+    expected: IfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
     """Makes the unit of an approved application a member. Requires a second registrar's approval. The membership
