@@ -33,19 +33,19 @@ def media_type_of(file: bytes) -> str:
 
 
 def _xlsx(file: bytes) -> list[Sheet]:
-    from shared.lists.files.xlsx import xlsx_sheets  # noqa: PLC0415
+    from shared.lists.files.xlsx import xlsx_sheets  # noqa: PLC0415 - slow to import
 
     return xlsx_sheets(file)
 
 
 def _parse_xls(file: bytes) -> list[Grid] | str:
-    from shared.lists.files.xls import parse_xls  # noqa: PLC0415
+    from shared.lists.files.xls import parse_xls  # noqa: PLC0415 - slow to import
 
     return parse_xls(file)
 
 
 def _parse_ods(file: bytes) -> list[Grid] | str:
-    from shared.lists.files.ods import parse_ods  # noqa: PLC0415
+    from shared.lists.files.ods import parse_ods  # noqa: PLC0415 - slow to import
 
     return parse_ods(file)
 

@@ -29,7 +29,7 @@ async def extract_text(file: IO[bytes]) -> Extraction:
 def parse_file(data: bytes) -> Extraction | Failure:
     """Return the text of a file, or the reason why it cannot be read."""
     # Imported here, so that only the subprocess loads pypdf.
-    from services.amendments.text_import.usecases import pdf_files, word_files  # noqa: PLC0415
+    from services.amendments.text_import.usecases import pdf_files, word_files  # noqa: PLC0415 - slow to import
 
     found = format_of(data)
     try:
