@@ -51,6 +51,10 @@ If the server closed an idle connection first, a request could be lost.
 """
 
 
+GC_THRESHOLD = 20_000
+"""The number of new objects that starts a garbage collection. With the default, a batch of events starts dozens."""
+
+
 def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None) -> None:
     """Run the service returned by ``declare`` until SIGTERM.
 
@@ -122,10 +126,11 @@ def freeze_gc() -> None:
     """Exempt all existing objects from garbage collection.
 
     Call this once the applications are built, since they live as long as the process. Otherwise each full collection
-    would stall all requests for up to 0.25 s.
+    would stall all requests for up to 0.25 s. Young objects are also collected less often.
     """
     gc.collect()
     gc.freeze()
+    gc.set_threshold(GC_THRESHOLD)
 
 
 def server(app: ASGIApp, *, host: str = "127.0.0.1", port: int = 0) -> uvicorn.Server:

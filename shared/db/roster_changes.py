@@ -1,10 +1,11 @@
 """Applies member register changes, in version order, to the service's local copy of the register (the roster)."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 from zoneinfo import ZoneInfo
 
+from pydantic_core import to_json
 from sqlalchemy import select
 
 from shared.contracts.base import RegisterChange
@@ -22,9 +23,6 @@ from shared.db.roster import (
     Watermark,
     lock_roster,
     roster_arrivals,
-    roster_mandates,
-    roster_particulars,
-    roster_periods,
 )
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Subject
@@ -139,36 +137,10 @@ async def rebuild_roster(tx: Transaction) -> None:
 
 async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
     corrections = await _corrections_among(tx, changes)
-    await tx.add(
-        roster_periods,
-        *(
-            {
-                "period_id": c.period_id,
-                "member_id": c.member_id,
-                "entered_version": c.register_version,
-                "opened_on": c.effective_on,
-            }
-            for c in changes
-            if isinstance(c, MemberAcceded) and c not in corrections
-        ),
+    await _add_periods(
+        tx, [c for c in changes if isinstance(c, MemberAcceded) and c not in corrections]
     )
-    await tx.add(
-        roster_mandates,
-        *(
-            {
-                "representative_id": c.representative_id,
-                "member_id": c.member_id,
-                "period_id": c.period_id,
-                "subject": Subject(c.subject_issuer, c.subject_sub),
-                "scopes": [scope.value for scope in c.scopes],
-                "reads_all": c.reads_all,
-                "valid_from": c.valid_from,
-                "valid_until": c.valid_until,
-            }
-            for c in changes
-            if isinstance(c, RepresentativeAppointed)
-        ),
-    )
+    await _add_mandates(tx, [c for c in changes if isinstance(c, RepresentativeAppointed)])
     await _write_particulars(
         tx, [c for c in changes if isinstance(c, MemberAcceded | MemberParticularsChanged)]
     )
@@ -196,6 +168,58 @@ async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> 
                 at=c.removed_at,
                 id=c.representative_id,
             )
+
+
+def _as_json(rows: Sequence[Mapping[str, Any]]) -> str:
+    """Encode rows for a single INSERT. ``Transaction.add`` runs one for each row, which takes twice as long."""
+    return to_json(rows).decode()
+
+
+async def _add_periods(tx: Transaction, changes: Sequence[MemberAcceded]) -> None:
+    rows = [
+        {
+            "period_id": c.period_id,
+            "member_id": c.member_id,
+            "entered_version": c.register_version,
+            "opened_on": c.effective_on,
+        }
+        for c in changes
+    ]
+    if rows:
+        await tx.run(
+            """
+            INSERT INTO roster_periods (period_id, member_id, entered_version, opened_on)
+            SELECT period_id, member_id, entered_version, opened_on
+            FROM json_populate_recordset(CAST(NULL AS roster_periods), CAST(:rows AS json))
+            """,
+            rows=_as_json(rows),
+        )
+
+
+async def _add_mandates(tx: Transaction, changes: Sequence[RepresentativeAppointed]) -> None:
+    rows = [
+        {
+            "representative_id": c.representative_id,
+            "member_id": c.member_id,
+            "period_id": c.period_id,
+            "subject": str(Subject(c.subject_issuer, c.subject_sub)),
+            "scopes": c.scopes,
+            "reads_all": c.reads_all,
+            "valid_from": c.valid_from,
+            "valid_until": c.valid_until,
+        }
+        for c in changes
+    ]
+    if rows:
+        await tx.run(
+            """
+            INSERT INTO roster_mandates
+                (representative_id, member_id, period_id, subject, scopes, reads_all, valid_from, valid_until)
+            SELECT representative_id, member_id, period_id, subject, scopes, reads_all, valid_from, valid_until
+            FROM json_populate_recordset(CAST(NULL AS roster_mandates), CAST(:rows AS json))
+            """,
+            rows=_as_json(rows),
+        )
 
 
 async def _corrections_among(
@@ -263,4 +287,11 @@ async def _write_particulars(
         members=members,
         versions=versions,
     )
-    await tx.add(roster_particulars, *rows)
+    await tx.run(
+        """
+        INSERT INTO roster_particulars (member_id, entered_version, until_version, legal_name_zh, legal_name_en, sectors)
+        SELECT member_id, entered_version, until_version, legal_name_zh, legal_name_en, sectors
+        FROM json_populate_recordset(CAST(NULL AS roster_particulars), CAST(:rows AS json))
+        """,
+        rows=_as_json(rows),
+    )

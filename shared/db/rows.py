@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from dataclasses import fields
+from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from sqlalchemy import Row, Table
@@ -14,8 +15,13 @@ T = TypeVar("T", bound="DataclassInstance")
 
 def to_row(table: Table, value: object, /, **more: Any) -> dict[str, Any]:
     """Return a dict of the attributes of ``value`` that are columns of ``table``. ``more`` adds or overrides values."""
-    names = (column.name for column in table.columns if column.name not in more)
-    return {name: getattr(value, name) for name in names if hasattr(value, name)} | more
+    names = _column_names(table)
+    return {n: getattr(value, n) for n in names if n not in more and hasattr(value, n)} | more
+
+
+@cache
+def _column_names(table: Table) -> tuple[str, ...]:
+    return tuple(str(column.name) for column in table.columns)
 
 
 def from_row(kind: type[T], row: Row[Any], /, **more: Any) -> T:

@@ -34,6 +34,8 @@ IDLE_DELAY_SECONDS = 1.0
 FALLBACK_POLL_SECONDS = 120.0
 PING_TIMEOUT_SECONDS = 5.0
 CLOCK_CHECK_SECONDS = 1.0
+TIMERS_PAUSE_SECONDS = 0.25
+"""The shortest time between notifications for timers alone. Every write causes one, but timers run once a second."""
 
 
 class Topic(StrEnum):
@@ -88,7 +90,7 @@ class Wakeups:
         self._read = read
         self._alarms: dict[Topic, WeakSet[Alarm]] = defaultdict(WeakSet)
         self._unsent: set[Topic] = set()
-        self._has_unsent = asyncio.Event()
+        self._has_unsent, self._has_urgent = asyncio.Event(), asyncio.Event()
         self._name = token_hex(8)
 
     def alarm(self, topic: Topic) -> Alarm:
@@ -104,6 +106,8 @@ class Wakeups:
         self._ring(topics)
         self._unsent.update(topics)
         self._has_unsent.set()
+        if self._unsent != {Topic.TIMERS}:
+            self._has_urgent.set()
 
     async def notify_other_processes(self, pause_seconds: float = 0.0) -> None:
         """Send queued wake-ups to other processes with NOTIFY until cancelled.
@@ -114,6 +118,7 @@ class Wakeups:
         while True:
             await self._has_unsent.wait()
             self._has_unsent.clear()
+            self._has_urgent.clear()
             topics, self._unsent = self._unsent, set()
             try:
                 async with self._read() as db:
@@ -123,6 +128,7 @@ class Wakeups:
                 self._has_unsent.set()
                 raise
             await asyncio.sleep(pause_seconds)
+            await _happens_within(self._has_urgent, TIMERS_PAUSE_SECONDS)
 
     async def watch_clock(self, read: Callable[[], float] = time.time) -> None:
         """Wake all workers whenever the system clock jumps, as when a suspended machine resumes. Runs until

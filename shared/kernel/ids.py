@@ -3,7 +3,7 @@
 import re
 from datetime import datetime
 
-from uuid_utils.compat import uuid7
+from uuid_utils import uuid7
 
 ID_DIGITS = 32
 

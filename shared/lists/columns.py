@@ -42,7 +42,10 @@ def column_for_header(name: str, among: Mapping[str, str] | None = None) -> str:
     """
     known = among or _ALIAS_INDEX
     bare = _NOTE.sub("", name)
-    either = {known.get(_normalize_header(part), "") for part in re.split("[/／或]", bare)}
+    parts = re.split("[/／或]", bare)
+    if parts == [name]:
+        return known.get(_normalize_header(name), "")
+    either = {known.get(_normalize_header(part), "") for part in parts}
     agreed = (
         either.pop() if len(either) == 1 else ""
     )  # two names for one column, as in 税号/信用代码

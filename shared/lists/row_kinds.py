@@ -6,6 +6,7 @@ no unit is dropped silently.
 
 import re
 from collections.abc import Sequence
+from functools import lru_cache
 from unicodedata import east_asian_width
 
 from shared.kernel.addresses import is_mail_address, normalize_email
@@ -67,11 +68,17 @@ def repeats_header(cells: Sequence[str], header: Sequence[str]) -> bool:
         for c, n in zip(cells, header, strict=False)
         if c.strip()
     ]
-    return len(pairs) > 1 and all(
-        comparison_key(cell) == comparison_key(name)
-        or column_for_header(cell) == column_for_header(name) != ""
-        for cell, name in pairs
-    )
+    return len(pairs) > 1 and all(_repeats_name(cell, name) for cell, name in pairs)
+
+
+def _repeats_name(cell: str, name: str) -> bool:
+    key, column = _read_column_name(name)
+    return comparison_key(cell) == key or (column != "" and column_for_header(cell) == column)
+
+
+@lru_cache(maxsize=64)  # every row is compared with the same few names
+def _read_column_name(name: str) -> tuple[str, str]:
+    return comparison_key(name), column_for_header(name)
 
 
 def is_non_data_row(cells: Sequence[str], column_keys: Sequence[str], titles: str = "") -> bool:

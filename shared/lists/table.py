@@ -169,7 +169,8 @@ def find_table(
     problems = _duplicates(meanings)
     if first_unit_above := next((n for n, cells in above if has_identifier(cells)), 0):
         problems.append(Problem(None, MEMBER_ABOVE_HEADER))
-    headers = [header.names, *(texts_of(cells) for _, cells in rows[header.start : header.end])]
+    header_rows = (texts_of(cells) for _, cells in rows[header.start : header.end])
+    headers = list(dict.fromkeys(map(tuple, (header.names, *header_rows))))
     titles = [describe_skipped_row(*row) for row in above]
     notes = [*titles]
     count, characters, identifiers = _measure(

@@ -19,6 +19,10 @@ class Consumer(Protocol):
         """
         await self.ingest(bodies)
 
+    async def deliver(self, bodies: Sequence[bytes]) -> None:
+        """Store a batch of messages whose publisher is waiting, and run their event handlers if that is quick."""
+        await self.ingest(bodies)
+
     async def ingest_redelivered(self, body: bytes) -> None:
         """Store a redelivered message, which may have crashed the process that received it before."""
         await self.ingest([body])

@@ -168,8 +168,7 @@ class EventDispatcher:
             claimed = await tx.rows(_CLAIM, aggregates=MAX_BATCH_AGGREGATES)
             if not claimed:
                 return 0
-            # Cached query plans may date from when the tables were empty, and would make every batch scan whole tables.
-            await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
+            await ignore_cached_plans(tx)
             handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
             runs = _contiguous_runs(handled, await _next_events(tx, handled))
             tx.wakes.add(Topic.TIMERS)
@@ -211,6 +210,14 @@ class EventDispatcher:
         """Parse the event in an inbox row, or return None if its type has no handler."""
         event = self._events.get(row.type)
         return None if event is None else event.model_validate(json.loads(row.body)["data"])
+
+
+async def ignore_cached_plans(tx: Transaction) -> None:
+    """Make PostgreSQL replan each statement of the transaction.
+
+    Cached query plans may date from when the tables were empty, and would make every batch scan whole tables.
+    """
+    await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
 
 
 @dataclass(slots=True)

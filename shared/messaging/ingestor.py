@@ -1,12 +1,13 @@
 """Stores messages from the bus in the event inbox before they are acknowledged.
 
-Duplicates are ignored, and invalid events are stored as poison messages. A small batch is stored and handled in one
-transaction, which saves a commit. If that fails, the batch is only stored, and the dispatcher handles it later.
+Duplicates are ignored, and invalid events are stored as poison messages. If possible, a batch is stored and handled in
+one transaction, which saves a commit. Otherwise it is only stored, and the dispatcher handles it later.
 """
 
 import asyncio
 import hashlib
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import Any
 
 from pydantic import ValidationError
@@ -20,12 +21,21 @@ from shared.db.event_tables import poison_messages
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.logs import get_logger
-from shared.messaging.handler import Aggregate, EventDispatcher, IncomingEvent
+from shared.messaging.handler import (
+    MAX_BATCH_EVENTS,
+    Aggregate,
+    EventDispatcher,
+    IncomingEvent,
+    ignore_cached_plans,
+)
 
 log = get_logger(__name__)
 
 MAX_IMMEDIATE_BATCH = 20
-"""Maximum size of a batch that is handled immediately on receipt. A larger batch indicates a backlog."""
+"""Maximum size of a batch from the broker that is handled immediately. A larger batch indicates a backlog."""
+
+MAX_DELIVERY_SECONDS = 1.0
+"""How long the event handlers may keep a publisher in the same process waiting."""
 
 MAX_CRASHES = 3
 """Maximum number of process crashes that a message can cause before it is quarantined as a poison message."""
@@ -69,6 +79,19 @@ class Ingestor:
         await self._wait_until_ready()
         if len(bodies) > MAX_IMMEDIATE_BATCH or not await self._handle_promptly(bodies):
             await self.ingest(bodies)
+
+    async def deliver(self, bodies: Sequence[bytes]) -> None:
+        """Like ``store_and_handle``, but for a publisher that waits, and for larger batches too.
+
+        Handlers that take longer than ``MAX_DELIVERY_SECONDS`` are rolled back and left to the dispatcher, so that one
+        service cannot hold up the events of the others.
+        """
+        await self._wait_until_ready()
+        with suppress(TimeoutError):
+            async with asyncio.timeout(MAX_DELIVERY_SECONDS):
+                if len(bodies) <= MAX_BATCH_EVENTS and await self._handle_promptly(bodies):
+                    return
+        await self.ingest(bodies)
 
     async def ingest(self, bodies: Sequence[bytes]) -> None:
         """Store messages in the event inbox in one transaction, skipping duplicates.
@@ -135,6 +158,8 @@ class Ingestor:
         try:
             events = [_decode(body) for body in bodies]
             async with self._database.begin_untimed() as tx:
+                if len(events) > MAX_IMMEDIATE_BATCH:
+                    await ignore_cached_plans(tx)
                 await _store_as_handled(tx, events, self._handler.unknown_types(events))
                 tx.wakes.add(Topic.TIMERS)
                 await self._handler.dispatch(tx, events)

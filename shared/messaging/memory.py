@@ -28,22 +28,27 @@ class MemoryBus:
         """Do nothing, because the in-process bus needs no connection."""
 
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
-        """Deliver messages to all subscribed services. If a service fails, the result for its messages is
-        ``unknown``.
+        """Deliver messages to all subscribed services concurrently.
+
+        If a service fails, the result for its messages is ``unknown``.
         """
+        keys = [direct_key(m.to) if m.to else m.routing_key for m in messages]
+        routes = {key: self._routes(key) for key in set(keys)}
         outcomes = [
-            PublishResult.ACCEPTED
-            if self._routes(m) or not m.mandatory
-            else PublishResult.UNROUTABLE
-            for m in messages
+            PublishResult.ACCEPTED if routes[key] or not m.mandatory else PublishResult.UNROUTABLE
+            for m, key in zip(messages, keys, strict=True)
         ]
-        for service, (_, consumer) in list(self._listeners.items()):
-            share = [i for i, m in enumerate(messages) if service in self._routes(m)]
-            if not share:
-                continue
-            if not await _try_ingest(service, consumer, [messages[i].body for i in share]):
+
+        async def deliver(service: str, consumer: Consumer | None) -> None:
+            share = [i for i, key in enumerate(keys) if service in routes[key]]
+            bodies = [messages[i].body for i in share]
+            if bodies and not await _try_deliver(service, consumer, bodies):
                 for i in share:  # the relay will retry these messages
                     outcomes[i] = PublishResult.UNKNOWN
+
+        async with asyncio.TaskGroup() as deliveries:
+            for service, (_, consumer) in self._listeners.items():
+                deliveries.create_task(deliver(service, consumer))
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
@@ -59,8 +64,7 @@ class MemoryBus:
     async def close(self) -> None:
         """Do nothing, because the in-process bus has no connection to close."""
 
-    def _routes(self, message: Message) -> list[str]:
-        key = direct_key(message.to) if message.to else message.routing_key
+    def _routes(self, key: str) -> list[str]:
         return [
             service
             for service, (bindings, _) in self._listeners.items()
@@ -68,11 +72,11 @@ class MemoryBus:
         ]
 
 
-async def _try_ingest(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
+async def _try_deliver(service: str, consumer: Consumer | None, bodies: Sequence[bytes]) -> bool:
     if consumer is None:
         return False
     try:
-        await consumer.ingest(bodies)
+        await consumer.deliver(bodies)
     except Exception as error:
         log.warning("listener_unavailable", service=service, fault=type(error).__name__)
         return False

@@ -93,7 +93,7 @@ async def association(suite: Suite, members: int = 5) -> AsyncIterator[Scenario]
         return bool((await registrar.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
     await eventually(is_done)
-    newest = await registrar.get(f"/v1/register/movements?after_version={before}")
+    newest = await registrar.get(f"/v1/register/movements?after_version={before}&limit=200")
     units = [movement["member_id"] for movement in newest["items"]][:members]
     made = scenario_of(suite, units)
 

@@ -1,4 +1,4 @@
-"""Events from RabbitMQ. Small batches are handled in the transaction that stores them, large ones afterwards."""
+"""When incoming events are handled in the transaction that stores them, and when afterwards."""
 
 import asyncio
 import logging
@@ -154,6 +154,31 @@ async def test_large_batch_is_stored_first_and_handled_later(subscriber: Subscri
     assert await subscriber.effects() == []
     assert set((await subscriber.statuses()).values()) == {"pending"}
     assert await subscriber.handler.handle_waiting() == MAX_IMMEDIATE_BATCH + 1
+
+
+async def test_large_batch_from_the_same_process_is_handled_at_once(
+    subscriber: Subscriber, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(ingestor, "MAX_DELIVERY_SECONDS", NEVER)
+    numbers = list(range(1, MAX_IMMEDIATE_BATCH + 2))
+    await subscriber.ingestor.deliver([bulletin_event(new_id("bul"), n).to_json() for n in numbers])
+    assert await subscriber.effects() == numbers
+    assert await subscriber.handler.handle_waiting() == 0
+
+
+async def test_blocked_handler_does_not_hold_up_a_publisher_in_the_same_process(
+    subscriber: Subscriber,
+) -> None:
+    event = bulletin_event(new_id("bul"), 1)
+    async with subscriber.database.begin() as tx:
+        await tx.run("LOCK TABLE effects")
+        await subscriber.ingestor.deliver([event.to_json()])
+        assert await subscriber.statuses() == {event.id: "pending"}
+        assert not await tx.value(
+            "SELECT count(*) FROM pg_locks WHERE relation = CAST('effects' AS regclass) AND NOT granted"
+        )
+    assert await subscriber.handler.handle_waiting() == 1
+    assert await subscriber.effects() == [1]
 
 
 async def test_event_waits_for_the_previous_one_of_its_aggregate(subscriber: Subscriber) -> None:

@@ -150,3 +150,14 @@ async def test_workers_wake_when_the_clock_of_the_machine_jumps(processes: Proce
     clock["ahead"] = 3600.0
     await waiting
     task.cancel()
+
+
+async def test_pause_between_wakeups_for_timers_does_not_delay_the_relay(
+    processes: Processes, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(wakeups, "TIMERS_PAUSE_SECONDS", 3600)
+    await wait_for_wakeup(processes.relay)
+    for _ in range(3):
+        processes.answering.wakeups.wake({Topic.TIMERS})
+        await commit_something(processes.answering)
+        await wait_for_wakeup(processes.relay)

@@ -33,8 +33,8 @@ from shared.lists.limits import MAX_IMPORTED_CHARACTERS, TOO_LARGE, ListUnreadab
 from shared.lists.sheets import select_tables
 from shared.lists.table import Table
 
-IMPORT_BATCH_SIZE = 25
-"""The number of import rows that are validated or written per transaction."""
+CHECK_BATCH_SIZE = 200
+"""The number of import rows that are validated per transaction."""
 PREVIEW_ROWS = 5
 """The number of rows whose parsed values a dry run shows."""
 
@@ -159,7 +159,7 @@ def _parsed_rows(
 
 
 def _next_batch(rows: Iterator[Any]) -> list[Any]:
-    return list(islice(rows, IMPORT_BATCH_SIZE))
+    return list(islice(rows, CHECK_BATCH_SIZE))
 
 
 def _reasons_to_leave_out(reviews: Iterator[Review]) -> Iterator[Doubt]:

@@ -13,6 +13,7 @@ import pytest_asyncio
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
+from tests.support.circulars import wait_until_circular_reaches
 from tests.support.eventually import eventually
 from tests.support.html_form import HtmlForm
 from tests.support.portal_client import PortalClient, main_of, text_of
@@ -45,6 +46,10 @@ async def units(suite: Suite) -> Units:
         return bool((await registrar.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
     await eventually(is_done)
+    secretary = PortalClient(suite, "secretary", Role.SECRETARY).api
+    content = {"category": "policy", "title": {"zh": "草稿"}, "body": {"zh": "草稿。"}}
+    draft = await secretary.post("/v1/circulars", {**content, "audience": {"kind": "all"}}, 201)
+    await wait_until_circular_reaches(secretary, draft, len(rows))
     found = {unit["identifier"]: unit for unit in await registrar.list_all("/v1/members")}
     return [found[row[2]] for row in rows]
 

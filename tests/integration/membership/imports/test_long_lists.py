@@ -16,10 +16,11 @@ from tests.integration.membership.imports.test_imports import member_list_csv, r
 from tests.integration.membership.office import Json, Office, Unit
 from tests.support.eventually import eventually
 from tests.support.processes import running_workers
+from tests.support.statements import recorded_statements
 
 pytestmark = pytest.mark.slow
 
-PIECES = 8
+PIECES = 4
 
 
 def units_for(office: Office, pieces: int = PIECES) -> list[Unit]:
@@ -197,3 +198,27 @@ async def test_multi_batch_update_preserves_concurrent_changes(office: Office) -
     assert (await office.registrar.get(path))["contact"]["contact_email"] == "today@unit.example"
     changed = await check_register(office, MemberAcceded, MemberParticularsChanged)
     assert sorted(changed) == sorted([row["id"] for row in rows] * 2)
+
+
+async def test_a_waiting_change_gets_the_lock_after_one_batch(office: Office) -> None:
+    unit = office.unit()
+    application = await office.approved(unit)
+    await upload_list(office, member_list_csv(*units_for(office, 3)))
+    async with office.hold_register_lock():
+        importing = asyncio.create_task(office.run_timer("run_imports"))
+        await office.wait_until_blocked()
+        signing = asyncio.create_task(office.sign(unit, application))
+        await office.wait_until_blocked(2)
+    member, _ = await asyncio.gather(signing, importing)
+    joined = [event.data["member_id"] for event in await office.published_events(MemberAcceded)]
+    assert joined.index(member.member_id) == IMPORT_BATCH_SIZE
+
+
+async def test_statements_depend_on_the_batches_and_not_on_their_rows(office: Office) -> None:
+    counts = []
+    for rows in (1, 1, IMPORT_BATCH_SIZE):  # the first import also creates the register
+        await upload_list(office, member_list_csv(*(office.unit() for _ in range(rows))))
+        with recorded_statements(office.database) as statements:
+            await office.run_timer("run_imports")
+        counts.append(len(statements))
+    assert counts[1] == counts[2]

@@ -3,13 +3,13 @@
 import asyncio
 from collections.abc import Sequence
 
-from shared.messaging.bus import Message, PublishResult
+from shared.messaging.bus import Consumer, Message, PublishResult
 from shared.messaging.memory import MemoryBus
 
 KEY = "membership.member.admitted.v1"
 
 
-class StubConsumer:
+class StubConsumer(Consumer):
     async def ingest(self, _bodies: Sequence[bytes]) -> None:
         pass
 
