@@ -19,10 +19,15 @@ from shared.db.transaction import CACHED_STATEMENTS, Reader, Transaction
 from shared.db.wakeups import Wakeups
 from shared.kernel.pending import AwaitsSecondOfficer
 
-_SET_TIMEOUTS = """
-    SET statement_timeout = '60s'; SET lock_timeout = '15s'; SET idle_in_transaction_session_timeout = '30s'
+_SETTINGS = """
+    SET statement_timeout = '60s'; SET lock_timeout = '15s'; SET idle_in_transaction_session_timeout = '30s';
+    SET jit = off
 """
-"""Timeouts set once on each new connection. PgBouncer rejects them as startup parameters."""
+"""The settings of each new connection. PgBouncer rejects them as startup parameters.
+
+Once the tables are large, PostgreSQL overestimates the queries of lists, and would take longer to compile them (JIT)
+than to run them.
+"""
 
 CONNECT_SECONDS = 5
 _TRANSIENT_SQLSTATE_CLASSES = ("08", "53", "55", "57")
@@ -108,7 +113,7 @@ class Database:
 
     def _prepare_opened(self, connection: Any, _record: object) -> None:
         self._opened.add(connection.driver_connection)
-        connection.run_async(lambda driver: driver.execute(_SET_TIMEOUTS, timeout=CONNECT_SECONDS))
+        connection.run_async(lambda driver: driver.execute(_SETTINGS, timeout=CONNECT_SECONDS))
 
     def _note_full_disk(self, context: ExceptionContext) -> None:
         if sqlstate_of(context.original_exception) == DISK_FULL:

@@ -88,7 +88,7 @@ roster_mandates = Table(
     "roster_mandates",
     metadata,
     Column("representative_id", IdText, primary_key=True),
-    Column("member_id", IdText, nullable=False),
+    Column("member_id", IdText, nullable=False, index=True),
     Column("period_id", IdText, nullable=False),
     Column("subject", SubjectText, nullable=False),
     Column("scopes", ARRAY(String(40)), nullable=False),

@@ -21,6 +21,7 @@ from sqlalchemy import (
     Table,
     Text,
     UniqueConstraint,
+    text,
 )
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
@@ -59,6 +60,10 @@ Index(
     unique=True,
     postgresql_where=matters.c.id.like("asm%"),
 )
+Index("ix_matters_status_id", matters.c.status, matters.c.id)
+Index(
+    "ix_matters_of_authority", matters.c.id, postgresql_where=text("'authority' = ANY (visible_to)")
+)
 
 participants = Table(
     "participants",
@@ -71,6 +76,7 @@ participants = Table(
     comment="By its key, a unit or person has only one capacity in a matter",
 )
 Index("ix_participants_holder", participants.c.holder, participants.c.matter_id)
+Index("ix_participants_capacity", participants.c.capacity)
 
 docket_entries = Table(
     "docket_entries",

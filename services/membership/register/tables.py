@@ -123,6 +123,9 @@ periods = Table(
 )
 Index("ix_periods_days", periods.c.opened_on, periods.c.ended_on)
 Index(
+    "ix_periods_ending_id", periods.c.ending_id, postgresql_where=periods.c.ending_id.is_not(None)
+)
+Index(
     "uq_periods_running",
     periods.c.member_id,
     unique=True,
@@ -152,6 +155,11 @@ particulars = Table(
     comment="valid_until: the day from which the next row is valid; null for the latest row",
 )
 index_names(particulars)
+Index(
+    "ix_particulars_email_refused",
+    particulars.c.member_id,
+    postgresql_where=particulars.c.email_refused,
+)
 
 
 mandates = Table(
@@ -177,6 +185,16 @@ mandates = Table(
 )
 Index("ix_mandates_member_subject", mandates.c.member_id, mandates.c.subject)
 Index("ix_mandates_subject", mandates.c.subject)
+Index(
+    "ix_mandates_revocation",
+    mandates.c.member_id,
+    postgresql_where=mandates.c.revocation.is_not(None),
+)
+Index(
+    "ix_mandates_end",
+    mandates.c.member_id,
+    postgresql_where=func.least(mandates.c.valid_until, mandates.c.removed_at).is_not(None),
+)
 
 register_head = Table(
     "register_head",
@@ -202,3 +220,4 @@ register_changes = Table(
     comment="All changes of the register with their chain heads; their content is in the retained events",
     info={"only_changes": ()},
 )
+Index("ix_register_changes_day", register_changes.c.effective_on, register_changes.c.version)

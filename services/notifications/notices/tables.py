@@ -70,6 +70,7 @@ Index(
     notices.c.occasion,
     unique=True,
 )
+Index("ix_notices_about_id", notices.c.about_id)
 Index("ix_notices_issued_at_id", notices.c.issued_at, notices.c.id)
 Index("ix_notices_role", notices.c.role, postgresql_where=notices.c.role.is_not(None))
 Index("ix_notices_topic", notices.c.topic, postgresql_where=notices.c.topic != "")
@@ -89,9 +90,9 @@ notice_readings = Table(
     Column("notice_id", IdText, ForeignKey("notices.id"), primary_key=True),
     Column("member_id", IdText, primary_key=True),
     Column("read_at", Instant),
-    Column("read_by", SubjectText),
+    Column("read_by", SubjectText, index=True),
     Column("acknowledged_at", Instant),
-    Column("acknowledged_by", SubjectText),
+    Column("acknowledged_by", SubjectText, index=True),
     comment="When a member read and acknowledged a notice. No row: it has done neither. For officers, member_id is the role.",
 )
 """Read and acknowledgement markers for notices. For an officer, ``member_id`` is the ``digest_of`` their subject.

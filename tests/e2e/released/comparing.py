@@ -4,6 +4,8 @@ import csv
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime, timedelta
+from itertools import groupby
+from operator import itemgetter
 from typing import Any
 from xml.etree import ElementTree
 
@@ -15,6 +17,8 @@ KEYS = ("id", "key", "type", "name")
 
 UNORDERED = {"participants": ("capacity", "member_id", "subject"), "deadlines": ("rule",)}
 """Sort keys for lists whose order depends on the query plan when items have equal timestamps."""
+
+AGENDA_FIELDS = {"due_on", "url", "rule", "binds"}
 
 SAME_MOMENT = timedelta(seconds=30)
 """The tolerance for timestamps, because some fields depend on the time of the request."""
@@ -69,6 +73,8 @@ def _of_lists(old: list[Any], new: list[Any], path: str) -> Iterator[str]:
         old, new = (
             sorted(one, key=lambda item: str([item.get(f) for f in fields])) for one in (old, new)
         )
+    if all(isinstance(item, dict) and item.keys() >= AGENDA_FIELDS for item in (*old, *new)):
+        old, new = _with_sorted_ties(old), _with_sorted_ties(new)
     if all(isinstance(item, str) for item in (*old, *new)):  # such as the allowed actions
         yield from (f"{path}: {item} is gone" for item in old if item not in new)
     elif len(old) == len(new):
@@ -79,6 +85,12 @@ def _of_lists(old: list[Any], new: list[Any], path: str) -> Iterator[str]:
         by_key = {_key_of(item): item for item in new}
         for item in filter(_key_of, old):
             yield from _of_values(item, by_key.get(_key_of(item), "missing"), path)
+
+
+def _with_sorted_ties(agenda: list[Any]) -> list[Any]:
+    """Sort the deadlines of each day, which the releases list in the order of their query plan."""
+    days = groupby(agenda, itemgetter("due_on"))
+    return [item for _, items in days for item in sorted(items, key=itemgetter("url", "rule"))]
 
 
 def _key_of(item: Any) -> Any:

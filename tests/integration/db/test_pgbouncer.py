@@ -36,7 +36,7 @@ default_pool_size = 3
 SETTINGS = text(
     "SELECT pg_backend_pid() AS server, current_setting('statement_timeout') AS statement,"
     " current_setting('lock_timeout') AS lock, current_setting('TimeZone') AS zone,"
-    " current_setting('idle_in_transaction_session_timeout') AS idle"
+    " current_setting('idle_in_transaction_session_timeout') AS idle, current_setting('jit') AS jit"
 )
 
 
@@ -77,7 +77,7 @@ async def test_timeouts_also_apply_on_a_reused_connection(pgbouncer_url):
         async with database.begin() as tx:
             server, *settings = await tx.row(SETTINGS)
         await database.close()
-        assert settings == ["1min", "15s", "UTC", "30s"]
+        assert settings == ["1min", "15s", "UTC", "30s", "off"]
         servers.append(server)
     assert servers[0] == servers[1]
 
