@@ -155,13 +155,13 @@ SWAP = _pattern(
 """Words that people use for both days of an exchange, the day off and the working weekend."""
 
 HARMLESS = _pattern(
-    rf"""(?:(?:(?![不没无未非免停禁]){HAN}){{1,8}}节[前后]?|假期结束|时间不变|节[前后]|元旦|除夕|国庆|中秋|端午|清明|[五十]一|(?:大年|年)?(?:初{NUMERAL}|三十)|农历|周末
+    rf"""(?>(?:(?:(?![不没无未非免停禁]){HAN}){{1,8}}节[前后]?|假期结束|时间不变|节[前后]|元旦|除夕|国庆|中秋|端午|清明|[五十]一|(?:大年|年)?(?:初{NUMERAL}|三十)|农历|周末
       |假期|调休|正常|照常|正式|开始|恢复|继续|统一|一律|按时|准时|需要|必须|应当|全体|所有|全员|全天|全国|当[天日]|员工|职工|人员
       |工作|大家|公司|单位|协会|总部|秘书处|部门|[我本]会|会员|机关|科室|同事|干部|收假|返岗|开工|记得|打卡|适?逢|[哦啦了]
       |(?:按照?|根据)(?:国家|国务院|上级|有关)*(?:规定|通知|要求)|安排|日期|时间|法定|其中|以下|下列|如下|注意|备注|调整|[这两][天日]?
       |[起需须要应为是均都也仍请各本的于在自从日来到回因并则定]
       |(?:the|an?|is|are|will|be|we|all|our|offices?|staff|normal|regular|official|extra|full|adjusted|compensatory|make-?\ ?up|on|from
-         |as|usual|back|to|at|[a-z' ]{{1,30}}?\ (?:day|eve|festival|year)|christmas|easter)\>\ ?)*+"""
+         |as|usual|back|to|at|[a-z' ]{{1,30}}?\ (?:day|eve|festival|year)|christmas|easter)\>\ ?)*)"""
 )
 """Words that may touch a status which differs from that of the field, or the 至 of a range."""
 

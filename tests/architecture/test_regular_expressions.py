@@ -1,0 +1,23 @@
+"""Regular expressions work on Python 3.11.2, which small servers on Debian 12 have.
+
+Before 3.11.5, a group with a possessive quantifier keeps the text of a repetition that failed halfway (CPython issue
+106052). An atomic group, ``(?>(?:…)*)``, means the same and is not affected.
+"""
+
+import re
+
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES, sources
+
+POSSESSIVE_GROUP = re.compile(r"(?<![\\(])\)(?:[*+?]|\{+[\d,]+\}+)\+")
+SAFE = {
+    # No repetition can fail after its first character. An atomic group would need memory for each repetition.
+    "shared/http/strict.py": 1,
+}
+
+
+def test_no_group_has_a_possessive_quantifier():
+    found = {
+        file.relative_to(ROOT).as_posix(): len(POSSESSIVE_GROUP.findall(file.read_text("utf-8")))
+        for file in sources(*SOURCE_PACKAGES)
+    }
+    assert {file: count for file, count in found.items() if count} == SAFE
