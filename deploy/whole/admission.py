@@ -17,6 +17,7 @@ from starlette.requests import ClientDisconnect
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from deploy.whole.rejections import rejection_response
+from deploy.whole.response_cache import ResponseCache
 from deploy.whole.slots import Busy, Slot, Slots
 from services.signin.protocol import PREFIX
 from shared.http.bodies import INITIAL_TIMEOUT_SECONDS, MIN_BYTES_PER_SECOND
@@ -60,7 +61,7 @@ class AdmissionControl:
     """ASGI middleware that enforces rate limits, request body limits and a limit on concurrent requests.
 
     Local requests that did not come through a proxy are exempt, such as those of ``gongyue check``, monitoring and
-    trials.
+    trials. A response from the ``cache`` counts against the rate limits, but needs no slot.
     """
 
     def __init__(
@@ -68,7 +69,9 @@ class AdmissionControl:
         app: ASGIApp,
         slots: Slots | None = None,
         body_seconds: float = INITIAL_TIMEOUT_SECONDS,
+        cache: ResponseCache | None = None,
     ) -> None:
+        self._cache = cache
         self._app, self._slots, self._body_seconds = app, slots or Slots(), body_seconds
         self._limits = RateLimiter()
         self._open = Counter[str]()
@@ -76,7 +79,7 @@ class AdmissionControl:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         visitor = client_address(scope) if scope["type"] == "http" else None
         if visitor is None:
-            await self._app(scope, receive, send)
+            await self._through_cache(self._app, scope, receive, send)
             return
         visit = _Visit(scope, receive, send, self._body_seconds)
         self._open[visitor] += 1
@@ -99,15 +102,30 @@ class AdmissionControl:
         if path == "/metrics":
             raise _Rejected(404)
         await visit.read_ahead()
-        if not path.startswith(EXEMPT_PATHS):
-            await visit.acquire_slot(lambda: self._slot(visitor))
-        if signs_in:  # sign-in uses little CPU, but waits for the mail server
-            visit.release_slot()
         headers = [header for header in scope["headers"] if header[0] != b"x-real-ip"]
         # So that one client cannot use up another's sign-in codes.
         if path.startswith(f"{PREFIX}/"):
             headers.append((b"x-real-ip", visitor.encode()))
-        await self._app({**scope, "headers": headers}, visit.receive, visit.send)
+
+        async def run_in_slot(scope: Scope, receive: Receive, send: Send) -> None:
+            if not path.startswith(EXEMPT_PATHS):
+                await visit.acquire_slot(lambda: self._slot(visitor))
+            if signs_in:  # sign-in uses little CPU, but waits for the mail server
+                visit.release_slot()
+            await self._app(scope, receive, send)
+
+        scope, is_delayed = {**scope, "headers": headers}, self._slots.is_waiting(visitor)
+        await self._through_cache(
+            run_in_slot, scope, visit.receive, visit.send, is_delayed=is_delayed
+        )
+
+    async def _through_cache(
+        self, app: ASGIApp, scope: Scope, receive: Receive, send: Send, *, is_delayed: bool = False
+    ) -> None:
+        if self._cache and scope["type"] == "http":
+            await self._cache.respond(app, scope, receive, send, is_delayed=is_delayed)
+        else:
+            await app(scope, receive, send)
 
     def _check_limits(self, visitor: str, *, signs_in: bool) -> None:
         try:

@@ -15,6 +15,7 @@ from deploy.service_definitions import accepts_complaints
 from deploy.sign_in_provider import create_sign_in
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
+from deploy.whole.response_cache import ResponseCache
 from deploy.whole.transport import InProcessTransport
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import portal_routes
@@ -70,7 +71,11 @@ class SingleProcessSuite:
         self._to_provider = self.api if signer else _provider_client(self._suite)
 
     def build_app(self, trial: Trial | None = None) -> ASGIApp:
-        """Build the combined ASGI app, wrapped in admission control."""
+        """Build the combined ASGI app, wrapped in admission control.
+
+        A trial has no response cache, because its scripts read at once what they have just changed.
+        """
+        cache = None if trial else ResponseCache()
         trial, suite, signer = trial or Trial(), self._suite, self._signer
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
         site = Site(
@@ -85,7 +90,7 @@ class SingleProcessSuite:
         )
         own = [*signer.app().routes, *provider.routes()] if signer and provider else []
         self._host = Host(self.apps, [*own, *trial.routes, *portal_routes(site)])
-        return AdmissionControl(self._host)
+        return AdmissionControl(self._host, cache=cache)
 
     async def aclose(self) -> None:
         """Close the HTTP clients."""

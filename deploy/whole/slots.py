@@ -72,6 +72,10 @@ class Slots:
                 raise Busy from None
         return Slot(self._give_back, self._lease)
 
+    def is_waiting(self, visitor: str) -> bool:
+        """Whether a request of ``visitor`` is waiting for a slot, so that the next one would wait behind it."""
+        return visitor in self._lines
+
     async def _wait(self, visitor: str) -> None:
         turn = asyncio.get_running_loop().create_future()
         queue = self._lines.setdefault(visitor, deque())

@@ -12,7 +12,7 @@ import httpx
 
 from shared.http.paging import MAX_PAGE_SIZE
 from shared.http.tokens import roles_in
-from shared.kernel.headers import media_type_in
+from shared.kernel.headers import allows_shared_cache, media_type_in
 
 MEMBER_HEADER = "Gongyue-Member"
 NO_MEMBER = "none"
@@ -103,10 +103,20 @@ class Answer(NamedTuple):
 
 
 class Api:
-    """The API for one visitor, with responses in ``language``."""
+    """The API for one visitor, with responses in ``language``.
 
-    def __init__(self, http: httpx.AsyncClient, visitor: Visitor, language: str) -> None:
+    ``private_paths`` collects the paths of the successful responses that shared caches must not store.
+    """
+
+    def __init__(
+        self,
+        http: httpx.AsyncClient,
+        visitor: Visitor,
+        language: str,
+        private_paths: set[str] | None = None,
+    ) -> None:
         self._http = http
+        self._private_paths = set() if private_paths is None else private_paths
         self.visitor = visitor
         self._headers = {"Accept-Language": language}
         self.language = language
@@ -118,18 +128,18 @@ class Api:
 
     def as_public(self) -> "Api":
         """The same API without a token. A complaint about the association must not reveal its sender."""
-        return Api(self._http, Visitor(), self._headers["Accept-Language"])
+        return Api(self._http, Visitor(), self.language, self._private_paths)
 
     def with_headers(self, headers: Mapping[str, str]) -> "Api":
         """The same API, with these headers added to every request."""
-        api = Api(self._http, self.visitor, self.language)
+        api = Api(self._http, self.visitor, self.language, self._private_paths)
         api._headers |= headers
         return api
 
     def acting_for(self, member: str) -> "Api":
         """The same API for another member that the visitor represents."""
         visitor = replace(self.visitor, member=member, is_private=False)
-        return Api(self._http, visitor, self.language)
+        return Api(self._http, visitor, self.language, self._private_paths)
 
     async def get(self, path: str) -> Any:
         """The JSON document at ``path`` below ``/v1``. Raises Refused."""
@@ -164,6 +174,8 @@ class Api:
             )
         except httpx.HTTPError:
             raise Refused(503, UNREACHABLE) from None
+        if not (response.is_error or allows_shared_cache(response.headers.get("cache-control"))):
+            self._private_paths.add(path)
         return _checked(response)
 
     async def stream(self, path: str) -> httpx.Response:

@@ -21,6 +21,9 @@ from services.portal.api import NO_MEMBER, Api, Refused, Visitor
 from services.portal.languages import LANGUAGES
 from services.portal.redirects import address_of
 
+COOKIE_PREFIX = "gongyue_"
+"""The start of the names of all cookies that Gongyue reads."""
+
 TOKEN, MEMBER, ATTEMPT = "gongyue_token", "gongyue_member", "gongyue_sign_in"
 TRIED = "gongyue_renewal"
 """A cookie that is kept for a while after each attempt, so that the provider is not asked again for the next page."""

@@ -4,9 +4,9 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
-from typing import Annotated, Any
+from typing import Any
 
-from fastapi import Depends, Request
+from fastapi import Request
 
 from shared.http.dependencies import READ_METHODS, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
@@ -38,14 +38,6 @@ MandateLookup = Callable[[Subject, Grant, Former, str | None], Awaitable[Sequenc
 
 This is ``Represented``, bound to the current request's database connection.
 """
-
-
-async def mandates_in_session(request: Request, db: CurrentReader) -> MandateLookup:
-    """Return a function that looks up the caller's mandates (authorizations to act for members).
-
-    The lookup uses the request's database session, so that the permission check and the change share one transaction.
-    """
-    return partial(request.app.state.service.represented, db)
 
 
 class NoMandate(Forbidden):
@@ -111,10 +103,12 @@ class Access:
     after_exit: bool = False
     seen_by: "Access | None" = None
 
-    async def __call__(
-        self, request: Request, represented: Annotated[MandateLookup, Depends(mandates_in_session)]
-    ) -> None:
-        """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it."""
+    async def __call__(self, request: Request, db: CurrentReader) -> None:
+        """Authorize the caller, and store the member that they act for so that ``CurrentActor`` includes it.
+
+        The mandates are read in the request's database session, so that the check and the change share one transaction.
+        """
+        represented = partial(request.app.state.service.represented, db)
         request.state.actor = await self.check(request, request.state.actor, represented)
 
     async def check(self, request: Request, actor: Actor, represented: MandateLookup) -> Actor:

@@ -5,7 +5,7 @@ from typing import Any, Protocol, Self, TypeVar
 from fastapi import Request, Response
 
 from shared.db.transaction import Reader, Transaction
-from shared.http.dependencies import CurrentActor, CurrentReader
+from shared.http.dependencies import CurrentReader
 from shared.http.etags import set_version
 from shared.http.views import View
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
@@ -39,14 +39,12 @@ class RequestContext:
         self._response = response
 
     @classmethod
-    async def of_request(
-        cls, request: Request, response: Response, db: CurrentReader, actor: CurrentActor
-    ) -> Self:
+    async def of_request(cls, request: Request, response: Response, db: CurrentReader) -> Self:
         """Create the context, as a FastAPI dependency.
 
         The class itself is not used as the dependency, because FastAPI would call it in a worker thread.
         """
-        return cls(request, response, db, actor)
+        return cls(request, response, db, request.state.actor)
 
     @property
     def tx(self) -> Transaction:

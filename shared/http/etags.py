@@ -46,13 +46,18 @@ def add_etag(response: Response) -> None:
 def add_cache_headers(response: Response, *, is_public: bool) -> None:
     """Add ``ETag``, ``Cache-Control`` and ``Vary`` to a GET response, unless it already has ``Cache-Control``.
 
-    ``is_public`` means that the request had no token, so shared caches may serve the response to other anonymous
-    callers.
+    ``is_public`` means that the request had no token and no secret in its URL, so shared caches may serve the response
+    to other anonymous callers.
     """
     if "cache-control" not in response.headers:
         add_etag(response)
         response.headers["Cache-Control"] = CACHE_PUBLIC if is_public else CACHE_PRIVATE
         response.headers.add_vary_header("Authorization")
+
+
+async def secret_url(request: Request) -> None:
+    """A dependency of routes whose URL is a secret. It keeps their responses out of shared caches."""
+    request.state.has_secret_url = True
 
 
 def mark_gzip_etag(headers: RawHeaders) -> RawHeaders:

@@ -124,11 +124,11 @@ class BatchAccess(Access):
     the idempotency key of a POST needs a session.
     """
 
-    async def __call__(
+    async def __call__(  # type: ignore[override]  # FastAPI reads the signature
         self, request: Request, represented: Annotated[MandateLookup, Depends(mandates_in_batch)]
     ) -> None:
         """Authorize the caller, and store the member that they claim to act for."""
-        await super().__call__(request, represented)
+        request.state.actor = await self.check(request, request.state.actor, represented)
 
 
 async def group_commit(request: Request) -> GroupCommit:

@@ -14,7 +14,6 @@ from sqlalchemy.exc import DBAPIError
 from shared.db.errors import LOCK_NOT_AVAILABLE, sqlstate_of
 from shared.db.event_tables import idempotency_keys
 from shared.db.transaction import Transaction
-from shared.http.dependencies import CurrentActor, CurrentTransaction
 from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
 
 HEADER = "Idempotency-Key"
@@ -34,15 +33,17 @@ class IdempotentReplay(Exception):
         self.response = response
 
 
-async def claim_key(request: Request, tx: CurrentTransaction, actor: CurrentActor) -> None:
+async def claim_key(request: Request) -> None:
     """Insert the request's idempotency key, if it has one. This is a dependency of every POST route.
+
+    It follows the access rule, which has begun the transaction and identified the caller.
 
     Raises IdempotentReplay, KeyMalformed, KeyUsedDifferently, or StillRunning if the first request with the key has not
     finished.
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
-    key = request.headers[HEADER]
+    key, tx, actor = request.headers[HEADER], request.state.tx, request.state.actor
     if not _WELL_FORMED.match(key):
         raise KeyMalformed
     path, query = request.url.path, request.url.query

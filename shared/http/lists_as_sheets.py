@@ -4,7 +4,7 @@ import asyncio
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from types import NoneType, UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
@@ -12,8 +12,10 @@ from typing import Annotated, Any, Union, get_args, get_origin
 from fastapi import Request, Response
 from pydantic import BaseModel
 
+from shared.http.export_cache import Build, ExportCache
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
 from shared.http.validation import Handle, fields_of
+from shared.kernel.actor import PUBLIC
 from shared.kernel.headers import JSON, preferred_media_type
 
 BYTE_ORDER_MARK = "\ufeff"
@@ -62,16 +64,20 @@ def _released_columns(request: Request) -> Sequence[str]:
 def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
     """Wrap a list route's handler so that its JSON page is converted to a spreadsheet if the caller asks for one."""
 
-    async def respond(request: Request) -> Response:
-        response = await handle(request)
-        kind, columns = requested_spreadsheet_type(request), _released_columns(request)
-        response.headers["Vary"] = "Accept"
-        if kind is None:
-            return response
-        name = request.url.path.rpartition("/")[2]
+    async def build(request: Request, kind: str) -> bytes:
+        body = bytes((await handle(request)).body)
         (view,) = get_args(page.model_fields["items"].annotation)
-        body, released = bytes(response.body), RELEASED.get(operation)
-        content = await asyncio.to_thread(_build_spreadsheet, body, kind, view, columns, released)
+        columns, released = _released_columns(request), RELEASED.get(operation)
+        return await asyncio.to_thread(_build_spreadsheet, body, kind, view, columns, released)
+
+    async def respond(request: Request) -> Response:
+        kind = requested_spreadsheet_type(request)
+        if kind is None:
+            response = await handle(request)
+            response.headers["Vary"] = "Accept"
+            return response
+        content = await _shared_if_public(request, operation, kind, partial(build, request, kind))
+        name = request.url.path.rpartition("/")[2]
         extension = "csv" if kind == CSV else "xlsx"
         headers = {
             "Vary": "Accept",
@@ -80,6 +86,22 @@ def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel
         return Response(content, media_type=kind, headers=headers)
 
     return respond
+
+
+async def _shared_if_public(request: Request, operation: str, kind: str, build: Build) -> bytes:
+    """Build a list's file, or reuse it if the caller is anonymous and the list is in ``Service.list_states``.
+
+    The state is read before the items, so a file is never older than the state under which it is cached.
+    """
+    app = request.app.state
+    read_state = app.service.list_states.get(operation)
+    if read_state is None or request.state.actor is not PUBLIC:
+        return await build()
+    async with app.database.read() as db:  # the request holds no connection while it waits
+        state = await read_state(db)
+    exports: ExportCache = app.exports
+    key = repr((request.url.path, request.query_params.multi_items(), kind, state))
+    return await exports.get(key, request.query_params, build)
 
 
 def _build_spreadsheet(

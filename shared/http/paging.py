@@ -1,5 +1,6 @@
 """Keyset pagination. Cursors are signed, and valid only for the same list, filters and caller."""
 
+import asyncio
 import base64
 import hashlib
 import hmac
@@ -15,7 +16,6 @@ from sqlalchemy import Row, Select
 from shared.db.pagination import Keyset
 from shared.db.transaction import CACHED_STATEMENTS, Reader
 from shared.http.declarations import declares
-from shared.http.dependencies import CurrentActor
 from shared.http.lists_as_sheets import requested_spreadsheet_type
 from shared.http.problems import CursorInvalid, TableTooLong
 
@@ -84,7 +84,10 @@ class Pager:
         if len(rows) > limit:
             rows = rows[:limit]
             next_cursor = self._encode_cursor(keyset.position_of(rows[-1]))
-        return Page(items=[view(row) for row in rows], next_cursor=next_cursor)
+        items = map(view, rows)
+        if len(rows) > MAX_PAGE_SIZE:  # an export, which would block the event loop
+            return Page(items=await asyncio.to_thread(lambda: list(items)), next_cursor=None)
+        return Page(items=list(items), next_cursor=next_cursor)
 
     def _encode_cursor(self, position: Sequence[str]) -> str:
         payload = json.dumps(position, ensure_ascii=False).encode()
@@ -108,7 +111,6 @@ class Pager:
 @declares(CursorInvalid, TableTooLong)
 async def _pager(
     request: Request,
-    actor: CurrentActor,
     limit: Annotated[
         int, Query(ge=1, le=MAX_PAGE_SIZE, description="The maximum number of items per page.")
     ] = DEFAULT_LIMIT,
@@ -121,7 +123,7 @@ async def _pager(
         ),
     ] = None,
 ) -> Pager:
-    query_params = request.query_params
+    query_params, actor = request.query_params, request.state.actor
     filters = {
         k: ",".join(query_params.getlist(k)) for k in query_params if k not in ("limit", "cursor")
     }

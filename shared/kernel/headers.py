@@ -10,7 +10,7 @@ JSON = "application/json"
 _SENT_BY_DEFAULT = "text/plain"
 """A media type that does not count as a preference, because some HTTP clients always send ``text/plain, */*``."""
 
-_QUOTED = re.compile(r'"(?:[^"\\]|\\.)*+"?')
+_QUOTED = re.compile(r'"(?>(?:[^"\\]|\\.)*)"?')
 _Q_VALUE = re.compile(r"0?\.[0-9]+|1(?:\.0*)?")  # Java omits the leading zero
 
 
@@ -51,6 +51,8 @@ def _weight_of(media_range: str) -> float:
 
 def allows_utf8(header: str) -> bool:
     """Check whether a ``Content-Type`` header specifies UTF-8 or no charset at all."""
+    if ";" not in header:
+        return True
     message = Message()
     message["Content-Type"] = header
     try:
@@ -58,6 +60,12 @@ def allows_utf8(header: str) -> bool:
     except (TypeError, ValueError):  # malformed RFC 2231 parameter continuations
         return False
     return all(str(value).lower() == "utf-8" for name, value in parameters if name == "charset")
+
+
+def allows_shared_cache(cache_control: str | None) -> bool:
+    """Whether a response's ``Cache-Control`` header lets a cache serve it to other people."""
+    directives = {one.strip() for one in (cache_control or "").lower().split(",")}
+    return "public" in directives and directives.isdisjoint({"private", "no-cache", "no-store"})
 
 
 def credentials_in(header: str | None, scheme: str) -> str | None:

@@ -50,6 +50,7 @@ READS_WITH_A_CONFLICT = {
     "download_document": ["document_erased"],
     "download_reply_files": ["roster_not_ready"],
     "list_addressees": ["roster_not_ready"],
+    "list_receipts": ["roster_not_ready"],
     "list_replies": ["roster_not_ready"],
     "preview_circular": ["not_allowed_now"],
     "read_original": ["content_blocked"],

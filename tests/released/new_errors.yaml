@@ -17,7 +17,6 @@ reasons:
       not_the_legal_representative: [release_claim_codes]
       particulars_back_dated: [appoint_representative, claim_membership]
       particulars_not_valid: [appoint_representative, claim_membership]
-      role_missing: [list_members]
       scopes_not_of_kind: [release_claim_codes]
       subject_has_mandate: [release_claim_codes]
 
@@ -28,6 +27,17 @@ reasons:
       nobody_to_invite: [agree_in_membership]
       paper_date_not_valid: [agree_in_membership]
       periods_would_overlap: [agree_in_membership]
+
+  - reason: >-
+      Needs the filter `awaits_registrar`, which the list of terminations did not have. The list of members had this error
+      in the releases too, but did not list it.
+    codes:
+      role_missing: [list_endings, list_members]
+
+  - reason: >-
+      Only for a wrong value of `intervals`, which no release had.
+    codes:
+      invalid_request: [read_growth]
 
   - reason: >-
       All releases had this rate limit, and all operations now list it.

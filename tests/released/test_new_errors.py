@@ -11,12 +11,12 @@ from tests.released.surface import FOLDER, RELEASES
 from tests.support.openapi_checks import openapi_documents
 
 CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
-EXPLAINED = {
-    code: operations
-    for entry in yaml.safe_load((FOLDER / "new_errors.yaml").read_bytes())["reasons"]
-    for code, operations in entry["codes"].items()
-    if entry["reason"]
-}
+EXPLAINED = defaultdict(set)
+"""The operations for which each code has a reason."""
+for entry in yaml.safe_load((FOLDER / "new_errors.yaml").read_bytes())["reasons"]:
+    assert entry["reason"]
+    for code, operations in entry["codes"].items():
+        EXPLAINED[code].update([operations] if operations == "all" else operations)
 
 
 def codes_in(document):
@@ -50,7 +50,7 @@ def unexplained(documents):
     return sorted(
         f"{operation}: {code}"
         for code, operations in new_codes(documents).items()
-        if EXPLAINED.get(code) != "all"
+        if "all" not in EXPLAINED.get(code, ())
         for operation in operations.difference(EXPLAINED.get(code, ()))
     )
 

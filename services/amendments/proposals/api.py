@@ -63,7 +63,7 @@ from services.amendments.proposals.usecases.records import record_chunks, record
 from services.amendments.proposals.usecases.votes import Cast
 from shared.db.database import Database
 from shared.db.rows import from_row
-from shared.db.rulebooks import find_rulebook
+from shared.db.rulebooks import find_rulebooks
 from shared.http.access import Access, MandateLookup, MemberNotNamed, NoMandate, role
 from shared.http.bodies import LARGE_JSON
 from shared.http.declarations import declares
@@ -116,14 +116,13 @@ class ProposalsContext(AmendmentsContext):
 
         Also sets the ETag header and, if ``created``, the Location header.
         """
-        shown = await self.proposal_from_row(await self.row(proposal_id))
+        (shown,) = await self.views_of([await self.row(proposal_id)])
         self.versioned(shown, shown.version)
         return self.created(shown) if created else shown
 
     async def proposals(self, rows: Page[Any]) -> Page[ProposalOut]:
         """Convert a page of proposal rows to response models."""
-        items = [await self.proposal_from_row(row) for row in rows.items]
-        return Page(items=items, next_cursor=rows.next_cursor)
+        return Page(items=await self.views_of(rows.items), next_cursor=rows.next_cursor)
 
     async def page_of(self, pager: Pager, found: Sequence[Proposal]) -> Page[ProposalOut]:
         """Return the requested page of the proposals in ``found``. The caller must be allowed to see all proposals."""
@@ -136,15 +135,25 @@ class ProposalsContext(AmendmentsContext):
         )
         return await self.proposals(rows)
 
-    async def proposal_from_row(self, row: Any) -> ProposalOut:
-        """Convert a proposal's row to a response model that includes the caller's allowed and withheld actions."""
-        proposal = from_row(Proposal, row)
+    async def views_of(self, rows: Sequence[Any]) -> list[ProposalOut]:
+        """Convert proposals' rows to response models that include the caller's allowed and withheld actions."""
+        found = [from_row(Proposal, row) for row in rows]
+        shown = [self._view(proposal, row) for proposal, row in zip(found, rows, strict=True)]
+        extensible = [
+            (proposal, proposal.rule.basis.rulebook_version, view)
+            for proposal, view in zip(found, shown, strict=True)
+            if ProposalAction.EXTENSION in view.allowed_actions
+        ]
+        rulebooks = await find_rulebooks(self.db, {version for _, version, _ in extensible})
+        for proposal, version, view in extensible:
+            rulebook = rulebooks.get(version)
+            if rulebook and not proposal.can_be_extended(rulebook, self.db.zone):
+                view.allowed_actions.remove(ProposalAction.EXTENSION)
+        return shown
+
+    def _view(self, proposal: Proposal, row: Any) -> ProposalOut:
         standing, status = from_row(Standing, row), proposal.status_at(row.now)
         actions = standing.allowed_actions(self.actor, proposal, status)
-        if ProposalAction.EXTENSION in actions:
-            rulebook = await find_rulebook(self.db, proposal.rule.basis.rulebook_version)
-            if rulebook and not proposal.can_be_extended(rulebook, self.db.zone):
-                actions.remove(ProposalAction.EXTENSION)
         acts_for_unit = self.actor.member_id is not None and not self.actor.only_reads
         if acts_for_unit and proposal.takes_objections(row.now):
             actions.append("objection-retraction" if row.objects else "objection")

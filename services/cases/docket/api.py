@@ -67,7 +67,7 @@ class AccessWithOutsiders(Access):
     The appointment does not apply while that person is acting for a member.
     """
 
-    async def __call__(self, request: Request, db: CurrentReader) -> None:  # type: ignore[override]  # FastAPI reads the signature
+    async def __call__(self, request: Request, db: CurrentReader) -> None:
         """Reject an unauthorized caller, or store the caller's member or appointed case on the request's actor."""
         actor: Actor = request.state.actor
         represented = partial(request.app.state.service.represented, db)

@@ -127,9 +127,19 @@ async def read_register(
 @register_router.get(
     "/growth", dependencies=[Depends(VISIBLE)], summary="Get the number of members over time"
 )
-async def read_growth(ctx: CurrentContext) -> GrowthOut:
+async def read_growth(
+    ctx: CurrentContext,
+    intervals: Annotated[
+        int | None,
+        Query(
+            ge=1,
+            le=1000,
+            description="For a chart: divide the time into this many equal intervals, and return only the last point of each. The first point and the highest are also returned.",
+        ),
+    ] = None,
+) -> GrowthOut:
     """Returns the number of members at the end of each day on which that number changed, based on current data."""
-    rows = await ctx.db.rows(register.GROWTH)
+    rows = await register.read_growth(ctx.db, intervals)
     return GrowthOut(points=[PointOut(on=row.on, members_count=row.members_count) for row in rows])
 
 

@@ -1,6 +1,7 @@
 """Routes under ``/v1/circulars`` to draft, issue, read and block circulars and their attached files."""
 
 from dataclasses import replace
+from functools import partial
 from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Query, Request, Response
@@ -72,15 +73,15 @@ class CircularsContext(NotificationsContext):
         self.versioned(shown, circular.version)
         return self.created(shown) if created else shown
 
-    def listed_circular(self, row: Row[Any]) -> ListedCircularOut:
-        """Convert a database row to an item in the list of circulars. Only the secretary gets the recipient counts."""
+    def listed_circular(self, row: Row[Any], *, counts: bool) -> ListedCircularOut:
+        """Convert a database row to an item in the list of circulars."""
         return ListedCircularOut.of(
             from_row(Circular, row),
             self.actor,
             self.url,
             reminded_today=self.is_secretary and row.reminded_today,
-            addressed=row.addressed if self.is_secretary else None,
-            acknowledged=row.acknowledged if self.is_secretary else None,
+            addressed=row.addressed if counts else None,
+            acknowledged=row.acknowledged if counts else None,
             due_on=row.deadline.on if row.deadline else row.content.acknowledge_by,
         )
 
@@ -152,6 +153,12 @@ async def list_circulars(
         Literal["meeting", "consultation", "other", "none"] | None,
         Query(description="Only circulars with this subcategory, or with `none`."),
     ] = None,
+    counts: Annotated[
+        bool,
+        Query(
+            description="If false, `addressed` and `acknowledged` are null. This is faster if there are many members."
+        ),
+    ] = True,
 ) -> Page[ListedCircularOut]:
     """Lists circulars, newest first. The secretary sees all circulars. A member sees issued circulars, including those
     from before it joined.
@@ -172,10 +179,11 @@ async def list_circulars(
     filters = visibility.visibility_filters(ctx.actor) | {
         k: value for k, value in wanted.items() if value
     }
+    counts = counts and ctx.is_secretary
     return await pager.page(
         ctx.db,
-        visibility.select_circulars(frozenset(filters)),
-        ctx.listed_circular,
+        visibility.select_circulars(frozenset(filters), counts=counts),
+        partial(ctx.listed_circular, counts=counts),
         **filters,
         **search_parameters(q),
     )
@@ -323,6 +331,9 @@ async def issue_circular(
 ) -> CircularOut:
     """Issues the circular to the units in its audience that are currently on the member register. A circular to all
     members gets the next serial number.
+
+    Changes of the register take a moment to arrive here. Directly after an import, wait until the preview has the
+    `register_version` of `GET /v1/register`.
 
     An issued circular cannot be edited or recalled, only corrected (Art. 19).
     """

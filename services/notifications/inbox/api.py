@@ -29,7 +29,7 @@ from services.notifications.circulars.schemas.replies import (
 )
 from services.notifications.circulars.schemas.totals import ReplyTotalsOut
 from services.notifications.circulars.store import addressees, visibility
-from services.notifications.circulars.store.addressees import Acknowledgements
+from services.notifications.circulars.store.addressees import Acknowledgements, AddresseeSearch
 from services.notifications.circulars.store.replies import count_replies
 from services.notifications.circulars.store.visibility import ReceivedNotice
 from services.notifications.circulars.tables import REPLY_FILES
@@ -45,6 +45,7 @@ from services.notifications.inbox.schemas import (
     Mute,
     MutedOut,
     NoticeOut,
+    ReceiptsOut,
 )
 from services.notifications.inbox.store import HEADINGS
 from services.notifications.mail.schemas import OfficerEmailOut, WriteTo
@@ -59,6 +60,7 @@ from services.notifications.notices.store import muting, notices
 from services.notifications.notices.store.notices import reading_from
 from services.notifications.notices.store.searching import search_parameters
 from services.notifications.notices.wording import OPEN_TYPES
+from shared.contracts import base
 from shared.db.rows import from_row
 from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access, role
@@ -68,7 +70,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.lists_as_sheets import ReleasedColumns
-from shared.http.paging import CurrentPager, Page
+from shared.http.paging import MAX_PAGE_SIZE, CurrentPager, Page, Pager
 from shared.http.route import ServiceRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
@@ -326,6 +328,25 @@ MemberId = Annotated[str, id_path("mem")]
 FileName = Annotated[Line, Query(description="The name of the file, with its extension.")]
 
 
+async def _addressee_search(
+    q: Annotated[
+        Line | None,
+        Query(description="Search for words in an addressee's present or former names."),
+    ] = None,
+    unit: Annotated[
+        list[base.MemberId] | None,
+        Query(
+            max_length=MAX_PAGE_SIZE,
+            description="Only these addressees. Repeat the parameter for each id, as in `unit=…&unit=…`.",
+        ),
+    ] = None,
+) -> AddresseeSearch:
+    return AddresseeSearch(q, unit)
+
+
+CurrentSearch = Annotated[AddresseeSearch, Depends(_addressee_search)]
+
+
 @replies_router.put(
     "/inbox/{notice_id}/reply",
     dependencies=[Depends(MEMBERS), Depends(LARGE_JSON)],
@@ -387,6 +408,7 @@ async def list_replies(
     notice_id: NoticeId,
     ctx: CurrentContext,
     pager: CurrentPager,
+    search: CurrentSearch,
     replied: Annotated[
         bool | None,
         Query(description="Only addressees that have replied (true), or that have not (false)."),
@@ -398,9 +420,10 @@ async def list_replies(
     notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
     page = await pager.page(
         ctx.db,
-        addressees.addressees_with_replies(notice.audience, replied=replied),
+        addressees.addressees_with_replies(notice.audience, search.filters, replied=replied),
         UnitReplyOut.from_row,
         id=notice_id,
+        **search.parameters,
     )
     return RepliesOut.from_row(
         notice,
@@ -423,7 +446,9 @@ async def read_reply_totals(notice_id: NoticeId, ctx: CurrentContext) -> ReplyTo
 
     To count the attendees of a meeting, use `by_first_answer`: a member that declines may leave names in its reply.
     """
-    notice = await addressees.get_issued_notice(ctx.db, notice_id, [CIRCULAR_ISSUED])
+    notice = await addressees.get_issued_notice(
+        ctx.db, notice_id, [CIRCULAR_ISSUED], with_counts=True
+    )
     return ReplyTotalsOut.of(notice, await count_replies(ctx.db, notice_id, notice.questions or ()))
 
 
@@ -538,6 +563,11 @@ async def list_notices(
     )
 
 
+AddresseeStatus = Annotated[
+    Acknowledgements, Query(description="Only addressees with this status.")
+]
+
+
 @notices_router.get(
     "/{notice_id}/addressees",
     summary="List a notice's addressees with proof of delivery",
@@ -548,22 +578,50 @@ async def list_addressees(
     notice_id: NoticeId,
     ctx: CurrentContext,
     pager: CurrentPager,
-    status: Annotated[
-        Acknowledgements, Query(description="Only addressees with this status.")
-    ] = Acknowledgements.ALL,
+    search: CurrentSearch,
+    status: AddresseeStatus = Acknowledgements.ALL,
 ) -> AddresseesOut:
     """Lists the addressees of a notice, with the times at which each received, read and acknowledged it.
 
+    Each page has the counts of all addressees, whatever the filters. To read many pages, or to look up a few members,
+    use `GET /v1/notices/{notice_id}/receipts`, which does not count.
+
     Members that have not acknowledged a circular are reminded three days before the deadline and on the day after it.
     """
-    notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES)
-    page = await pager.page(
-        ctx.db,
-        addressees.addressees(notice.audience, status),
-        AddresseeOut.from_row,
-        id=notice_id,
-    )
+    notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES, with_counts=True)
+    page = await _addressees_page(ctx.db, notice, pager, search, status)
     return AddresseesOut.page(notice, page, ctx.url)
+
+
+@notices_router.get(
+    "/{notice_id}/receipts", summary="List a notice's addressees without counting them"
+)
+@declares(RosterNotReady)
+async def list_receipts(
+    notice_id: NoticeId,
+    ctx: CurrentContext,
+    pager: CurrentPager,
+    search: CurrentSearch,
+    status: AddresseeStatus = Acknowledgements.ALL,
+) -> ReceiptsOut:
+    """Returns the same as `GET /v1/notices/{notice_id}/addressees`, but without the counts `addressed`, `acknowledged`
+    and `outstanding`. This is faster if there are many members.
+    """
+    notice = await addressees.get_issued_notice(ctx.db, notice_id, OPEN_TYPES)
+    page = await _addressees_page(ctx.db, notice, pager, search, status)
+    return ReceiptsOut.page(notice, page, ctx.url)
+
+
+async def _addressees_page(
+    db: Reader, notice: Row[Any], pager: Pager, search: AddresseeSearch, status: Acknowledgements
+) -> Page[AddresseeOut]:
+    return await pager.page(
+        db,
+        addressees.addressees(notice.audience, status, search.filters),
+        AddresseeOut.from_row,
+        id=notice.id,
+        **search.parameters,
+    )
 
 
 async def _mark_and_respond(

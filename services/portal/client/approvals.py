@@ -97,10 +97,12 @@ class Deletable(Model):
 class ApprovalsApi(Endpoints):
     async def waiting(self, service: Service) -> Listing[Approval]:
         path = f"{service}-pending-acts"
-        return await self._get(Listing[Approval], path, waiting=True, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Approval], path, waiting=True, brief=True, limit=MAX_PAGE_SIZE
+        )
 
     async def latest(self, service: Service) -> Listing[Approval]:
-        return await self._get(Listing[Approval], f"{service}-pending-acts", limit=20)
+        return await self._get(Listing[Approval], f"{service}-pending-acts", brief=True, limit=20)
 
     async def get(self, service: Service, id: str) -> Approval:
         return await self._get(Approval, f"{service}-pending-acts", id)

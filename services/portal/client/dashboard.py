@@ -111,10 +111,10 @@ class DashboardApi(Endpoints):
         return await self._get(Listing[ListedMatter], "reports", "unposted", limit=limit)
 
     async def circulars(
-        self, limit: int, *, status: str = "", q: str = ""
+        self, limit: int, *, status: str = "", q: str = "", counts: bool = False
     ) -> Listing[ListedCircular]:
         return await self._get(
-            Listing[ListedCircular], "circulars", status=status, q=q, limit=limit
+            Listing[ListedCircular], "circulars", status=status, q=q, counts=counts, limit=limit
         )
 
     async def proposals(self, limit: int) -> Listing[Proposal]:
@@ -169,7 +169,10 @@ class DashboardApi(Endpoints):
         return await self._get(Listing[AccessCodes], "claim-codes", limit=100)
 
     async def terminations(self, cursor: str | None) -> Listing[Termination]:
-        return await self._get(Listing[Termination], "endings", limit=200, cursor=cursor)
+        """List the terminations and reversals that await approval."""
+        return await self._get(
+            Listing[Termination], "endings", awaits_registrar=True, limit=200, cursor=cursor
+        )
 
     async def failing_receivers(self) -> Listing[Identified]:
         return await self._get(Listing[Identified], "receivers", failing=True, limit=1)

@@ -202,7 +202,7 @@ class LookupsApi(Endpoints):
 
     async def pending_requests(self, service: Service, about: str) -> Listing[PendingRequest]:
         path = f"{service}-pending-acts"
-        return await self._get(Listing[PendingRequest], path, waiting=True, about=about)
+        return await self._get(Listing[PendingRequest], path, waiting=True, about=about, brief=True)
 
     async def proof(self, name: str) -> str:
         return (await self._request("GET", "log", "proof", name=name)).text

@@ -37,6 +37,7 @@ class MemberAccessApi(Endpoints):
         status: str = "",
         can_be_invited: bool | None = None,
         member_id: str = "",
+        limit: int | None = None,
     ) -> Listing[MemberAccess]:
         return await self._get(
             Listing[MemberAccess],
@@ -45,6 +46,7 @@ class MemberAccessApi(Endpoints):
             can_be_invited=can_be_invited,
             member_id=member_id,
             cursor=cursor,
+            limit=limit,
         )
 
     async def summary(self) -> AccessSummary:

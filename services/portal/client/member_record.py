@@ -86,7 +86,12 @@ class MemberRecordApi(Endpoints):
 
     async def circulars(self, member_id: str, cursor: str | None = None) -> Listing[Circular]:
         return await self._get(
-            Listing[Circular], "circulars", unit=member_id, cursor=cursor, limit=MAX_PAGE_SIZE
+            Listing[Circular],
+            "circulars",
+            unit=member_id,
+            counts=False,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
         )
 
     async def matters(

@@ -229,7 +229,8 @@ class MembersApi(Endpoints):
         return await self._get(Summary, "register", as_of=as_of)
 
     async def growth(self) -> Growth:
-        return await self._get(Growth, "register", "growth")
+        """Read as many points as a chart can show."""
+        return await self._get(Growth, "register", "growth", intervals=150)
 
     async def positions(self) -> Items[Position]:
         return await self._get(Items[Position], "register", "functions")

@@ -40,15 +40,20 @@ class Addressee(Named):
     acknowledged_at: datetime | None
 
 
-class DeliveryRecord(SentNotice):
-    """A notice with its counts and one page of its addressees."""
+class Receipts(SentNotice):
+    """A notice with one page of its addressees."""
+
+    items: list[Addressee]
+    next_cursor: str | None
+
+
+class DeliveryRecord(Receipts):
+    """``Receipts`` with the counts of all addressees."""
 
     register_version: int
     addressed: int
     acknowledged: int
     outstanding: int
-    items: list[Addressee]
-    next_cursor: str | None
 
 
 class Reply(Model):
@@ -131,10 +136,33 @@ class NoticesApi(Endpoints):
         )
 
     async def record(
-        self, id: str, cursor: str | None = None, *, status: str = "", limit: int = MAX_PAGE_SIZE
+        self,
+        id: str,
+        cursor: str | None = None,
+        *,
+        status: str = "",
+        q: str = "",
+        limit: int = MAX_PAGE_SIZE,
     ) -> DeliveryRecord:
+        """Each call counts all addressees. Use ``receipts`` if the counts are not shown."""
+        path = ("notices", id, "addressees")
         return await self._get(
-            DeliveryRecord, "notices", id, "addressees", status=status, cursor=cursor, limit=limit
+            DeliveryRecord, *path, status=status, q=q, cursor=cursor, limit=limit
+        )
+
+    async def receipts(
+        self,
+        id: str,
+        cursor: str | None = None,
+        *,
+        status: str = "",
+        q: str = "",
+        units: Sequence[str] | None = None,
+        limit: int = MAX_PAGE_SIZE,
+    ) -> Receipts:
+        path = ("notices", id, "receipts")
+        return await self._get(
+            Receipts, *path, status=status, q=q, unit=units, cursor=cursor, limit=limit
         )
 
     async def replies(
@@ -143,10 +171,13 @@ class NoticesApi(Endpoints):
         cursor: str | None = None,
         *,
         replied: bool | None = None,
+        q: str = "",
+        unit: str = "",
         limit: int = MAX_PAGE_SIZE,
     ) -> Replies:
+        path = ("notices", id, "replies")
         return await self._get(
-            Replies, "notices", id, "replies", replied=replied, cursor=cursor, limit=limit
+            Replies, *path, replied=replied, q=q, unit=unit, cursor=cursor, limit=limit
         )
 
     async def reply_totals(self, id: str) -> ReplyTotals:

@@ -3,11 +3,13 @@
 import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import date
 from pathlib import Path
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 from zoneinfo import ZoneInfo
 
 import httpx
+from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, KnownAssociation
@@ -17,9 +19,14 @@ from services.portal.client.violation_cases import Allegation, Standing
 from services.portal.officers import KnownOfficers
 from services.portal.sign_in import SignIn
 from services.portal.web.citations import Applied, Charge, Citation, citations_of
+from shared.http.export_cache import ExportCache
 
 T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]
+
+MAX_CHARTS = 32
+CITATION_RETRY_SECONDS = 2
+"""How long a text that could not be read is not requested for citations. A list would request it for each row."""
 
 
 class _VersionCache(Generic[T]):
@@ -48,6 +55,7 @@ class PublicTexts:
         self._api = LookupsApi(Api(http, Visitor(), "en"))
         self._conventions = _VersionCache(self._read_convention)
         self._rulebooks = _VersionCache(self._api.rulebook)
+        self._retry_at: dict[int | None, float] = {}
 
     async def _read_convention(self, version: int | None) -> tuple[Convention, dict[str, Citation]]:
         convention = await self._api.convention(version)
@@ -61,10 +69,18 @@ class PublicTexts:
 
     async def cite(self, provision: str, version: int | None = None) -> Citation:
         """Look up a provision. If the text lacks it or cannot be read, its id is shown instead."""
+        found = (await self._citations(version)).get(provision)
+        return found or Citation(provision, version or 1, Text(zh=provision, en=provision), Text())
+
+    async def _citations(self, version: int | None) -> Mapping[str, Citation]:
+        has_failed = time.monotonic() < self._retry_at.get(version, 0)
+        if has_failed and version not in self._conventions.entries:
+            return {}
         try:
-            return (await self._conventions.get(version))[1][provision]
-        except (Refused, KeyError):
-            return Citation(provision, version or 1, Text(zh=provision, en=provision), Text())
+            return (await self._conventions.get(version))[1]
+        except Refused:
+            self._retry_at[version] = time.monotonic() + CITATION_RETRY_SECONDS
+            return {}
 
     async def applied(self, provision: str, version: int | None) -> Applied:
         citation, today = await self.cite(provision, version), await self.cite(provision)
@@ -95,6 +111,7 @@ class PublicTexts:
         """Empty the cache, because the text or the rules have just changed."""
         self._conventions.entries.clear()
         self._rulebooks.entries.clear()
+        self._retry_at.clear()
 
 
 @dataclass
@@ -128,3 +145,5 @@ class Site:
         self.association = KnownAssociation(self.http)
         self.officers = KnownOfficers()
         self.texts = PublicTexts(self.http)
+        self.exports = ExportCache()
+        self.charts: TTLCache[tuple[date, int], Any] = TTLCache(MAX_CHARTS, CACHE_SECONDS)

@@ -17,6 +17,7 @@ from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, PublicUrl
+from shared.http.etags import secret_url
 from shared.http.route import ServiceRoute
 from shared.http.strict import NOT_A_NUMBER, Body
 from shared.http.views import BasisOut, View, request_example, response_example
@@ -183,7 +184,7 @@ def _add_calendar(
     # An officer's calendar URL stays the same when their roles change, so every service must accept all roles here.
     owners = replace(allowed, roles=TOKEN_ROLES)
     own: dict[str, Any] = {"status_code": 204, "dependencies": [Depends(owners)]}
-    everyone = [Depends(PUBLIC_ACCESS)]
+    everyone = [Depends(PUBLIC_ACCESS), Depends(secret_url)]
 
     @router.put(
         "/calendar",

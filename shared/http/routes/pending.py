@@ -44,6 +44,13 @@ About = Annotated[
         description="Only requests that affect this resource, such as `members/mem_…`.",
     ),
 ]
+Brief = Annotated[
+    bool,
+    Query(
+        description=f"Return only the first {pending.BRIEF_ENTRIES} entries of `changes` and of `about`."
+        " An invitation to all members has one for each member."
+    ),
+]
 
 
 class DeclineAct(Body):
@@ -97,9 +104,12 @@ def pending_router(service: str) -> APIRouter:
             bool, Query(description="Only requests that have not been decided yet.")
         ] = False,
         about: About = None,
+        brief: Brief = False,
     ) -> Page[PendingActOut]:
         """Lists the requests that you submitted or that your roles can approve, newest first."""
         statement = pending.WAITING if waiting else pending.VISIBLE_ACTS
+        if brief:
+            statement = pending.BRIEF_WAITING if waiting else pending.BRIEF_ACTS
         found: Page[Any] = await pager.page(
             db,
             statement,

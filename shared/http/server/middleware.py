@@ -18,6 +18,7 @@ from shared.http.etags import CACHE_PUBLIC, mark_gzip_etag
 from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
 from shared.http.server.metrics import Metrics
 from shared.http.server.origins import warn_of_malformed_origins
+from shared.http.spreadsheet import XLSX
 from shared.kernel.errors import Refusal
 from shared.kernel.ids import new_id
 from shared.logs import get_logger, request_context
@@ -32,6 +33,7 @@ COMPRESSED_ALREADY = (
     *DEFAULT_EXCLUDED_CONTENT_TYPES,
     "application/pdf",
     "application/octet-stream",
+    XLSX,
 )
 
 HEADER_FIELDS, HEADER_BYTES = 100, 16 * 1024

@@ -22,6 +22,7 @@ VALUES = {
     **dict.fromkeys(("number", "register_version", "series", "from"), "1"),
     "to": "2",
     "name": "register/1",
+    "name_zh": "示例公司",
     "level": "0",
     "tile": "000.p/1",
     "from_day": "2026-01-01",
@@ -98,6 +99,6 @@ def _urls(route: str, operation: Any, ids: list[str]) -> Iterator[str]:
 def _values(parameter: Any, ids: list[str]) -> list[str]:
     if parameter["name"] in VALUES:
         return [VALUES[parameter["name"]]]
-    pattern = parameter["schema"]["pattern"]
+    pattern = parameter["schema"].get("items", parameter["schema"])["pattern"]
     found = [id for id in dict.fromkeys(ids) if re.fullmatch(pattern, id)]
     return found or [f"{pattern[1:5]}{'0' * 32}"]

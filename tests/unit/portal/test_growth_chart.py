@@ -2,10 +2,12 @@
 
 from datetime import date
 
+import httpx
 import pytest
 
 from services.portal.client.members import Point
 from services.portal.views.members.growth import MAX_LABELS, GrowthChart
+from tests.support.portal_app import not_found, portal_browser
 
 
 def chart_of(*points: tuple[int, int]) -> GrowthChart:
@@ -26,3 +28,22 @@ def test_the_labels_fit_on_a_phone_and_include_the_last_year(first_year: int) ->
     labelled = chart_of((first_year, 1), (2027, 2)).labelled_years
     assert 2027 in labelled
     assert len(labelled) <= MAX_LABELS
+
+
+async def test_visitors_share_the_chart_until_the_number_of_members_changes() -> None:
+    register, reads = {"as_of": "2020-06-01", "members_count": 7}, []
+
+    def api(request: httpx.Request) -> httpx.Response:
+        if request.url.path == "/v1/register/growth":
+            reads.append(request)
+            point = {"on": "2020-01-01", "members_count": register["members_count"]}
+            return httpx.Response(200, json={"points": [point]})
+        is_register = request.url.path == "/v1/register"
+        return httpx.Response(200, json=register) if is_register else not_found(request)
+
+    async with portal_browser(api) as browser:
+        for count in (7, 7, 8):
+            register["members_count"] = count
+            assert f"Peak: {count}" in (await browser.get("/en/")).text
+
+    assert len(reads) == 2

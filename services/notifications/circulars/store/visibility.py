@@ -297,23 +297,24 @@ _CIRCULAR_FILTERS: Mapping[str, Any] = {
 
 
 @cache
-def select_circulars(filters: frozenset[str]) -> Select[Any]:
+def select_circulars(filters: frozenset[str], *, counts: bool = False) -> Select[Any]:
     """Build a query for circulars, newest first.
 
     Each name in ``filters`` adds a condition from ``_CIRCULAR_FILTERS`` with its own bind parameters. ``reader``
     restricts the result to what a unit may see: issued circulars, except those addressed only to other named members.
     ``addressee`` restricts it to the circulars that the unit received. List queries also return the deadline of
-    the circular's notice and, without ``reader``, the addressee and acknowledgement counts.
+    the circular's notice and, without ``reader``, whether a reminder was sent today. ``counts`` adds the addressee and
+    acknowledgement counts, which read all addressees of each circular.
     """
     latest = func.coalesce(circulars.c.issued_at, circulars.c.created_at)
     statement = select(circulars).where(*(_CIRCULAR_FILTERS[name] for name in sorted(filters)))
     if "id" not in filters:
         statement = statement.add_columns(_NOTICE_DEADLINE)
     if filters.isdisjoint({"id", "reader"}):
+        statement = statement.add_columns(REMINDED_TODAY.label("reminded_today"))
+    if counts:
         statement = statement.add_columns(
-            CIRCULAR_ADDRESSEE_COUNT.label("addressed"),
-            _ACKNOWLEDGED.label("acknowledged"),
-            REMINDED_TODAY.label("reminded_today"),
+            CIRCULAR_ADDRESSEE_COUNT.label("addressed"), _ACKNOWLEDGED.label("acknowledged")
         ).outerjoin(notices, _NOTICE_OF_CIRCULAR)
     return paginated(statement, latest, circulars.c.id, descending=True)
 
@@ -342,33 +343,6 @@ async def get_any_circular(db: Reader, circular_id: str, **more: Any) -> Circula
     return from_row(Circular, row)
 
 
-_REACH = (
-    select(
-        circulars,
-        notices.c.acknowledge_by,
-        notices.c.id.label("notice_id"),
-        WATERMARK.label("watermark"),
-        TODAY.label("today"),
-        CIRCULAR_ADDRESSEE_COUNT.label("addressed"),
-        _ACKNOWLEDGED.label("acknowledged"),
-    )
-    .outerjoin(notices, _NOTICE_OF_CIRCULAR)
-    .where(circulars.c.id == bindparam("id"))
-)
-
-
-async def circular_with_reach(db: Reader, circular_id: str) -> Row[Any]:
-    """Return a circular's row with its addressee count, acknowledgement count and deadline, or raise ``NotFound``.
-
-    If the circular has not been issued, the count is of the members that would receive it now. The ``watermark`` column
-    is the latest version in the local copy of the member register.
-    """
-    row = await db.row(_REACH, id=circular_id)
-    if row is None:
-        raise NotFound
-    return row
-
-
 @dataclass(frozen=True, slots=True)
 class Reach:
     """A circular with the number of members that received it, or that would receive it if it were issued now.
@@ -382,9 +356,19 @@ class Reach:
     today: date
 
 
+_REACH = select(
+    circulars,
+    WATERMARK.label("watermark"),
+    TODAY.label("today"),
+    CIRCULAR_ADDRESSEE_COUNT.label("addressed"),
+).where(circulars.c.id == bindparam("id"))
+
+
 async def get_reach(db: Reader, circular_id: str) -> Reach:
     """Return a circular with its number of addressees, or raise ``NotFound``."""
-    row = await circular_with_reach(db, circular_id)
+    row = await db.row(_REACH, id=circular_id)
+    if row is None:
+        raise NotFound
     return from_row(Reach, row, circular=from_row(Circular, row))
 
 
@@ -396,10 +380,15 @@ class AwaitedAcknowledgement:
     due_on: date
 
 
+_AWAITED = select(*notices.c["id", "acknowledge_by"]).where(
+    notices.c.kind == CIRCULAR_ISSUED, notices.c.about_id == bindparam("circular_id")
+)
+
+
 async def get_awaited_acknowledgement(db: Reader, circular_id: str) -> AwaitedAcknowledgement:
     """Return the notice id and acknowledgement deadline of a circular.
 
     The circular must have been issued and must require an acknowledgement.
     """
-    row = await circular_with_reach(db, circular_id)
-    return AwaitedAcknowledgement(row.notice_id, row.acknowledge_by.on)
+    row = await db.one(_AWAITED, circular_id=circular_id)
+    return AwaitedAcknowledgement(row.id, row.acknowledge_by.on)

@@ -9,7 +9,7 @@ from services.portal.client.circulars import Circular, Preview
 from services.portal.client.inbox import Message
 from services.portal.client.notices import CIRCULAR_ISSUED
 from services.portal.views.circulars.drafting import back_to, render_file_form
-from services.portal.views.circulars.follow_up import read_follow_up
+from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up
 from services.portal.views.circulars.inbox import first_reply_form
 from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.recipients import members_with
@@ -138,7 +138,7 @@ async def circular_list(
 
 @router.get("/{id}")
 async def circular_page(
-    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+    page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
     circular, _pending = await asyncio.gather(
         page.api.circulars.get(id), page.load_pending("notifications", f"circulars/{id}")
@@ -153,16 +153,27 @@ async def circular_page(
         return await page.render("circulars/draft.html", stages=_stages_of(circular), **context)
     notice, *_others = (await page.api.notices.listing(about_id=id, kind=CIRCULAR_ISSUED)).items
     follow_up = await read_follow_up(
-        page, notice.id, circular.reply_slip, cursor, outstanding=status == "outstanding"
+        page,
+        notice.id,
+        circular.reply_slip,
+        cursor,
+        outstanding=status == "outstanding",
+        q=q.strip(),
     )
     return await page.render("circulars/sent.html", notice=notice, follow_up=follow_up, **context)
 
 
 async def _read_letter(page: Page, circular: Circular) -> dict[str, Any]:
-    """Read what the templates need to show a circular and its recipients."""
+    """Read what the templates need to show a circular and its recipients.
+
+    Once it is sent, a long list of named recipients is left to the delivery record, which has pages.
+    """
+    named = circular.audience.members or []
+    if circular.status == "issued" and len(named) > PAGE_SIZE:
+        named = []
     request, recipients, sectors = await asyncio.gather(
         read_request(page, circular),
-        page.optional(members_with(page.api, circular.audience.members or [])),
+        page.optional(members_with(page.api, named)),
         page.site.texts.sectors(),
     )
     papers = await papers_of(page, circular, request)

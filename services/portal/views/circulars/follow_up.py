@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from services.portal.client.notices import (
-    DeliveryRecord,
     PhoneContact,
+    Receipts,
     Replies,
     ReplyTotals,
     Totals,
@@ -36,30 +36,36 @@ class FollowUp:
     tally: Tally
     contacts: dict[str, PhoneContact]
     replies: Replies | None = None
-    record: DeliveryRecord | None = None
+    record: Receipts | None = None
 
 
 async def read_follow_up(
-    page: Page, notice_id: str, slip: str | None, cursor: str | None, *, outstanding: bool
+    page: Page, notice_id: str, slip: str | None, cursor: str | None, *, outstanding: bool, q: str
 ) -> FollowUp:
-    """Read the members that have answered, or the ``outstanding`` ones. ``slip`` is the circular's reply form."""
+    """Read the members that have answered, or the ``outstanding`` ones. ``slip`` is the circular's reply form.
+
+    ``q`` searches the members' names. The tally is always that of all members.
+    """
     api = page.api.notices
     if slip and not outstanding:
         replies, totals = await asyncio.gather(
-            api.replies(notice_id, cursor, replied=True, limit=PAGE_SIZE),
+            api.replies(notice_id, cursor, replied=True, q=q, limit=PAGE_SIZE),
             api.reply_totals(notice_id),
         )
         return FollowUp(tally_of(totals, slip), {}, replies=replies)
     status = "outstanding" if outstanding else "acknowledged"
-    record = await api.record(notice_id, cursor, status=status, limit=PAGE_SIZE)
-    contacts = await contacts_of(page, record) if outstanding else {}
     if slip:
-        return FollowUp(tally_of(await api.reply_totals(notice_id), slip), contacts, record=record)
+        receipts, totals = await asyncio.gather(
+            api.receipts(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE),
+            api.reply_totals(notice_id),
+        )
+        return FollowUp(tally_of(totals, slip), await contacts_of(page, receipts), record=receipts)
+    record = await api.record(notice_id, cursor, status=status, q=q, limit=PAGE_SIZE)
     tally = Tally(record.addressed, record.acknowledged, record.outstanding)
-    return FollowUp(tally, contacts, record=record)
+    return FollowUp(tally, await contacts_of(page, record) if outstanding else {}, record=record)
 
 
-async def contacts_of(page: Page, record: DeliveryRecord) -> dict[str, PhoneContact]:
+async def contacts_of(page: Page, record: Receipts) -> dict[str, PhoneContact]:
     ids = [one.member_id for one in record.items]
     found = await page.optional.items(page.api.notices.phone_contacts(ids)) if ids else []
     return {one.member_id: one for one in found}

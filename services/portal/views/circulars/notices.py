@@ -1,6 +1,7 @@
 """Delivery records, and the replies to a circular."""
 
 import asyncio
+import re
 from functools import partial
 from http import HTTPStatus
 
@@ -11,7 +12,7 @@ from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
 from services.portal.client.notices import CIRCULAR_ISSUED, MemberReply, Replies
-from services.portal.views.circulars.follow_up import contacts_of, read_follow_up
+from services.portal.views.circulars.follow_up import contacts_of, read_follow_up, tally_of
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook
 from services.portal.views.documents.circulars import recipients_without_email
@@ -20,6 +21,7 @@ from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
 from shared.http.files import download_headers
 from shared.http.spreadsheet import XLSX, as_xlsx
+from shared.kernel.ids import id_pattern
 
 router = APIRouter(prefix="/notices")
 
@@ -63,9 +65,9 @@ async def notice_list(
 
 @router.get("/{id}")
 async def delivery_record(
-    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+    page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
-    record = await page.api.notices.record(id, cursor, status=status)
+    record = await page.api.notices.record(id, cursor, status=status, q=q.strip())
     return await page.render(
         "notices/record.html",
         record=record,
@@ -77,23 +79,23 @@ async def delivery_record(
 
 @router.get("/{id}/letters")
 async def members_without_email(page: CurrentPage, id: str) -> Response:
-    record = await page.api.notices.record(id)
+    record = await page.api.notices.receipts(id, limit=1)
     return await page.render(
         "notices/letters.html",
         record=record,
         is_circular=record.kind == CIRCULAR_ISSUED,
-        members=await recipients_without_email(page, record),
+        members=await recipients_without_email(page, id),
     )
 
 
 @router.get("/{id}/replies")
 async def reply_list(
-    page: CurrentPage, id: str, status: str = "", cursor: str | None = None
+    page: CurrentPage, id: str, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
     notice = await page.api.notices.replies(id, limit=1)
     circular = await page.api.circulars.get(notice.about_id)
     follow_up = await read_follow_up(
-        page, id, circular.reply_slip, cursor, outstanding=status == "outstanding"
+        page, id, circular.reply_slip, cursor, outstanding=status == "outstanding", q=q.strip()
     )
     return await page.render(
         "notices/replies.html",
@@ -104,14 +106,37 @@ async def reply_list(
     )
 
 
+@router.get("/{id}/all-replies")
+async def all_replies(page: CurrentPage, id: str) -> Response:
+    """All replies on one page, to print."""
+    replies, totals = await asyncio.gather(
+        _whole_list(page, id, replied=True), page.api.notices.reply_totals(id)
+    )
+    circular = await page.api.circulars.get(replies.about_id)
+    return await page.render(
+        "notices/all_replies.html",
+        circular=circular,
+        notice_id=id,
+        replies=replies,
+        counts=tally_of(totals, circular.reply_slip),
+    )
+
+
+async def _whole_list(page: Page, id: str, *, replied: bool | None = None) -> Replies:
+    first = part = await page.api.notices.replies(id, replied=replied)
+    members = list(first.items)
+    while part.next_cursor:
+        part = await page.api.notices.replies(id, part.next_cursor, replied=replied)
+        members += part.items
+    return first.model_copy(update={"items": members, "next_cursor": None})
+
+
 @router.get("/{id}/replies.xlsx")
 async def download_replies(page: CurrentPage, id: str) -> Response:
-    notice = part = await page.api.notices.replies(id)
-    members = list(notice.items)
-    while part.next_cursor:
-        part = await page.api.notices.replies(id, part.next_cursor)
-        members += part.items
-    content = await asyncio.to_thread(replies_workbook, notice.questions, members, page.site.zone)
+    notice = await _whole_list(page, id)
+    content = await asyncio.to_thread(
+        replies_workbook, notice.questions, notice.items, page.site.zone
+    )
     name = " ".join(filter(None, [pgettext("reply sheet", "Reply slip"), notice.number]))
     return page.download(content, f"{name}.xlsx", XLSX)
 
@@ -121,7 +146,7 @@ async def download_outstanding(page: CurrentPage, id: str) -> Response:
     """The members that have not answered, with whom to call."""
     rows, cursor = [], None
     while True:
-        record = await page.api.notices.record(id, cursor, status="outstanding")
+        record = await page.api.notices.receipts(id, cursor, status="outstanding")
         ids = [one.member_id for one in record.items]
         found = (await page.api.notices.phone_contacts(ids)).items if ids else []
         contacts = {one.member_id: (one.contact_person, one.contact_phone) for one in found}
@@ -154,11 +179,8 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
 
 
 async def _find_reply(page: Page, id: str, member_id: str) -> tuple[Replies, MemberReply]:
-    cursor = None
-    while True:
-        replies = await page.api.notices.replies(id, cursor)
-        for member in replies.items:
-            if member.member_id == member_id and replies.questions:
-                return replies, member
-        if not (cursor := replies.next_cursor):
-            raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+    if re.fullmatch(id_pattern("mem"), member_id):
+        replies = await page.api.notices.replies(id, unit=member_id)
+        if replies.items and replies.questions:
+            return replies, replies.items[0]
+    raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})

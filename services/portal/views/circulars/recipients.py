@@ -54,10 +54,11 @@ async def members_with(api: Client, ids: Sequence[str]) -> dict[str, MemberName]
     found: dict[str, MemberName] = {}
     statuses: Sequence[Literal["member", "ceased"]] = ("member", "ceased")
     for status in statuses:
-        if missing := [id for id in ids if id not in found]:
-            few = missing if len(missing) <= MAX_MEMBER_IDS else None
-            members = await all_pages(partial(api.public.members, ids=few, status=status))
-            found |= {member.id: member for member in members}
+        missing = [id for id in ids if id not in found]
+        for start in range(0, len(missing), MAX_MEMBER_IDS):
+            batch = missing[start : start + MAX_MEMBER_IDS]
+            members = await api.public.members(ids=batch, status=status)
+            found |= {member.id: member for member in members.items}
     return {id: found[id] for id in ids if id in found}
 
 

@@ -12,7 +12,6 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.inbox import Message
 from services.portal.client.notices import (
     CIRCULAR_ISSUED,
-    DeliveryRecord,
     MemberWithoutEmail,
     Replies,
 )
@@ -36,6 +35,7 @@ MAX_LINES = 15_000
 """Limits for one print job, so that a browser and Word can still open it. A larger job is split into parts."""
 
 _CHARACTERS_PER_LINE = 28
+_IDS_PER_CALL = 100
 
 
 @router.get("/circulars/{id}.docx")
@@ -60,11 +60,11 @@ async def reply_slip(page: CurrentPage, id: str) -> Response:
 async def copies_by_post(
     page: CurrentPage, id: str, part: Annotated[int, Query(ge=1)] = 1
 ) -> Response:
-    record = await page.api.notices.record(id)
+    record = await page.api.notices.receipts(id, limit=1)
     if record.kind != CIRCULAR_ISSUED:
         raise not_found()
     papers, members = await asyncio.gather(
-        _load(page, record.about_id), recipients_without_email(page, record)
+        _load(page, record.about_id), recipients_without_email(page, id)
     )
     size = copies_per_job(papers.all())
     chosen = members[(part - 1) * size : part * size]
@@ -105,14 +105,19 @@ def copies_per_job(copy: Sequence[Document]) -> int:
     return max(1, min(MAX_COPIES, MAX_LINES // lines))
 
 
-async def recipients_without_email(page: Page, record: DeliveryRecord) -> list[MemberWithoutEmail]:
-    api = page.api.notices
-    members = await all_pages(api.members_without_email)
-    addressed, part = {one.member_id for one in record.items}, record
-    while members and part.next_cursor:
-        part = await api.record(record.id, part.next_cursor)
-        addressed |= {one.member_id for one in part.items}
+async def recipients_without_email(page: Page, notice_id: str) -> list[MemberWithoutEmail]:
+    members = await all_pages(page.api.notices.members_without_email)
+    addressed = await addressed_among(page, notice_id, [one.id for one in members])
     return [one for one in members if one.id in addressed]
+
+
+async def addressed_among(page: Page, notice_id: str, ids: Sequence[str]) -> set[str]:
+    """Return those of the member ``ids`` to which the notice was addressed."""
+    addressed = set[str]()
+    for start in range(0, len(ids), _IDS_PER_CALL):
+        found = await page.api.notices.receipts(notice_id, units=ids[start : start + _IDS_PER_CALL])
+        addressed |= {one.member_id for one in found.items}
+    return addressed
 
 
 async def read_request(page: Page, circular: Circular) -> Preview | Replies | Message | None:

@@ -1,7 +1,7 @@
 """Writes a list of the API as a spreadsheet for people: with words and names instead of ids, and local times."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
@@ -42,7 +42,7 @@ class SheetWriter:
     zone: ZoneInfo
     names: Mapping[str, Text]
 
-    def write(self, columns: Sequence[str], items: Sequence[Json], format: Format) -> bytes:
+    def write(self, columns: Sequence[str], items: Iterable[Json], format: Format) -> bytes:
         headings = [self._heading(column) for column in columns]
         rows = ([self._column(item, column) for column in columns] for item in items)
         if format == "xlsx":

@@ -1,14 +1,20 @@
 """Downloads a whole list as a spreadsheet, with the filters of its page."""
 
 import asyncio
+import csv
+import io
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from functools import partial
+from hashlib import sha256
 from http import HTTPStatus
+from itertools import islice
 
 from fastapi import APIRouter, Response
 
-from services.portal.api import Api, Refused
+from services.portal.api import UNREACHABLE, Refused
 from services.portal.client.models import Text
+from services.portal.views.documents.circulars import addressed_among
 from services.portal.views.downloads.cells import (
     CUSTOM,
     MEMBER_FIELDS,
@@ -19,6 +25,8 @@ from services.portal.views.downloads.cells import (
 )
 from services.portal.views.downloads.columns import ADDRESSEES, BY_POST, SHEETS
 from services.portal.web.page import Page, PublicPage
+from shared.http.lists_as_sheets import VERSION_PREFIX
+from shared.http.problems import Unavailable
 from shared.http.spreadsheet import CSV, XLSX
 from shared.kernel.rulebook import GENERAL_SECTOR
 
@@ -31,18 +39,56 @@ async def export_list(page: PublicPage, path: str, format: Format) -> Response:
     if key not in SHEETS or "*" in path:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
     api, name = page.connection, str(SHEETS[key].file_name)
+    media_type = XLSX if format == "xlsx" else CSV
+    if key == "members" and not page.visitor.token:
+        return page.download(await _public_register(page, format), f"{name}.{format}", media_type)
     if key == BY_POST:
-        items = await _without_email(api, path)
+        items = await _without_email(page, path.split("/")[1])
+    elif key == ADDRESSEES:
+        receipts = f"{path.rpartition('/')[0]}/receipts"
+        items = [*map(_with_status, await api.every(receipts, dict(page.request.query_params)))]
+        name = f"{name} {(await api.get(f'{receipts}?limit=1'))['number'] or ''}".strip()
     else:
         items = await api.every(path, dict(page.request.query_params))
-    if key == ADDRESSEES:
-        items = [_with_status(addressee) for addressee in items]
-        name = f"{name} {(await api.get(f'{path}?limit=1'))['number'] or ''}".strip()
     columns = await _columns(page, key, items)
-    names = await _names(page, columns, items)
-    writer = SheetWriter(key, "zh" if page.language == "zh" else "en", page.site.zone, names)
+    writer = await _writer(page, key, columns, items)
     content = await asyncio.to_thread(writer.write, columns, items, format)
-    return page.download(content, f"{name}.{format}", XLSX if format == "xlsx" else CSV)
+    return page.download(content, f"{name}.{format}", media_type)
+
+
+async def _public_register(page: Page, format: Format) -> bytes:
+    """Return the register for an anonymous visitor. The file is built once for each content of the API's CSV file.
+
+    The pages of the JSON list cannot be used, because the gateway may have cached some from an earlier version.
+    """
+    filters = {k: v for k, v in page.request.query_params.items() if k != "limit"}
+    found = await page.connection.raw("GET", "members", headers={"Accept": CSV}, params=filters)
+    first = list(islice(_members_in(found.content), 1))  # all members have the same fields
+    columns = await _columns(page, "members", first)
+    writer = await _writer(page, "members", columns, first)
+    key = repr((sha256(found.content).digest(), writer, columns, format))
+    build = partial(asyncio.to_thread, writer.write, columns, _members_in(found.content), format)
+    try:
+        return await page.site.exports.get(key, filters, build)
+    except Unavailable:
+        raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, UNREACHABLE) from None
+
+
+def _members_in(file: bytes) -> Iterator[Json]:
+    """Read the API's CSV file of the public register, and yield its members as the JSON list has them."""
+    for row in csv.DictReader(io.TextIOWrapper(io.BytesIO(file), "utf-8", newline="")):
+        yield {name: text or None for name, text in row.items()} | {
+            "sectors": row["sectors"].split(),
+            "version": int(row["version"].removeprefix(VERSION_PREFIX)),
+            "extras": None,
+        }
+
+
+async def _writer(
+    page: Page, key: str, columns: Sequence[str], items: Sequence[Json]
+) -> SheetWriter:
+    names = await _names(page, columns, items)
+    return SheetWriter(key, "zh" if page.language == "zh" else "en", page.site.zone, names)
 
 
 def _with_status(addressee: Json) -> Json:
@@ -50,10 +96,12 @@ def _with_status(addressee: Json) -> Json:
     return {**addressee, "status": status}
 
 
-async def _without_email(api: Api, path: str) -> list[Json]:
-    addressees = await api.every(f"{path.rpartition('/')[0]}/addressees", {})
-    ids = {one["member_id"] for one in addressees}
-    members = await api.every("members", {"lacks": "contact_email"})
+async def _without_email(page: Page, notice_id: str) -> list[Json]:
+    await page.api.notices.receipts(
+        notice_id, limit=1
+    )  # checks access, even if no member is listed
+    members = await page.connection.every("members", {"lacks": "contact_email"})
+    ids = await addressed_among(page, notice_id, [member["id"] for member in members])
     return [member for member in members if member["id"] in ids]
 
 

@@ -135,6 +135,9 @@ async def _has_staff(page: Page, *, has_members: bool) -> bool:
 async def _has_representatives(page: Page) -> bool | None:
     if not page.has_role("registrar"):
         return None
+    # The first call stops at the first member that has signed in. The others count all members.
+    if await page.optional.items(page.api.member_access.listing(status="signed_in", limit=1)):
+        return True
     if await page.optional.items(page.api.dashboard.members(1, represented=True)):
         return True
     summary = await page.optional(page.api.member_access.summary())

@@ -12,10 +12,16 @@ from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
-from services.portal.views.home.task_sources import MAX_MEMBERS, other_members, read_tasks
+from services.portal.views.home.task_sources import (
+    MAX_MEMBERS,
+    MAX_TASKS,
+    application_tasks,
+    other_members,
+    read_tasks,
+)
 from services.portal.views.home.tasks import in_order, news_in, reference_of
 from services.portal.views.members.actions import ACTIONS as MEMBER_ACTIONS
-from services.portal.views.members.growth import GrowthChart
+from services.portal.views.members.growth import growth_chart
 from services.portal.web.citations import full_labels
 from services.portal.web.menu import STAFF
 from services.portal.web.page import CurrentPage, Page, PublicPage
@@ -34,7 +40,8 @@ IN_PROGRESS = ("submitted", "returned", "approved")
 async def home(page: CurrentPage) -> Response:
     if not page.visitor.token:
         return await _public_home(page)
-    api = page.api.dashboard
+    api, is_guest = page.api.dashboard, page.has_role("guest")
+    limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
     (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
         asyncio.gather(
@@ -47,9 +54,9 @@ async def home(page: CurrentPage) -> Response:
             _list_for(page, {"member", "guest"}, api.latest_deletion_request),
         ),
         asyncio.gather(
-            _list_for(page, {"secretary"}, lambda: api.circulars(ROWS)),
+            _list_for(page, {"secretary"}, lambda: api.circulars(ROWS, counts=True)),
             _list_for(page, {"secretary", "ballot_officer"}, lambda: api.proposals(ROWS)),
-            _list_for(page, {"registrar", "guest"}, lambda: api.applications(ROWS)),
+            _list_for(page, {"registrar", "guest"}, lambda: api.applications(limit)),
             _list_for(
                 page, {"case_officer", "authority"}, lambda: api.matters("violation-cases", ROWS)
             ),
@@ -58,6 +65,8 @@ async def home(page: CurrentPage) -> Response:
         page.optional(api.mailbox()) if page.has_role(*STAFF, "operator") else asyncio.sleep(0),
     )
     circulars, proposals, applications, cases, disputes = in_progress
+    if is_guest:
+        tasks, applications = [*application_tasks(applications), *tasks], applications[:ROWS]
     steps = []
     if register and text and page.has_role("secretary", "registrar"):
         steps = await first_steps.association_steps(page, register, text, circulars)
@@ -95,13 +104,13 @@ async def menu(page: PublicPage) -> Response:
 
 async def _public_home(page: Page) -> Response:
     api, optional = page.api, page.optional
-    text, register, growth, movements = await asyncio.gather(
+    text, register, movements = await asyncio.gather(
         optional(api.lookups.convention()),
         optional(api.lookups.register()),
-        optional(api.members.growth()),
         optional.items(api.dashboard.movements(ROWS)),
     )
-    changes, points = None, growth.points if growth else []
+    chart = await growth_chart(page, register.as_of, register.members_count) if register else None
+    changes = None
     if text and text.version.previous:
         changes = await optional(api.dashboard.redline(text.version.previous, text.version.version))
     return await page.render(
@@ -110,7 +119,7 @@ async def _public_home(page: Page) -> Response:
         changes=changes.provisions[:3] if changes else [],
         labels=full_labels(text.provisions) if text and changes else {},
         register=register,
-        chart=GrowthChart(points, register.as_of) if points and register else None,
+        chart=chart,
         movements=movements,
     )
 

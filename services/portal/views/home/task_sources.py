@@ -1,12 +1,12 @@
 """Reads the visitor's tasks. A service that is unavailable hides only its own."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 
 from services.portal.api import NO_MEMBER
 from services.portal.client.agenda import Agenda
-from services.portal.client.dashboard import ListedMatter
+from services.portal.client.dashboard import Application, ListedMatter
 from services.portal.client.endpoints import path_of
 from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Service, Text
@@ -20,6 +20,7 @@ from services.portal.views.office.register_approvals import (
 from services.portal.web.i18n import _, ngettext, pgettext
 from services.portal.web.menu import APPROVERS
 from services.portal.web.page import Page
+from shared.kernel.agenda import WAITING
 
 MAX_MEMBERS = 10
 """The home page reads the deadlines of this many of a person's members, and says how many it leaves out."""
@@ -36,9 +37,10 @@ AGENDA_READERS: dict[Service, set[str]] = {
 
 
 async def read_tasks(page: Page, text: Convention | None) -> list[Task]:
+    """Read all tasks except those in a guest's applications, which the home page reads anyway."""
     sources: list[tuple[set[str], Callable[[Page], Awaitable[list[Task]]]]] = [
         ({"signed-in"}, _deadlines),
-        ({"member", "guest"}, _own_applications),
+        ({"member"}, _own_applications),
         ({"guest", "authority"}, _own_complaints),
         ({"secretary"}, _for_secretaries),
         ({"registrar"}, _for_registrars),
@@ -79,18 +81,28 @@ async def _deadlines(page: Page) -> list[Task]:
 
 
 async def _agendas(page: Page, api: Client, services: list[Service]) -> list[Agenda | None]:
-    """An agenda starts with what is overdue. A full one is read again without that, so that nothing is crowded out."""
+    """An agenda starts with what is overdue. If that fills it, it is read again without, so that nothing is crowded out."""
 
     def read(service: Service, *, overdue: bool) -> Awaitable[Agenda | None]:
         call = api.agenda.listing(service, mine=True, overdue=overdue, days=366, limit=MAX_TASKS)
         return page.optional(call)
 
     first = await asyncio.gather(*(read(service, overdue=True) for service in services))
-    full = (service for service, one in zip(services, first, strict=True) if one and one.has_more)
+    full = (service for service, one in zip(services, first, strict=True) if _is_crowded(one))
     return [*first, *await asyncio.gather(*(read(service, overdue=False) for service in full))]
 
 
+def _is_crowded(agenda: Agenda | None) -> bool:
+    overdue = (WAITING, "second_officer")
+    return bool(agenda and agenda.has_more and any(due.then in overdue for due in agenda.items))
+
+
 async def _own_applications(page: Page) -> list[Task]:
+    return application_tasks(await page.optional.items(page.api.dashboard.applications(MAX_TASKS)))
+
+
+def application_tasks(applications: Sequence[Application]) -> list[Task]:
+    """Return the tasks in the visitor's own applications."""
     labels = {
         "returned": pgettext("task", "Complete the application and submit it again"),
         "submitted": _("The association is reviewing your application"),
@@ -102,7 +114,7 @@ async def _own_applications(page: Page) -> list[Task]:
             one.particulars.name,
             is_waiting=one.status == "submitted",
         )
-        for one in await page.optional.items(page.api.dashboard.applications(MAX_TASKS))
+        for one in applications
         if one.status in labels
     ]
 

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from services.portal.client.members import Point
+from services.portal.web.page import Page
 
 MAX_LABELS = 8
 
@@ -30,3 +31,16 @@ class GrowthChart:
         """As many years as fit on a phone, evenly spaced and including the last."""
         step = -(-len(self.years) // MAX_LABELS)
         return self.years[::-step]
+
+
+async def growth_chart(page: Page, day: date, members_count: int) -> GrowthChart | None:
+    """Return the chart for a page that shows ``members_count`` on ``day``, or None if there is nothing to draw.
+
+    All visitors share it for a minute, or until that number changes.
+    """
+    chart: GrowthChart | None = page.site.charts.get((day, members_count))
+    if chart is None:
+        growth = await page.optional(page.api.members.growth())
+        if growth and growth.points:
+            chart = page.site.charts[day, members_count] = GrowthChart(growth.points, day)
+    return chart

@@ -7,8 +7,8 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Response
 
 from services.portal.client.endpoints import all_pages
-from services.portal.client.members import Filters, Members, Point, Position
-from services.portal.views.members.growth import GrowthChart
+from services.portal.client.members import Filters, Members, Position
+from services.portal.views.members.growth import growth_chart
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate
 from shared.http.paging import MAX_PAGE_SIZE
@@ -45,21 +45,23 @@ async def _filters(
 async def member_list(
     page: PublicPage, filters: Annotated[Filters, Depends(_filters)], cursor: str | None = None
 ) -> Response:
-    summary, members, former, positions, growth, sectors = await asyncio.gather(
+    summary, members, former, positions, sectors = await asyncio.gather(
         page.api.members.summary(filters.as_of),
         page.api.members.listing(filters, cursor),
         _former_matches(page, filters, cursor),
         _positions(page),
-        _growth(page, filters),
         page.site.texts.sectors(),
     )
+    chart = None
+    if not (page.visitor.roles or filters.q or filters.status == "ceased"):
+        chart = await growth_chart(page, summary.as_of, summary.members_count)
     return await page.render(
         "members/list.html",
         summary=summary,
         members=members,
         former=former,
         positions=positions,
-        chart=GrowthChart(growth, summary.as_of) if growth else None,
+        chart=chart,
         sectors=sectors,
         chosen=filters,
     )
@@ -88,10 +90,3 @@ async def _positions(page: Page) -> list[Position]:
     if not page.has_role("registrar", "secretary"):
         return []
     return await page.optional.items(page.api.members.positions())
-
-
-async def _growth(page: Page, filters: Filters) -> list[Point]:
-    if page.visitor.roles or filters.q or filters.status == "ceased":
-        return []
-    growth = await page.optional(page.api.members.growth())
-    return growth.points if growth else []

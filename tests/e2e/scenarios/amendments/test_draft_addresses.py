@@ -30,6 +30,7 @@ async def test_draft_url_is_hidden_from_a_former_representative_and_can_be_repla
         assert draft["id"] not in data
 
         page = page_of(draft)
+        assert (await PortalClient(suite).get(f"/en{page}")).headers["cache-control"] == "no-cache"
         assert "Replace the link" in await chief.text(page)
         sent = await chief.submit(f"{page}/new-address")
         await scenario.public().get(path_of(draft), expect=404)

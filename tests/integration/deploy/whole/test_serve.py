@@ -10,6 +10,7 @@ import pytest_asyncio
 
 from deploy.whole.admission import SIGN_IN_RATE_LIMIT
 from deploy.whole.slots import MAX_CONCURRENT_REQUESTS, MAX_WAITING_CLIENTS
+from services.portal.sign_in import TOKEN
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from tests.support import visitors
 from tests.support.eventually import eventually
@@ -99,6 +100,22 @@ async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
         browser = Browser(server, wire, "2001:db8::1")
         page = await visitors.read_circular(browser, SignInCodes(mails), visitors.representative(7))
         assert "请阅知。" in page
+
+
+async def test_public_responses_are_cached_only_for_anonymous_visitors(server: SmallServer) -> None:
+    token = server.signer.token(sub="qian@unit.example")
+    cookie, bearer = {"Cookie": f"{TOKEN}={token}"}, {"Authorization": f"Bearer {token}"}
+    async with server.client("198.18.0.7") as http:
+
+        async def computed(path: str, headers: dict[str, str] | None = None) -> int:
+            """Send five requests at once, and count the responses that are not from the cache."""
+            sent = await asyncio.gather(*(http.get(path, headers=headers) for _ in range(5)))
+            return sum("age" not in response.raise_for_status().headers for response in sent)
+
+        for path in ("/zh/", "/en/members", "/v1/register", "/pages/shell.css"):
+            assert await computed(path) < 5
+            assert await computed(path, cookie) == await computed(path, bearer) == 5
+        assert await computed("/zh/oversight") == await computed("/readyz") == 5
 
 
 async def test_metrics_are_served_only_to_localhost(server: SmallServer) -> None:

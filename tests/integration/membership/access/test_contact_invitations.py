@@ -8,6 +8,7 @@ from deploy.demo.caller import Caller, path_of
 from services.membership.officers.usecases import sync_officers_from_settings
 from services.membership.service import membership
 from shared.contracts.membership import ApplicationAdvanced
+from shared.db.pending import BRIEF_ENTRIES
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.integration.membership.conftest import ALONE
@@ -165,3 +166,15 @@ async def test_an_applicant_who_signs_in_by_email_is_told_of_the_decision(office
 
     told = [event.data["email"] for event in await office.published_events(ApplicationAdvanced)]
     assert told == ["boss@a.example", "clerk@a.example"]
+
+
+async def test_a_brief_list_of_requests_does_not_repeat_every_invited_member(office: Office):
+    *_, last = await imported(office, *(f"info@{n}.example" for n in range(BRIEF_ENTRIES + 2)))
+    await office.registrar.post(INVITATIONS, {}, 202)
+    path = f"/v1/membership-pending-acts?waiting=true&about=members/{last.member_id}"
+
+    (whole,) = (await second(office).get(path))["items"]
+    (brief,) = (await second(office).get(f"{path}&brief=true"))["items"]
+
+    assert len(whole["changes"]) == BRIEF_ENTRIES + 2
+    assert brief == whole | {name: whole[name][:BRIEF_ENTRIES] for name in ("changes", "about")}

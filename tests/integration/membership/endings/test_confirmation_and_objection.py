@@ -170,6 +170,32 @@ async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office)
     )
 
 
+async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office) -> None:
+    unit, second = await office.member(), second_registrar(office)
+    path = "/v1/endings?awaits_registrar=true"
+
+    async def is_listed() -> bool:
+        everything = (await second.get("/v1/endings"))["items"]
+        waiting = [one for one in everything if "confirmation" in one["allowed_actions"]]
+        assert (await second.get(path))["items"] == waiting
+        return bool(waiting)
+
+    ending = await record_ending(office, unit)
+    await office.chair(unit).get(path, expect=403)
+    assert await is_listed()
+    await second.post(f"{ending}/confirmation")
+    assert not await is_listed()
+    await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
+    assert await is_listed()
+    await second.post(f"{ending}/confirmation", {"reasons": "已核实。"})
+    await office.advance(11 * DAY)
+    assert not await is_listed()
+    await office.registrar.post(f"{ending}/reversal", {"evidence": "2026-119"})
+    assert await is_listed()
+    await second.post(f"{ending}/confirmation")
+    assert not await is_listed()
+
+
 async def test_objection_period_applies_even_if_the_rulebook_allows_one_registrar(
     office: Office,
 ) -> None:

@@ -198,6 +198,24 @@ async def test_growth_lists_the_member_count_after_each_change(office: Office) -
     assert [movement["kind"] for movement in latest] == ["ceased", "joined", "joined"]
 
 
+async def test_growth_for_a_chart_has_the_first_the_highest_and_each_intervals_last_point(
+    office: Office,
+) -> None:
+    assert (await office.public.get("/v1/register/growth?intervals=2"))["points"] == []
+    days = ["1998-01-01", "1998-02-01", "1998-03-01", "2020-01-01"]
+    for day in days:
+        await office.import_file(member_list_csv(office.unit(), acceded_on=day))
+    leaving = await office.member()
+    await office.advance(DAY)
+    await office.chair(leaving).post(f"{leaving.path}/withdrawal", {})
+
+    every = (await office.public.get("/v1/register/growth"))["points"]
+    few = (await office.public.get("/v1/register/growth?intervals=2"))["points"]
+
+    assert [point["members_count"] for point in every] == [1, 2, 3, 4, 5, 4]
+    assert few == [every[index] for index in (0, 2, 4, 5)]
+
+
 async def test_movements_by_day_are_sorted_by_effective_date_not_import_order(
     office: Office,
 ) -> None:

@@ -1,11 +1,16 @@
-"""The inbox stays fast when it is long, because PostgreSQL reads a page from the index without sorting."""
+"""The inbox and its read markers stay fast when they are many, because PostgreSQL reads them from indexes."""
 
 from typing import Any
 
 from sqlalchemy import text
 
 from services.notifications.inbox import store
+from services.notifications.overview.store import find_personal
+from shared.kernel.actor import Subject
 from tests.integration.notifications.conftest import Office
+from tests.support.postgres import raw_connection
+from tests.support.statements import recorded_statements
+from tests.support.suite import ISSUER
 
 LONG = 20_000
 
@@ -32,8 +37,20 @@ async def test_a_page_of_a_long_inbox_is_read_from_the_index(office: Office) -> 
 
 
 async def _plan(office: Office, unit: str) -> str:
-    page: Any = store.inbox(frozenset()).limit(51).params(member_id=unit)
+    page: Any = store.inbox(frozenset({"wanted"})).limit(51).params(member_id=unit)
     dialect = office.database.engine.dialect
     statement = page.compile(dialect=dialect, compile_kwargs={"literal_binds": True})
     async with office.database.read() as db:
         return "\n".join(line for (line,) in await db.rows(text(f"EXPLAIN {statement}")))
+
+
+async def test_a_persons_read_markers_are_found_through_indexes(office: Office) -> None:
+    with recorded_statements(office.database) as statements:
+        async with office.database.read() as db:
+            await find_personal(db, Subject(ISSUER, "person"), None)
+    async with raw_connection(office.service.settings.database_url.get_secret_value()) as db:
+        await db.execute("SET enable_seqscan = off")  # the tables are empty
+        explained = await db.prepare(f"EXPLAIN {statements[-1]}")
+        plan = str(await explained.fetch(*["x"] * len(explained.get_parameters())))
+    assert "ix_notice_readings_read_by" in plan
+    assert "ix_notice_readings_acknowledged_by" in plan

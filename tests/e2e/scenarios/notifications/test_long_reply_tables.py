@@ -1,0 +1,86 @@
+"""The pages of a circular that has more replies than fit on one page."""
+
+import html
+import re
+from contextlib import contextmanager
+
+import pytest
+from sqlalchemy import Engine, event
+
+from services.portal.views.circulars.follow_up import PAGE_SIZE
+from shared.kernel.actor import Role
+from tests.support.portal_client import PortalClient, page_of
+from tests.support.scenario import association
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+REPLIED, SILENT = PAGE_SIZE + 2, 2
+
+
+@contextmanager
+def counting_statements():
+    """Record the statements of all services that count the addressees of a circular."""
+    found = []
+
+    def record(_connection, _cursor, statement, *_):
+        if "AS addressed" in statement:
+            found.append(statement)
+
+    event.listen(Engine, "before_cursor_execute", record)
+    try:
+        yield found
+    finally:
+        event.remove(Engine, "before_cursor_execute", record)
+
+
+def rows_in(page):
+    return page.partition('<table class="table')[2].partition("</table>")[0].count('scope="row"')
+
+
+async def test_a_long_table_has_pages_a_search_and_the_totals_of_all_replies(suite):
+    async with association(suite, REPLIED + SILENT) as scenario:
+        office, units = PortalClient(suite, "li", Role.SECRETARY), scenario.units
+        draft = a_circular(
+            reply_slip="是否参加：参加/不参加", audience={"kind": "members", "members": units}
+        )
+        circular = await office.api.act(await office.api.post("/v1/circulars", draft, 201), "issue")
+        (notice,) = await office.api.list_all(f"/v1/notices?about_id={circular['id']}")
+        path, reply = f"/notices/{notice['id']}", {"answers": [{"是否参加": "参加"}]}
+        for unit in units[:REPLIED]:
+            await office.api.request("PUT", f"/v1{path}/replies/{unit}", reply, expect=204)
+        tally = f"{REPLIED} of {REPLIED + SILENT} replied"
+        name = (await office.api.get(f"/v1/members/{units[-1]}"))["legal_name_zh"]
+        in_all_names = re.search(r"S\d+", name)[0]
+
+        for table in f"{path}/replies", page_of(circular):
+            first = await office.html(f"{table}?q={in_all_names}")
+            link = html.unescape(re.search(r'href="/en([^"]+)" rel="next"', first)[1])
+            with counting_statements() as counted:
+                second = await office.html(link)
+            assert (rows_in(first), rows_in(second), len(counted)) == (PAGE_SIZE, 2, 1)
+            assert tally in first
+            assert tally in second
+            assert f'value="{in_all_names}"' in second
+            assert "No member in this list" in await office.text(f"{table}?q={name}")
+            assert rows_in(await office.html(f"{table}?q={name}&status=outstanding")) == 1
+        assert f'{path}">Selected members ({REPLIED + SILENT})' in second
+        assert rows_in(await office.html(f"{path}?q={name}")) == 1
+        assert rows_in(await office.html(f"{path}/all-replies")) == REPLIED
+
+        with counting_statements() as counted:
+            for address in (
+                f"{path}/replies/{units[-1]}",
+                f"/members/{units[-1]}/record",
+                f"{path}/letters",
+                f"{path}/replies.xlsx",
+                f"{path}/outstanding.xlsx",
+                f"{page_of(circular)}/slip",
+                f"/sheets{path}/addressees.xlsx",
+                f"/sheets{path}/letters.xlsx",
+                f"/search?q={name}",
+            ):
+                await office.get(f"/en{address}")
+                assert not counted, address
+        for unknown in "nobody", f"mem_{0:032}":
+            assert (await office.get_page(f"{path}/replies/{unknown}")).status_code == 404

@@ -1,0 +1,102 @@
+"""Looking up and searching a circular's addressees, and the rows that this reads if there are many."""
+
+import pytest
+
+from tests.integration.notifications.circulars.reply_forms import ReplyForm
+from tests.integration.notifications.conftest import Office, to_members, to_sector
+from tests.support.statements import rows_read
+
+SLIP = "是否参加：参加/不参加\n每人\n姓名"
+ATTENDS = {"是否参加": "参加"}
+MANY = 1_000
+
+_MORE_MEMBERS = """
+    WITH added AS (SELECT lpad(to_hex(i), 32, '0') AS id FROM generate_series(1, :count) AS i),
+    periods AS (
+        INSERT INTO roster_periods (period_id, entered_version, member_id, opened_on)
+        SELECT 'per_' || id, 1, 'mem_' || id, current_date FROM added
+    ), names AS (
+        INSERT INTO roster_particulars (member_id, entered_version, legal_name_zh, legal_name_en, sectors)
+        SELECT 'mem_' || id, 1, id, id, '{}' FROM added
+    ), readings AS (
+        INSERT INTO notice_readings (notice_id, member_id, read_at, acknowledged_at)
+        SELECT notice_id, 'mem_' || id, read_at, acknowledged_at FROM added, notice_readings
+    )
+    INSERT INTO replies SELECT notice_id, 'mem_' || id, reply FROM added, replies
+"""
+
+
+async def copy_replies_to_many_members(office: Office) -> None:
+    await office.execute(_MORE_MEMBERS, count=MANY)
+    await office.execute("ANALYZE roster_periods, roster_particulars, notice_readings, replies")
+
+
+async def test_one_members_reply_and_circulars_are_read_without_the_other_members(office: Office):
+    unit = await office.add_member()
+    form = await ReplyForm.issue(office, SLIP)
+    await form.reply(unit, ATTENDS)
+    await copy_replies_to_many_members(office)
+    for caller, path in (
+        (office.secretary, f"{form.path}/replies?unit={unit}"),
+        (office.secretary, f"{form.path}/receipts?unit={unit}"),
+        (office.secretary, f"/v1/circulars?unit={unit}&counts=false"),
+        (office.as_member(unit), f"/v1/inbox?about_id={form.circular['id']}"),
+    ):
+        async with rows_read(office.database) as rows:
+            assert len((await caller.get(path))["items"]) == 1
+        assert 0 < rows.value < 50, path
+    async with rows_read(office.database) as rows:
+        (counted,) = (await office.secretary.get(f"/v1/circulars?unit={unit}"))["items"]
+    assert counted["addressed"] == counted["acknowledged"] == MANY + 1 < rows.value
+    (plain,) = (await office.secretary.get("/v1/circulars?counts=false"))["items"]
+    assert plain == counted | {"addressed": None, "acknowledged": None}
+
+
+async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Office):
+    unit = await office.add_member()
+    form, *others = [await ReplyForm.issue(office, SLIP) for _ in range(3)]
+    for one in (form, *others):
+        await one.reply(unit, ATTENDS)
+    await copy_replies_to_many_members(office)
+
+    async def options_and_rows():
+        async with rows_read(office.database, "replies") as rows:
+            totals = await office.secretary.get(f"{form.path}/reply-totals")
+        return [one["count"] for one in totals["questions"][0]["options"]], rows.value
+
+    first, again = await options_and_rows(), await options_and_rows()
+    assert first[0] == again[0] == [MANY + 1, 0]
+    assert again[1] <= first[1] - MANY
+    await form.reply(unit, {"是否参加": "不参加"})
+    assert await options_and_rows() == ([MANY, 1], first[1])
+
+
+@pytest.mark.parametrize("audience", ["all", "sector", "members"])
+async def test_addressees_are_found_by_any_of_their_names_or_by_id(office: Office, audience):
+    sector = "access_service"
+    renamed, silent, other = [await office.add_member(sector) for _ in range(3)]
+    for unit, name in (renamed, "北方网络"), (silent, "北方数据"):
+        office.register.change_particulars(unit, sector, name=name)
+    await office.sync_roster()
+    audiences = {"sector": to_sector(sector), "members": to_members(renamed, silent, other)}
+    form = await ReplyForm.issue(office, SLIP, audience=audiences.get(audience, {"kind": "all"}))
+    await form.reply(renamed, ATTENDS)
+    late = await office.add_member(sector)
+    for unit in renamed, late:
+        office.register.change_particulars(unit, sector, name="南海云")
+    await office.sync_roster()
+
+    async def found(path):
+        return [one["member_id"] for one in await office.secretary.list_all(f"{form.path}/{path}")]
+
+    for path in "replies", "receipts", "addressees":
+        assert await found(f"{path}?q=北方") == sorted([renamed, silent])
+        assert await found(f"{path}?q=网络 北方") == await found(f"{path}?q=南海") == [renamed]
+        assert await found(f"{path}?q=%25") == await found(f"{path}?q=北方&unit={other}") == []
+        assert await found(f"{path}?unit={other}&unit={late}") == [other]
+    assert await found("replies?q=北方&replied=true") == [renamed]
+    assert await found("receipts?q=北方&status=outstanding") == [silent]
+    counted = await office.secretary.get(f"{form.path}/addressees?q=南海")
+    counts = [counted.pop(name) for name in ("addressed", "acknowledged", "outstanding")]
+    assert counts == [3, 1, 2]
+    assert counted == await office.secretary.get(f"{form.path}/receipts?q=南海")
