@@ -32,7 +32,8 @@ from tests.bench import (
     votes_http,
     webhooks,
 )
-from tests.bench.goal import BRIEFLY, Count, Figure, Measured, Ratio
+from tests.bench.goal import BRIEFLY, Count, Figure, Measured, Ratio, Report
+from tests.bench.growth import run as growth
 from tests.bench.machine import describe_machine
 from tests.bench.report import discrepancies, document, heading, plain_figures, table
 from tests.bench.servers import Servers, running_servers
@@ -48,6 +49,7 @@ GOALS: Mapping[str, Callable[[Servers], Coroutine[Any, Any, Measured]]] = {
     "matters": matters.measure,
     "agenda": agenda.measure,
     "pages": pages.measure,
+    "growth": growth.measure,
     "morning": morning.measure,
     "public_log": public_log.measure,
     "webhooks": webhooks.measure,
@@ -83,6 +85,7 @@ def main() -> int:
     ratios: list[Ratio] = []
     counts: list[Count] = []
     figures: list[Figure] = []
+    reports: dict[str, Report] = {}
     with (
         running_servers(FOLDER) as servers,
         asyncio.Runner(loop_factory=uvloop.new_event_loop) as loop,
@@ -94,10 +97,15 @@ def main() -> int:
             ratios += measured.ratios
             counts += measured.counts
             figures += measured.figures
-    print(table(ratios))
+            if measured.report:
+                reports[name] = measured.report
+    for name, report in reports.items():
+        print(f"\n{name}: {report.text}\n")
+    if ratios:
+        print(table(ratios))
     if figures:
         print(f"\nwithout comparison\n{plain_figures(figures)}\n")
-    written = document(machine, ratios, counts, figures)
+    written = document(machine, ratios, counts, figures, reports)
     options.json.write_text(json.dumps(written, indent=2) + "\n")
     wrong = discrepancies(counts)
     print(

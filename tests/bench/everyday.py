@@ -18,15 +18,18 @@ from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Role
 from tests.bench import inbox, matters, textbook_models
 from tests.bench.apps import issuer, load, running_app
-from tests.bench.goal import Figure, Measured, Ratio, interleaved, size
+from tests.bench.goal import REPETITIONS, Figure, Measured, Ratio, interleaved, size
 from tests.bench.rosters import MEMBER, REPRESENTATIVE
 from tests.bench.servers import Servers, open_database
 from tests.support.gateway import running_gateway
 from tests.support.suite import ISSUER
 
-SECONDS, CONNECTIONS = size(2, 1), 16
-TARGET_RATIO = 0.8
-"""The target for our throughput divided by that of the textbook app."""
+SECONDS, CONNECTIONS = 1, 16
+ROUNDS = size(9, 1)
+"""Many short rounds, because the speed of a shared machine changes within seconds."""
+
+SIGNED_IN_TARGET, PUBLIC_TARGET = 1.0, 0.8
+"""The targets for our throughput divided by that of the textbook app. The gateway answers the public for both."""
 
 MEMBERS, SECTOR = size(1_200, 20), "access_service"
 CASE = f"cas_{1:032x}"
@@ -154,8 +157,10 @@ async def measure(servers: Servers) -> Measured:
                 ours, textbook = await interleaved(
                     _rate(urls[one.service] + one.path, *options),
                     _rate(urls["textbook"] + one.textbook, *options),
+                    repetitions=ROUNDS if one.claims else REPETITIONS,
                 )
-                ratio = partial(Ratio, what=one.what, unit="1/s", at_least=TARGET_RATIO)
+                target = SIGNED_IN_TARGET if one.claims else PUBLIC_TARGET
+                ratio = partial(Ratio, what=one.what, unit="1/s", at_least=target)
                 ratios.append(ratio(ours=ours, peer="textbook ORM app", peers=textbook))
                 if not one.claims:
                     (rates,) = await interleaved(_rate(apps[one.service] + one.path))

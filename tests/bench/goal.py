@@ -1,9 +1,10 @@
 """The results of a benchmark: speed ratios with their targets, plain figures, and counts that detect lost data."""
 
 import sys
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from statistics import median, quantiles
+from typing import Any
 
 BRIEFLY = "--briefly"
 """The option that runs each benchmark briefly on little data. The tests use it as a smoke test."""
@@ -70,12 +71,21 @@ class Figure:
 
 
 @dataclass(frozen=True, slots=True)
+class Report:
+    """Results that have their own tables: the text for the console, and all values for the JSON file."""
+
+    text: str
+    values: Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
 class Measured:
     """All results of one benchmark."""
 
     ratios: Sequence[Ratio] = field(default=())
     counts: Sequence[Count] = field(default=())
     figures: Sequence[Figure] = field(default=())
+    report: Report | None = None
 
 
 Variant = Callable[[], Awaitable[float]]

@@ -214,7 +214,13 @@ def _valid(route: ServiceRoute, request: Request) -> Request:
         return replace(request, content=large.bounce(route.body_rule.limit))
     if not route.body_rule.is_json:
         most = 500_000 if route.name == "set_seal" else min(route.body_rule.limit, FILE_BYTES)
-        return replace(request, content=(request.content or b"").ljust(most))
+        content = request.content or b""
+        if content.startswith(b"%PDF"):  # its index must stay at the end
+            start, mark, end = content.rpartition(b"startxref")
+            return replace(
+                request, content=start.ljust(most - len(mark + end) - 1) + b"\n" + mark + end
+            )
+        return replace(request, content=content.ljust(most))
     if not fields_of(route.body_type) or request.json is None:
         return replace(request, json=None if route.body_type else {"ignored": EMPTY_LISTS})
     return replace(request, json=_with_long_texts(route.body_type, request.json))

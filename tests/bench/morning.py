@@ -1,8 +1,8 @@
 """Load test of ``gongyue serve``: the representatives of all members sign in by e-mail and read a circular.
 
 They arrive at a constant rate from the moment the circular is issued, so its e-mails are being sent at the same time.
-The benchmark then measures the CPU cost of public pages (uncached here) and the behavior under overload. There is no
-proxy and no TLS.
+The benchmark then measures the CPU cost of public pages, and a crowd that opens one of them while a representative
+keeps working. There is no proxy and no TLS.
 """
 
 import asyncio
@@ -26,7 +26,7 @@ from tests.support.visitors import Browser, PageError, SignInCodes
 
 MEMBERS, PER_SECOND = size(3_000, 5), 5
 PUBLIC = {"home page": "/zh/", "list of members": "/zh/members"}
-READS = size(200, 10)
+READS = size(500, 10)
 CROWD_PER_SECOND, CROWD_SECONDS = size(300, 20), size(10, 1)
 FIRST_ADDRESS = IPv4Address("198.18.0.1")
 
@@ -45,9 +45,11 @@ async def measure(_servers: Servers) -> Measured:
                 path = await visitors.begin_import(server, http, MEMBERS)
                 await visitors.finish_import(server, http, path)
                 await visitors.issue_circular(server, http, MEMBERS)
-            figures, read = await _morning(server, wire, SignInCodes(mails))
-            figures += [await _cost(server, wire, name) for name in PUBLIC]
-            figures += await _overload(server, wire)
+            codes = SignInCodes(mails)
+            figures, read = await _morning(server, wire, codes)
+            for name in PUBLIC:
+                figures += await _costs(server, wire, name)
+            figures += await _overload(server, wire, codes)
             failed = server.log.read_text().count("] unavailable ")
             figures.append(Figure("morning: calls of the API that timed out", "", [failed]))
             figures.append(Figure("morning: most memory of the process", "MB", [_memory(server)]))
@@ -90,38 +92,53 @@ async def _morning(
     ], len(waits)
 
 
-async def _cost(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) -> Figure:
-    """Measure the server's CPU time for a public page, excluding PostgreSQL."""
-    browser = Browser(server, wire, str(FIRST_ADDRESS))
+async def _costs(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) -> list[Figure]:
+    """Measure the server's CPU time for a public page, excluding PostgreSQL. A query string avoids the cache."""
+    browser, figures = Browser(server, wire, str(FIRST_ADDRESS)), []
     await browser.open(PUBLIC[name])
-    before = _cpu(server)
-    for _ in range(READS):
-        await browser.open(PUBLIC[name])
-    return Figure(f"morning: public {name}", "ms of CPU", [(_cpu(server) - before) / READS])
+    for what, query in (("not cached", "?visit={}"), ("requested repeatedly", "")):
+        before = _cpu(server)
+        for number in range(READS):
+            await browser.open(PUBLIC[name] + query.format(number))
+        cost = (_cpu(server) - before) / READS
+        figures.append(Figure(f"morning: public {name}, {what}", "ms of CPU", [cost]))
+    return figures
 
 
-async def _overload(server: SmallServer, wire: httpx.AsyncBaseTransport) -> list[Figure]:
-    waits: dict[bool, list[float]] = {True: [], False: []}
+async def _overload(
+    server: SmallServer, wire: httpx.AsyncBaseTransport, codes: SignInCodes
+) -> list[Figure]:
+    """Let a crowd open the list of members, while a representative who is signed in opens the inbox."""
 
-    async def visit(number: int) -> None:
+    async def visit(browser: Browser, page: str, waits: dict[bool, list[float]]) -> None:
         begun, is_answered = time.perf_counter(), True
         try:
-            await Browser(server, wire, str(FIRST_ADDRESS + number)).open(PUBLIC["list of members"])
+            await browser.open(page)
         except PageError:
             is_answered = False
         waits[is_answered].append(time.perf_counter() - begun)
 
-    await _arriving(visit, CROWD_PER_SECOND * CROWD_SECONDS, CROWD_PER_SECOND)
-    answered, refused = waits[True], waits[False]
-    begun = time.perf_counter()
-    await Browser(server, wire, str(FIRST_ADDRESS)).open(PUBLIC["list of members"])
+    def join_crowd(number: int) -> Awaitable[None]:
+        browser = Browser(server, wire, str(FIRST_ADDRESS + 1 + number))
+        return visit(browser, PUBLIC["list of members"], crowd)
+
+    crowd: dict[bool, list[float]] = {True: [], False: []}
+    own: dict[bool, list[float]] = {True: [], False: []}
+    signed_in = Browser(server, wire, str(FIRST_ADDRESS))
+    await visitors.read_circular(signed_in, codes, visitors.representative(0))
+    await asyncio.gather(
+        _arriving(join_crowd, CROWD_PER_SECOND * CROWD_SECONDS, CROWD_PER_SECOND),
+        _arriving(lambda _: visit(signed_in, "/zh/inbox", own), 2 * CROWD_SECONDS, 2),
+    )
     what = f"overload: {CROWD_PER_SECOND} lists a second for {CROWD_SECONDS} s"
     return [
-        Figure(f"{what}: answered", "", [len(answered)]),
-        Figure(f"{what}: slowest answer", "s", [max(answered)]),
-        Figure(f"{what}: refused", "", [len(refused)]),
-        Figure(f"{what}: median wait for a refusal", "s", refused or [0]),
-        Figure(f"{what}: the next page afterwards", "s", [time.perf_counter() - begun]),
+        figure
+        for who, waits in (("the crowd", crowd), ("signed in", own))
+        for figure in (
+            Figure(f"{what}: {who}, answered", "", [len(waits[True])]),
+            Figure(f"{what}: {who}, refused", "", [len(waits[False])]),
+            Figure(f"{what}: {who}, slowest answer", "s", [max(waits[True], default=0)]),
+        )
     ]
 
 

@@ -4,7 +4,7 @@ from collections.abc import Collection, Mapping, Sequence
 from statistics import median
 from typing import Any
 
-from tests.bench.goal import Count, Figure, Ratio
+from tests.bench.goal import Count, Figure, Ratio, Report
 
 COLUMNS = ("", "ours", "compared with", "ratio", "target", "")
 
@@ -18,13 +18,13 @@ def heading(machine: Mapping[str, Any]) -> str:
 
 def table(ratios: Sequence[Ratio]) -> str:
     """One line per ratio, with both medians."""
-    return _aligned([COLUMNS, *(_line(ratio) for ratio in ratios)], right=(1, 3, 4))
+    return aligned([COLUMNS, *(_line(ratio) for ratio in ratios)], right=(1, 3, 4))
 
 
 def plain_figures(figures: Sequence[Figure]) -> str:
     """One line per figure, with its median."""
     lines = [(f.what, f"{figure(median(f.values))} {f.unit}") for f in figures]
-    return _aligned(lines, right=(1,))
+    return aligned(lines, right=(1,))
 
 
 def discrepancies(counts: Sequence[Count]) -> list[str]:
@@ -41,6 +41,7 @@ def document(
     ratios: Sequence[Ratio],
     counts: Sequence[Count],
     figures: Sequence[Figure],
+    reports: Mapping[str, Report],
 ) -> dict[str, Any]:
     """All results as JSON values."""
     return {
@@ -66,6 +67,7 @@ def document(
             {"what": plain.what, "unit": plain.unit, "values": list(plain.values)}
             for plain in figures
         ],
+        "reports": {goal: dict(report.values) for goal, report in reports.items()},
     }
 
 
@@ -74,7 +76,7 @@ def figure(value: float) -> str:
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
-def _aligned(lines: Sequence[Sequence[str]], right: Collection[int]) -> str:
+def aligned(lines: Sequence[Sequence[str]], right: Collection[int]) -> str:
     """Align the cells of ``lines`` in columns. The columns ``right`` are aligned to the right."""
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     return "\n".join(

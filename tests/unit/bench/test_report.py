@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.bench.goal import Count, Figure, Ratio, interleaved, p99
+from tests.bench.goal import Count, Figure, Ratio, Report, interleaved, p99
 from tests.bench.report import discrepancies, document, figure, heading, plain_figures, table
 
 
@@ -95,8 +95,9 @@ def test_lost_and_duplicated_data_are_reported() -> None:
 def test_the_json_document_contains_every_repetition() -> None:
     ratio = a_rate([1, 2, 3], [1, 1, 1])
     plain = Figure("recount", "s", [9, 10, 8])
+    reports = {"growth": Report("a table", {"rows": [1]})}
     written = json.loads(
-        json.dumps(document({"cores": 2}, [ratio], [Count("kept", 10, 10)], [plain]))
+        json.dumps(document({"cores": 2}, [ratio], [Count("kept", 10, 10)], [plain], reports))
     )
     assert written == {
         "machine": {"cores": 2},
@@ -114,4 +115,5 @@ def test_the_json_document_contains_every_repetition() -> None:
         ],
         "counts": [{"what": "kept", "expected": 10, "found": 10}],
         "figures": [{"what": "recount", "unit": "s", "values": [9, 10, 8]}],
+        "reports": {"growth": {"rows": [1]}},
     }

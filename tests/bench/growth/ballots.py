@@ -1,0 +1,71 @@
+"""Builds the data of the amendments service."""
+
+from deploy.demo.amendment_steps import NOTICE_DAYS, VOTING_DAYS
+from deploy.demo.caller import Caller, path_of
+from deploy.demo.published import convention_import_body
+from shared.kernel.actor import Role
+from tests.bench.growth.office import Office, Record, do, each
+from tests.support.text_requests import INTERPRETATION
+
+
+def _proposal(version: int, article: int, number: int = 0) -> Record:
+    texts = {"zh": f"第{number}种写法。", "en": "Another wording."}
+    return {
+        "base_version": version,
+        "changes": [{"kind": "replace", "id": f"art_{article}", "texts": texts}],
+        "title": {"zh": f"修改第{article}条"},
+        "reasons": {"zh": "更为清楚。"},
+    }
+
+
+async def _propose(caller: Caller, body: Record) -> Record:
+    return await caller.post("/v1/proposals", body, expect=201)
+
+
+async def _hold_ballot(office: Office, body: Record, voters: range) -> Record:
+    proposal = await _propose(office.officer(Role.SECRETARY, 2), body)
+    await office.advance(NOTICE_DAYS)
+    await each(
+        voters, lambda n: office.member(n).put(f"{path_of(proposal)}/vote", {"choice": "for"})
+    )
+    return proposal
+
+
+async def amend(office: Office) -> None:
+    """Import the convention, amend it with the votes of all members, and open a ballot in which a fifth have voted."""
+    secretary, members = office.secretary, len(office.units)
+    body = convention_import_body(await secretary.get("/v1/convention"))
+    await secretary.post("/v1/convention/imports", body, expect=201)
+    adopted = await _hold_ballot(office, _proposal(1, 5), range(members))
+    await office.advance(VOTING_DAYS)
+    await do(secretary, adopted, "promulgation", {})
+    is_open = await _hold_ballot(office, _proposal(2, 6), range(1, members, 5))
+    office.sample(is_open, adopted, "/convention/articles/5")
+
+
+async def propose(office: Office) -> None:
+    """Add proposals that gather support, one of them with many supporters, and drafts and interpretations."""
+
+    async def gather(number: int) -> Record:
+        return await _propose(office.member(office.other(number)), _proposal(2, 8, number))
+
+    async def draft(number: int) -> Record:
+        author = office.member(0) if number == 0 else office.secretary
+        return await author.post("/v1/proposal-drafts", _proposal(2, 9, number), expect=201)
+
+    async def interpret(_: int) -> Record:
+        return await office.secretary.post("/v1/interpretations", INTERPRETATION, expect=201)
+
+    gathering, *_ = await office.repeat(2, gather)
+    await each(
+        range(2, len(office.units) // 20),
+        lambda index: office.member(index).put(f"{path_of(gathering)}/supports"),
+    )
+    interpretation, *_ = await office.repeat(1, interpret)
+    office.sample(gathering, interpretation, *(await office.repeat(2, draft))[:2])
+    article = (await office.public.get("/v1/convention/articles/7"))["provisions"][0]
+    misprint = _proposal(2, 7)
+    misprint["changes"][0]["texts"] = {"zh": f"{article['texts']['zh']}。"}
+    colleague = office.officer(Role.SECRETARY, 2)
+    correction = await colleague.post("/v1/proposal-drafts", misprint, expect=201)
+    office.sample(await do(colleague, correction, "correction", expect=202))
