@@ -12,7 +12,9 @@ from hypothesis import strategies as st
 from hypothesis.errors import Unsatisfiable
 from schemathesis import Case, GenerationMode
 from schemathesis.checks import CHECKS, load_all_checks
+from schemathesis.errors import FailureGroup
 
+from shared.kernel.text import clean_text, normal_form
 from tests.integration.http.api_documents import documents_of, operation_id_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests import REQUESTS, Operation
@@ -100,9 +102,7 @@ def test_any_request_gets_a_documented_response(
             answer = running.send(case, who, good.own)
             # A 413 means that the body was not read.
             if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:
-                case.validate_response(
-                    answer, excluded_checks=checks_to_exclude(name, answer.request.url)
-                )
+                validate(case, answer, checks_to_exclude(name, answer.request.url))
 
         try:
             check_response()
@@ -112,6 +112,24 @@ def test_any_request_gets_a_documented_response(
             parameters_of_path = [p for p in described.iter_parameters() if p.location != "header"]
             bodies = [b for b in described.body if b.media_type != "application/octet-stream"]
             assert not [*bodies, *parameters_of_path]
+
+
+def validate(case: Case[Any], answer: httpx.Response, excluded: list[Any]) -> None:
+    """Check a response. Length limits apply to cleaned text, so a longer text that cleaning shortens may be accepted."""
+    try:
+        case.validate_response(answer, excluded_checks=excluded)
+    except FailureGroup as group:
+        messages = [failure.message for failure in group.exceptions]
+        is_too_long = all("in body - violates `maxLength`" in message for message in messages)
+        if not (is_too_long and is_shortened_by_cleaning(case.body)):
+            raise
+
+
+def is_shortened_by_cleaning(value: Any) -> bool:
+    if isinstance(value, str):
+        return len(normal_form("NFC", clean_text(value)).replace("\r\n", "\n").strip()) < len(value)
+    parts = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    return any(map(is_shortened_by_cleaning, parts))
 
 
 def parameters(template: str, path: str) -> dict[str, str]:

@@ -29,7 +29,8 @@ async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: 
     last = first = await office.today() + days * DAY
     while next_working_day(last, "CN") == last:
         last += DAY
-    await office.advance(last - first)
+    if last > first:
+        await office.advance(last - first)
     return next_working_day(last, "CN")
 
 

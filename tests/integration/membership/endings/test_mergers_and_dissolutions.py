@@ -19,6 +19,7 @@ from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
+from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month
 from tests.integration.membership.office import DAY, Json, Office, Unit, cancellation_of, facts
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.postgres import ZONE, TestPostgres
@@ -181,6 +182,7 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
 async def test_movements_and_bulletin_show_every_ending_as_ceased(
     office: Office,
 ) -> None:
+    await advance_to_next_month(office)
     unit, successor = await unit_and_successor(office)
     third = await office.member()
     await merge(office, unit, successor, days=2)
