@@ -16,11 +16,16 @@ COPY --from=dependencies /opt/gongyue /opt/gongyue
 WORKDIR /app
 EXPOSE 8000
 
+FROM base AS source
+COPY . .
+RUN python -m shared.build_id
+
 FROM base AS suite
 ENTRYPOINT ["python", "-m", "deploy.cli"]
 COPY shared shared
 COPY services services
 COPY deploy deploy
+COPY --from=source /app/shared/build_id.txt shared/
 RUN python -m compileall -q .
 USER 10001:10001
 
@@ -34,5 +39,6 @@ ENTRYPOINT ["sh", "-c", "exec python -m services.$SERVICE --host 0.0.0.0 --port 
 COPY shared shared
 COPY services/__init__.py services/
 COPY services/${SERVICE} services/${SERVICE}
+COPY --from=source /app/shared/build_id.txt shared/
 RUN python -m compileall -q .
 USER 10001:10001

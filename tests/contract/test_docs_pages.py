@@ -6,6 +6,7 @@ from typing import Any
 import httpx
 import pytest
 
+from shared.build_id import build_id
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.http.docs.site import NO_SUCH_PAGE, describe_type
 from shared.http.problems import status_of
@@ -22,7 +23,7 @@ async def test_the_overview_links_to_the_pages_of_each_service(host: httpx.Async
         assert f"/docs/{name}" in links
         assert f"/openapi/{name}.json" in links
     assert {"/docs/events", "/asyncapi.json", "/docs/problems", *HEALTH} <= set(links)
-    assert page.words.count("2 operations, release 1.2.3") == 2
+    assert page.words.count(f"2 operations, version 1.2.3 ({build_id()})") == 2
 
 
 async def test_a_single_service_serves_only_its_own_documentation() -> None:
@@ -150,3 +151,4 @@ async def test_the_openapi_and_asyncapi_documents_are_served(host: httpx.AsyncCl
     asyncapi = (await host.get("/asyncapi.json")).json()
     assert list(asyncapi["channels"]) == list(CATALOG) == list(published_examples())
     assert asyncapi["info"]["version"] == "1.2.3"
+    assert asyncapi["info"]["x-build"] == build_id()

@@ -5,6 +5,7 @@ from typing import Any
 
 from fastapi import FastAPI
 
+from shared.build_id import build_id
 from shared.http.docs.json_schema import with_nulls
 from shared.http.problems import (
     MEDIA_TYPE,
@@ -126,6 +127,7 @@ def extend_openapi(app: FastAPI) -> None:
 
 
 def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
+    document["info"]["x-build"] = build_id()
     document["servers"] = [{"url": app.state.public_url}]
     components = document.setdefault("components", {})
     schemas = components.setdefault("schemas", {})

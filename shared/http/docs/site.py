@@ -21,6 +21,7 @@ from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response
 from starlette.routing import BaseRoute, Route
 
+from shared.build_id import build_id
 from shared.contracts.asyncapi import asyncapi, event_description
 from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
 from shared.http.docs.merged_openapi import merge_documents
@@ -146,7 +147,7 @@ class _Pages:
         cards = [
             {
                 "service": app.state.service,
-                "version": app.version,
+                "version": f"{app.version} ({build_id()})",
                 "operations": sum(len(path) for path in app.openapi()["paths"].values()),
             }
             for app in self._apps.values()
@@ -218,7 +219,9 @@ class _Pages:
 
     @cached_property
     def _asyncapi(self) -> bytes:
-        return _json(asyncapi(CATALOG, self._version, published_examples()))
+        document = asyncapi(CATALOG, self._version, published_examples())
+        document["info"]["x-build"] = build_id()
+        return _json(document)
 
     def _page(self, request: Request, template: str, **context: object) -> Response:
         page = self._templates.get_template(template).render(path=request.url.path, **context)

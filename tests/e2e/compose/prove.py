@@ -17,6 +17,7 @@ from pathlib import Path
 
 from dotenv import dotenv_values
 
+from shared.build_id import RECORD, build_id
 from tests.support.lost_events import delivery_summary, find_losses
 
 ROOT = Path(__file__).parents[3]
@@ -112,6 +113,7 @@ def prove(deployment: Deployment) -> None:
     deployment.compose("up", "--detach", "--build")
     print_progress(f"up after {time.monotonic() - started:.0f} s")
     wait_until_healthy(deployment, {"migrate": "exited 0", "topology": "exited 0"})
+    check_build_ids(deployment)
     run_demo_with_outages(deployment)
     wait_until_healthy(
         deployment, dict.fromkeys(("migrate", "topology", "demo"), "exited 0"), within_seconds=120
@@ -146,6 +148,18 @@ def wait_until_healthy(
             raise NotProved(f"not healthy: {wrong}")
         time.sleep(2)
     print_progress(", ".join(f"{name} {state}" for name, state in states.items()))
+
+
+def check_build_ids(deployment: Deployment) -> None:
+    """Raise ``NotProved`` unless both kinds of image have recorded the checked-out commit."""
+    containers, commit = deployment.containers(), build_id().removesuffix("-dirty")
+    found = {
+        docker("exec", containers[n], "cat", str(RECORD)).strip() for n in ("hub", "cases-api")
+    }
+    # The build cannot see the commit of a worktree, for example.
+    if found != {commit} and (ROOT / ".git/refs/heads").is_dir():
+        raise NotProved(f"the images have the build ids {found}, not {commit}")
+    print_progress(f"the images have the build id {', '.join(found)}")
 
 
 def run_demo_with_outages(deployment: Deployment) -> None:

@@ -10,7 +10,7 @@ import re
 import shlex
 import shutil
 import subprocess
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from string import Template
@@ -32,6 +32,9 @@ _IGNORED_INSTRUCTIONS = {"ARG", "EXPOSE", "HEALTHCHECK"}
 """Dockerfile instructions that are ignored. The compose file defines its own health checks."""
 
 Step = tuple[str, str]
+Stages = Mapping[str | None, tuple[str, Sequence[Step]]]
+Copies = dict[Path, Path]
+"""The source file for each path in an image."""
 
 
 @dataclass(slots=True)
@@ -67,16 +70,36 @@ def build(name: str, context: Path, how: Mapping[str, Any] | None) -> Image:
         how = {"dockerfile": "Dockerfile"}
     arguments = dict(argument.split("=") for argument in how.get("args", []) if "=" in argument)
     text = (context / how["dockerfile"]).read_text(encoding="utf-8")
-    steps = list(_steps(_stages(text), how.get("target"), arguments))
-    image = Image(_digest(context, steps))
+    image = _build_stage(context, _stages(text), how.get("target"), arguments)
+    tag = _TAGS / name
+    tag.parent.mkdir(parents=True, exist_ok=True)
+    tag.write_text(json.dumps(asdict(image)))
+    return image
+
+
+def _build_stage(
+    context: Path, stages: Stages, target: str | None, arguments: Mapping[str, str]
+) -> Image:
+    def copied(value: str) -> Copies:
+        *sources, place = value.split()
+        if not sources[0].startswith("--from="):
+            return _copies(context, sources, place)
+        if Path(place) == VENV:
+            return {}
+        stage = _build_stage(context, stages, sources[0].removeprefix("--from="), arguments)
+        return _copies(stage.root, [source.lstrip("/") for source in sources[1:]], place)
+
+    steps = list(_steps(stages, target, arguments))
+    copies = {value: copied(value) for instruction, value in steps if instruction == "COPY"}
+    image = Image(_digest(steps, copies.values()))
     is_new = not image.root.exists()
     if is_new:
         create_minimal_root(image.root)
     for instruction, value in steps:
-        _apply(image, context, instruction, value, arguments, is_new=is_new)
-    tag = _TAGS / name
-    tag.parent.mkdir(parents=True, exist_ok=True)
-    tag.write_text(json.dumps(asdict(image)))
+        if instruction != "COPY":
+            _apply(image, instruction, value, arguments, is_new=is_new)
+        elif is_new:
+            _copy(image, copies[value])
     return image
 
 
@@ -96,7 +119,7 @@ def _stages(text: str) -> dict[str | None, tuple[str, list[Step]]]:
 
 
 def _steps(
-    stages: Mapping[str | None, tuple[str, Sequence[Step]]],
+    stages: Stages,
     target: str | None,
     arguments: Mapping[str, str],
 ) -> Iterator[Step]:
@@ -111,15 +134,29 @@ def _steps(
             yield instruction, Template(value).substitute(arguments) if is_filled else value
 
 
-def _digest(context: Path, steps: Sequence[Step]) -> str:
+def _digest(steps: Sequence[Step], copies: Iterable[Copies]) -> str:
     """Return a hash of the image's build steps and of the files that they copy."""
     found = hashlib.sha256(repr(steps).encode())
-    for instruction, value in steps:
-        if instruction == "COPY" and not value.startswith("--from"):
-            for source in value.split()[:-1]:
-                for file in sorted(_files(context / source)):
-                    found.update(str(file.relative_to(context)).encode() + file.read_bytes())
+    for files in copies:
+        for place, file in sorted(files.items()):
+            found.update(str(place).encode() + file.read_bytes())
     return found.hexdigest()[:16]
+
+
+def _copies(context: Path, sources: Sequence[str], place: str) -> Copies:
+    """Return the files that a COPY instruction copies. Of ``.dockerignore``, only the exceptions are supported."""
+    ignore = context / ".dockerignore"
+    if sources == ["."] and ignore.exists():
+        allowed = [line[1:] for line in ignore.read_text().splitlines() if line.startswith("!")]
+        files = (file for name in allowed for file in _files(context / name))
+        return {Path(place, file.relative_to(context)): file for file in files}
+    found = {}
+    for source in (context / name for name in sources):
+        if source.is_dir():
+            found |= {Path(place, file.relative_to(source)): file for file in _files(source)}
+        else:
+            found[Path(place, source.name if place.endswith("/") else "")] = source
+    return found
 
 
 def _files(source: Path) -> Iterator[Path]:
@@ -132,7 +169,6 @@ def _files(source: Path) -> Iterator[Path]:
 
 def _apply(
     image: Image,
-    context: Path,
     instruction: str,
     value: str,
     arguments: Mapping[str, str],
@@ -154,31 +190,19 @@ def _apply(
             image.entrypoint = json.loads(value)
         case "STOPSIGNAL":
             image.stop_signal = value
-        case "COPY" | "RUN" if not is_new:
+        case "RUN" if not is_new:
             pass
-        case "COPY":
-            _copy(image, context, value.split())
         case "RUN":
             _run(image, value, arguments)
         case _:
             raise ComposeError(f"unknown instruction in the Dockerfile: {instruction}")
 
 
-def _copy(image: Image, context: Path, words: list[str]) -> None:
-    *sources, target = words
-    if sources[0].startswith("--from="):
-        if Path(target) != VENV:
-            raise ComposeError(f"only packages come from another stage, and not {target}")
-        return
-    place = image.root / Path(image.folder, target).relative_to("/")
-    for source in sources:
-        if (context / source).is_dir():
-            ignored = shutil.ignore_patterns("__pycache__")
-            shutil.copytree(context / source, place, ignore=ignored, dirs_exist_ok=True)
-        else:
-            into = place / Path(source).name if target.endswith("/") else place
-            into.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(context / source, into)
+def _copy(image: Image, copies: Copies) -> None:
+    for place, file in copies.items():
+        into = image.root / Path(image.folder, place).relative_to("/")
+        into.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy2(file, into)
 
 
 def _run(image: Image, command: str, arguments: Mapping[str, str]) -> None:
