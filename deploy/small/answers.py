@@ -4,9 +4,10 @@ The parsers raise ``Stop`` on invalid input.
 """
 
 import re
+import unicodedata
 from urllib.parse import quote
 
-from deploy.small.system import Stop
+from deploy.small.system import Stop, run_unchecked
 from shared.kernel.addresses import is_mail_address, normalize_email
 from shared.kernel.keys import parse_keys
 from shared.settings import RESERVED_HOST_SUFFIXES
@@ -81,6 +82,20 @@ def authority_key(typed: str) -> str:
     except ValueError:
         raise Stop("密钥应有 64 个字符。", "The key must be 64 characters long.") from None
     return found.hex()
+
+
+def publisher_key(typed: str) -> str:
+    """Parse a public SSH key and return its type and data, without a comment. "no" gives an empty string."""
+    if normalize_input(typed) in ("no", "否"):
+        return ""
+    pattern = r"((?:ssh|ecdsa|sk)-[a-z0-9@.-]+)\s+(AAAA[A-Za-z0-9+/]+=*)"
+    keys = [" ".join(found) for found in re.findall(pattern, unicodedata.normalize("NFKC", typed))]
+    if len(keys) != 1 or run_unchecked("ssh-keygen", "-l", "-f", "-", given=keys[0]).returncode:
+        raise Stop(
+            "这不是一个完整的 SSH 公钥。请粘贴一整行，如 ssh-ed25519 AAAA…",
+            "This is not one complete public SSH key. Paste the whole line, such as ssh-ed25519 AAAA…",
+        )
+    return keys[0]
 
 
 def password_groups(secret: str) -> list[str]:

@@ -10,10 +10,11 @@ from typing import Annotated
 
 import typer
 
-from deploy.small import backups, checks, mail, questions, releases, restoring, settings
+from deploy.small import backups, checks, mail, nightly, questions, releases, restoring, settings
 from deploy.small.officers import load_officers
 from deploy.small.settings import SERVER_ENV_FILE, SUITE_ENV_FILE
 from deploy.small.system import KEYS, RELEASE, SERVICE, Stop, run, say, server_lock, show
+from deploy.small.upgrade_policy import AT_NIGHT
 
 app = typer.Typer(
     no_args_is_help=True,
@@ -28,7 +29,7 @@ FIRST_QUESTIONS = (
     (SUITE_ENV_FILE, "NOTIFICATIONS_SMTP_URL", questions.officers_and_mail),
     (SERVER_ENV_FILE, "SFTP_HOST", questions.backups),
     (SERVER_ENV_FILE, "BACKUP_PUBLIC_KEY", questions.password),
-    (SERVER_ENV_FILE, "UPGRADE_AT_NIGHT", questions.upgrades),
+    (SERVER_ENV_FILE, AT_NIGHT, questions.upgrades),
 )
 """The installer's questions, as (settings file, setting that marks the question as answered, prompt function)."""
 
@@ -84,9 +85,11 @@ def check(tell: Annotated[bool, typer.Option(hidden=True)] = False) -> None:
     load_officers()  # refresh the cached officers, in case PostgreSQL fails later
     errors = checks.find_problems()
     if errors and tell:
-        _notify_operators(
+        mail.try_to_notify_operators(
             "公约系统需要处理 · Gongyue needs your attention", "\n\n".join(map(str, errors))
         )
+    for note in nightly.notes():
+        show(f"{note}\n")
     _exit_on_errors(errors)
     name = releases.name_of(RELEASE)
     say(f"一切正常。版本：{name}", f"All is well. Release: {name}")
@@ -137,7 +140,7 @@ def upgrade() -> None:
         if commit := releases.find_newer_release():
             say("正在升级，需要几分钟。", "Upgrading. This takes a few minutes.")
             releases.upgrade(commit)
-        releases.UPGRADE_ERROR_FILE.unlink(missing_ok=True)
+        releases.forget_errors()
     name = releases.name_of(releases.CURRENT.resolve())
     say(f"正在运行最新版本：{name}", f"Running the newest release: {name}")
 
@@ -185,7 +188,7 @@ def new_phone(address: str) -> None:
 
 @app.command(hidden=True)
 def night() -> None:
-    """Run the nightly job: create a backup, and install a new release if automatic upgrades are enabled.
+    """Run the nightly job: create a backup, then install or announce a new release.
 
     Failures are reported by the morning health check.
     """
@@ -194,33 +197,7 @@ def night() -> None:
             backups.make_and_send()
         except (Stop, OSError) as error:
             show(str(error))
-        releases.UPGRADE_ERROR_FILE.unlink(missing_ok=True)
-        if settings.read(SERVER_ENV_FILE)["UPGRADE_AT_NIGHT"] == "yes":
-            _upgrade_and_notify()
-
-
-def _upgrade_and_notify() -> None:
-    try:
-        commit = releases.find_newer_release()
-        if commit is None or releases.was_abandoned(commit):
-            return
-        releases.upgrade(commit)
-    except (Stop, OSError) as error:
-        _notify_operators("公约系统未能升级 · Gongyue was not upgraded", str(error))
-        releases.UPGRADE_ERROR_FILE.write_text(str(error))
-        raise
-    name = releases.name_of(releases.CURRENT.resolve())
-    _notify_operators(
-        "公约系统已升级 · Gongyue was upgraded",
-        f"当前版本：{name}。如有问题，可运行以下命令回退：sudo gongyue-server back\nThe server is now running {name}. To roll back, run: sudo gongyue-server back",
-    )
-
-
-def _notify_operators(subject: str, text: str) -> None:
-    try:
-        mail.notify_operators(settings.read(), subject, text)
-    except Stop as error:  # a mail failure must not keep the problem itself out of the log
-        show(str(error))
+        nightly.handle_new_release()
 
 
 def _exit_on_errors(errors: list[Stop]) -> None:

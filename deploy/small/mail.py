@@ -13,8 +13,8 @@ from urllib.parse import urlsplit
 from aiosmtplib import SMTPException
 
 from deploy.small.officers import Rows, load_officers, roles_by_address
-from deploy.small.settings import OFFICERS
-from deploy.small.system import Stop
+from deploy.small.settings import OFFICERS, read
+from deploy.small.system import Stop, show
 from shared.kernel.actor import Role
 from shared.kernel.association import SEVEN_BIT_POLICY
 from shared.mail import MailConnection
@@ -44,6 +44,14 @@ def notify_operators(settings: Mapping[str, str], subject: str, text: str) -> No
             errors.append(error)
     if errors:
         raise errors[0]
+
+
+def try_to_notify_operators(subject: str, text: str) -> None:
+    """Send an e-mail to each operator. A failure is only printed, so that it does not hide the reported problem."""
+    try:
+        notify_operators(read(), subject, text)
+    except Stop as error:
+        show(str(error))
 
 
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:

@@ -6,12 +6,13 @@ import time
 from collections.abc import Callable, Mapping
 from urllib.parse import urlsplit
 
-from deploy.small import answers, mail
+from deploy.small import answers, mail, releases
 from deploy.small.officers import load_officers
 from deploy.small.prompts import ask, ask_secret
 from deploy.small.settings import OFFICERS
 from deploy.small.sftp_folder import SftpFolder, fetch_host_key
-from deploy.small.system import Stop, run, say, show
+from deploy.small.system import RELEASE, Stop, run, say, show
+from deploy.small.upgrade_policy import UpgradePolicy
 from shared.settings import parse_officers
 
 Settings = Mapping[str, str]
@@ -185,15 +186,68 @@ def _clear_screen() -> None:
         show(CLEAR_SCREEN)
 
 
-def upgrades(_: Settings) -> Settings:
-    """Ask whether new releases should be installed automatically at night."""
+def upgrades(present: Settings) -> Settings:
+    """Ask whether new releases should be installed automatically at night, and for the publisher's public key."""
+    before = UpgradePolicy.of(present)
     is_wanted = ask(
-        "是否在夜间自动安装新版本？新版本不能启动时，旧版本继续运行。",
-        "Install new releases automatically at night? If a new release fails to start, the old one keeps running.",
+        "是否在夜间自动安装新版本？这需要发布者的公钥。新版本不能启动时，旧版本继续运行。",
+        "Install new releases automatically at night? This needs the publisher's public key. If a new release fails"
+        " to start, the old one keeps running.",
         answers.is_yes,
         "yes",
     )
-    return {"UPGRADE_AT_NIGHT": "yes" if is_wanted else "no"}
+    policy = before.changed(wants_automatic=is_wanted, key=_publisher_key(before.key))
+    if policy.key:
+        _describe_key(policy.key)
+    if policy.is_automatic_unsigned:
+        say("\n自动升级保持开启，但不验证签名。", "Automatic upgrades stay on, but are unsigned.")
+    elif policy.is_automatic:
+        say("\n有发布者签名的新版本将在夜间安装。", "Signed releases will be installed at night.")
+    else:
+        say(
+            "\n自动升级未开启。有新版本时，您会收到邮件。",
+            "Automatic upgrades are off. You will get an e-mail when a new release is available.",
+        )
+    return policy.settings()
+
+
+def _publisher_key(present: str) -> str:
+    zh, en = (
+        (
+            "保留现有公钥请直接按回车，删除请输入 no。",
+            "Press Enter to keep the current key, or type no to remove it.",
+        )
+        if present
+        else ("暂时没有，请直接按回车。", "Press Enter if you do not have it.")
+    )
+    try:
+        return ask(
+            f"请粘贴发布者的公钥（一行，如 ssh-ed25519 AAAA…）。此后只安装有其签名的版本。{zh}",
+            "Paste the publisher's public key (one line, such as ssh-ed25519 AAAA…). Only releases that are signed"
+            f" with it will be installed. {en}",
+            lambda typed: answers.publisher_key(typed) if typed else present,
+        )
+    except (
+        EOFError
+    ):  # a script that was written for an earlier release has no answer to this question
+        return present
+
+
+def _describe_key(key: str) -> None:
+    fingerprint = run("ssh-keygen", "-l", "-f", "-", given=key).split()[1]
+    say(f"\n公钥的指纹：{fingerprint}", f"The key's fingerprint: {fingerprint}")
+    try:
+        releases.REPOSITORY.verify_tag(RELEASE.name, key)
+    except Stop:
+        say(
+            "注意：本服务器上的版本没有这个密钥的签名。请向发布者核对指纹。",
+            "Note: the release on this server is not signed with this key. Confirm the fingerprint with the publisher.",
+        )
+    else:
+        say(
+            "本服务器上的版本有这个密钥的签名。",
+            "The release on this server is signed with this key.",
+        )
 
 
 def officers(present: Settings) -> Settings:

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 import httpx
 
 from deploy.small import backups, settings
+from deploy.small.repository import Repository
 from deploy.small.system import (
     LOCAL_URL,
     RELEASE,
@@ -24,9 +25,11 @@ from deploy.small.system import (
     run_unchecked,
     write_atomically,
 )
+from deploy.small.upgrade_policy import UpgradePolicy
 
 HOME = Path("/opt/gongyue")
-SOURCE, CURRENT, PREVIOUS = HOME / "source", HOME / "current", HOME / "before"
+REPOSITORY = Repository(HOME / "source")
+CURRENT, PREVIOUS = HOME / "current", HOME / "before"
 ABANDONED = HOME / "left"
 """Symlink to the release that failed to start or was rolled back. Automatic upgrades skip that release.
 
@@ -36,12 +39,13 @@ Its folder is retained, because only that release can restore backups of the dat
 UPGRADE_ERROR_FILE = HOME / "fault"
 """File with the error message of the last nightly upgrade, if it failed."""
 
+LOOKUP_ERROR_FILE = HOME / "lookup-error"
+"""Without automatic upgrades: file with the reason why the last night could not find or announce a new release."""
+
 COMMAND = Path("/usr/local/bin/gongyue-server")
 UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
 TIMERS = ("gongyue-night.timer", "gongyue-morning.timer")
 READY_SECONDS = 60
-FETCH_SECONDS = 600
-"""Timeout for ``git fetch``. An upgrade holds the lock that backups need, so it must not hang on the remote."""
 
 HERE = Path(__file__).parent
 
@@ -89,24 +93,36 @@ def _wait_until_ready() -> None:
     )
 
 
-def find_newer_release() -> str | None:
-    """Fetch the repository and return the commit of the newest release, or None if this release is the newest.
+def policy() -> UpgradePolicy:
+    """Return this server's upgrade policy."""
+    return UpgradePolicy.of(settings.read(settings.SERVER_ENV_FILE))
 
-    A release is a commit that changes the version number.
-    """
-    run("git", "-C", SOURCE, "fetch", "--quiet", seconds=FETCH_SECONDS)
-    later = f"{RELEASE.name}..@{{upstream}}"
-    found = _git(
-        "log",
-        "-1",
-        "--format=%H",
-        "--first-parent",
-        "-G^VERSION",
-        later,
-        "--",
-        "shared/__init__.py",
-    )
-    return found or None
+
+def find_newer_release() -> str | None:
+    """Fetch the repository and return the commit of the newest release, or None if this release is the newest."""
+    return REPOSITORY.find_newer_release(RELEASE.name)
+
+
+def verify(commit: str) -> None:
+    """Raise ``Stop`` if this server has the publisher's key and ``commit`` is not a newer release signed with it."""
+    key = policy().key
+    if not key:
+        return
+    try:
+        REPOSITORY.verify_upgrade(RELEASE.name, commit, key)
+    except Stop as error:
+        raise Stop(
+            "新版本未安装。请联系发布者。如其确认已更换密钥，请运行：sudo gongyue-server change upgrades",
+            "The new release was not installed. Contact the publisher. If they confirm that they have a new key, run:"
+            " sudo gongyue-server change upgrades",
+            error,
+        ) from error
+
+
+def forget_errors() -> None:
+    """Delete the error messages of the last night."""
+    UPGRADE_ERROR_FILE.unlink(missing_ok=True)
+    LOOKUP_ERROR_FILE.unlink(missing_ok=True)
 
 
 def was_abandoned(commit: str) -> bool:
@@ -115,12 +131,13 @@ def was_abandoned(commit: str) -> bool:
 
 
 def upgrade(commit: str) -> None:
-    """Build the release at ``commit``, create a backup, and switch to the new release.
+    """Verify and build the release at ``commit``, create a backup, and switch to the new release.
 
     Raises ``Stop`` on failure, in which case the current release keeps running.
     """
+    verify(commit)
     new = HOME / commit
-    run("sh", "-c", _git("show", f"{commit}:deploy/small/build"), "build", commit)
+    run("sh", "-c", REPOSITORY.read(commit, "deploy/small/build"), "build", commit)
     backups.make()
     earlier = PREVIOUS.resolve() if PREVIOUS.exists() else RELEASE
     # Update both links first, so that a rollback is possible after a power failure.
@@ -175,10 +192,6 @@ def _delete_unused() -> None:
     for folder in HOME.iterdir():
         if re.fullmatch("[0-9a-f]{40}", folder.name) and folder not in used:
             shutil.rmtree(folder)
-
-
-def _git(*arguments: str) -> str:
-    return run("git", "-C", SOURCE, *arguments)
 
 
 def _link(link: Path, target: Path) -> None:

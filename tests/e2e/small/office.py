@@ -19,7 +19,10 @@ from tests.support.bare.server import HOST, BareServer
 from tests.support.bare.sftp_server import SftpServer
 from tests.support.eventually import eventually
 from tests.support.mailbox import Mailbox, mailbox
+from tests.support.publisher import SigningKey, git
 
+ENGLISH, CHINESE = "small-server.md", "small-server.zh-CN.md"
+NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gongyue-morning"
 LI, WANG = "li@association.cn", "wang@association.cn"
 MAIL_HOST, MAIL_PASSWORD = "smtp.association.cn", "授权#码/a@b"
 PUBLISHED = "/srv/published.git"
@@ -52,7 +55,7 @@ class Office:
         self, page: str, server: BareServer, mails: Mailbox, published: ReleaseRepository
     ) -> None:
         self.server, self.mails = server, mails
-        self._commands, self._published = commands_in(page), published
+        self._commands, self.published = commands_in(page), published
         self.untried = set(self._commands)
         self.sheet = ""
         self.http = server.client(follow_redirects=True)
@@ -90,13 +93,30 @@ class Office:
 
     async def publish(self, name: str) -> None:
         """Point the repository's ``main`` branch at the named release."""
-        await self.run(f"sudo git -C {PUBLISHED} branch -f main {self._published.commits[name]}")
+        await self.run(f"sudo git -C {PUBLISHED} branch -f main {self.published.commits[name]}")
+
+    def sign(self, tag: str, name: str, key: SigningKey | None = None) -> None:
+        """Publish a tag of the named release that is signed with ``key``, by default the publisher's."""
+        folder = self.published.folder
+        (key or self.published.key).sign(folder, tag, self.published.commits[name])
+        remote = f"sudo git -C {PUBLISHED}"
+        text = git(folder, "cat-file", "tag", tag) + "\n"
+        self.server.run(f"{remote} update-ref refs/tags/{tag} $({remote} mktag)", input=text)
+
+    def signed_upgrades(self) -> Dialogue:
+        """Return the answers that switch on automatic upgrades with the publisher's key."""
+        return [("at night", "yes"), ("Paste the publisher's", self.published.key.line)]
+
+    async def register_state(self) -> tuple[int, str]:
+        """Return the number of members and the register's hash."""
+        register = await Caller(self.http).get("/v1/register")
+        return register["members_count"], register["register_head"]
 
     async def running_release(self) -> str:
         """Return the name of the running release."""
         pid = await self.run("systemctl show --value --property MainPID gongyue")
         line = await self.run(f"cat /proc/{pid.strip()}/cmdline")
-        (name,) = (name for name, commit in self._published.commits.items() if commit in line)
+        (name,) = (name for name, commit in self.published.commits.items() if commit in line)
         return name
 
     def mail_account(self, password: str = MAIL_PASSWORD) -> Dialogue:
@@ -194,8 +214,8 @@ async def new_office(
                 yield office
 
 
-def first_answers(office: Office) -> Dialogue:
-    """Return valid answers to all prompts of the first release's installer."""
+def first_answers(office: Office, *, is_first: bool = True) -> Dialogue:
+    """Return valid answers to all prompts of the first installer (``is_first``), or of that of 4706886b."""
     return [
         ("host name", HOST),
         ("Your e-mail address", LI),
@@ -203,6 +223,6 @@ def first_answers(office: Office) -> Dialogue:
         *office.mail_account(),
         *office.verification_code(),
         *office.backup_destination(),
-        *office.backup_password(is_first=True),
+        *office.backup_password(is_first=is_first),
         ("at night", "是"),
     ]

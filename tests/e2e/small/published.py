@@ -9,6 +9,7 @@ import pytest
 
 from deploy.service_definitions import services
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
+from tests.support.publisher import SigningKey
 from tests.support.releases import next_release
 
 LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
@@ -16,28 +17,37 @@ NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n
 
 
 class ReleaseRepository:
-    """A Git repository with three consecutive releases, whose commits are in ``commits`` by name.
+    """A Git repository with consecutive commits, which are in ``commits`` by name.
 
-    - ``first``: the first commit that has the installer.
-    - ``today``: the current code.
-    - ``broken``: runs its migrations but never becomes ready.
+    - ``first``: the revision ``first`` of this project; by default the first commit that has the installer.
+    - ``today``: a release of the current code.
+    - ``between``: a commit that is not a release.
+    - ``next``: another release of the current code.
+    - ``broken``: a release that runs its migrations but never becomes ready.
+
+    No release has a tag yet. ``key`` is the publisher's key.
     """
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, first: str | None = None) -> None:
         self.folder = folder
         folder.mkdir()
-        added = self._git("-C", ROOT, "log", "--diff-filter=A", "--format=%H", "--", BUILD).split()
+        self.key = SigningKey(folder.with_name("publisher-key"))
         if self._git("-C", ROOT, "rev-parse", "--is-shallow-repository").strip() == "true":
             pytest.skip("this clone has no released commit")
+        added = self._git("-C", ROOT, "log", "--diff-filter=A", "--format=%H", "--", BUILD).split()
+        first = self._git("-C", ROOT, "rev-parse", first or added[-1]).strip()
         self._git("init", "--initial-branch=work")
         source = ("--upload-pack=git -c uploadpack.allowAnySHA1InWant=true upload-pack", ROOT)
-        self._git("fetch", "--depth=1", *source, added[-1])
-        self._git("reset", "--hard", added[-1])
-        self.commits = {"first": added[-1]}
+        self._git("fetch", "--depth=1", *source, first)
+        self._git("reset", "--hard", first)
+        self.commits = {"first": first}
         for package in SOURCE_PACKAGES:
             shutil.rmtree(folder / package)
             shutil.copytree(ROOT / package, folder / package)
         self._release("today", "90.0.0")
+        (folder / "deploy" / "unreleased.txt").touch()
+        self._release("between", "90.0.0")
+        self._release("next", "90.0.1")
         for package in SOURCE_PACKAGES:
             shutil.rmtree(folder / package)
         next_release(services(), folder)

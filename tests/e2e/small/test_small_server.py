@@ -16,8 +16,12 @@ from deploy.demo.member_list import invented_member_list
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.backup_sources import CSV, backup_of_release, container_deployment_backup
 from tests.e2e.small.office import (
+    CHINESE,
+    ENGLISH,
     LI,
     MAIL_PASSWORD,
+    MORNING,
+    NIGHT,
     WANG,
     Office,
     commands_in,
@@ -28,12 +32,12 @@ from tests.e2e.small.office import (
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.server import HOST
 from tests.support.bare.sftp_server import SftpServer
+from tests.support.circulars import wait_until_circular_reaches
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.publisher import SigningKey
 
-ENGLISH, CHINESE = "small-server.md", "small-server.zh-CN.md"
 MEMBERS = 300
-NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gongyue-morning"
 CONFIRM = ("Go on?", "yes")
 A_DELETION = "INSERT INTO deletions SELECT 'contact', member_id, entered_version, now() FROM particulars LIMIT 1"
 
@@ -49,11 +53,12 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
 ):
     published = ReleaseRepository(tmp_path / "published")
     with SftpServer(tmp_path / "place") as place:
-        async with new_office(ENGLISH, published, "today", place) as office:
+        async with new_office(ENGLISH, published, "between", place) as office:
             await install_with_mistakes(office)
             officer, app = await office.sign_in(LI)
             await kill_during_an_import(office, officer)
             await kill_during_a_circular(office, officer)
+            await hear_of_a_release(office)
             await change_every_setting(office, place)
             await miss_a_backup(office, place)
             saved = copy_latest_backup(office, tmp_path)
@@ -61,7 +66,7 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
             await refuse_a_replaced_backup(office, place, saved.read_bytes())
             await upgrade_to_a_broken_release(office)
             await office.run_documented("journalctl")
-            register, sheet, untried = await state_of(office), office.sheet, office.untried
+            register, sheet, untried = await office.register_state(), office.sheet, office.untried
         async with new_office(CHINESE, published, "first", place) as office:
             office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
             assert "完成。" in await office.run_documented("/install", first_answers(office))
@@ -71,17 +76,13 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
             await migrate_from_containers(
                 office, await container_deployment_backup(saved, postgres)
             )
-            assert await state_of(office) == register
+            assert await office.register_state() == register
+            await upgrade_only_with_a_signature(office, SigningKey(tmp_path / "other-key"))
             assert untried & office.untried == set()
 
 
 def membership_psql_command(sql: str) -> str:
     return f"sudo -u postgres -i psql -At gongyue_membership -c {quote(sql)}"
-
-
-async def state_of(office: Office) -> tuple[int, str]:
-    register = await Caller(office.http).get("/v1/register")
-    return register["members_count"], register["register_head"]
 
 
 def copy_latest_backup(office: Office, folder: Path) -> Path:
@@ -93,7 +94,8 @@ def copy_latest_backup(office: Office, folder: Path) -> Path:
 
 async def install_with_mistakes(office: Office) -> None:
     begun = [("host name", "47.93.1.2"), ("IP address", f"https://{HOST}/"), ("Your e-mail", None)]
-    await office.run_documented("/install", begun, status=1)
+    screen = await office.run_documented("/install", begun, status=1)
+    assert "Installing the newest release: 90.0.0" in screen
     await office.run(f"echo GONGYUE_ZONE={zone_at_noon()} | sudo tee --append /etc/gongyue/env")
     people = [("Your e-mail address", LI), ("second staff member", WANG)]
     screen = await office.run_documented(
@@ -113,6 +115,11 @@ async def install_with_mistakes(office: Office) -> None:
         ],
     )
     assert f"Done. Open https://{HOST} and sign in." in screen
+    assert "Automatic upgrades are off" in screen
+    info = (await office.http.get("/openapi.json")).json()["info"]
+    assert (info["version"], info["x-build"]) == ("90.0.0", office.published.commits["today"][:8])
+    other = "sudo sh /srv/gongyue/deploy/small/install --commit HEAD"
+    assert "already installed" in await office.run(other, status=1)
     assert (await office.http.get("/metrics")).status_code == 404
     assert '"1"' in await office.run("apt-config dump APT::Periodic::Unattended-Upgrade")
     places = "/etc/gongyue /var/backups/gongyue /var/lib/gongyue"
@@ -125,7 +132,7 @@ async def kill_during_an_import(office: Office, officer: Caller) -> None:
     rows = invented_member_list(MEMBERS)
 
     async def written() -> int:
-        return (await state_of(office))[0]
+        return (await office.register_state())[0]
 
     async def is_done() -> bool:
         return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
@@ -157,6 +164,7 @@ async def kill_during_a_circular(office: Office, officer: Caller) -> None:
 
     body = {"category": "regulation", "title": {"zh": "年度会议"}, "body": {"zh": "请准时出席。"}}
     draft = await officer.post("/v1/circulars", {**body, "audience": {"kind": "all"}}, expect=201)
+    await wait_until_circular_reaches(officer, draft, MEMBERS)
     office.mails.seconds = 5
     await officer.post(f"/v1/circulars/{draft['id']}/issue", headers=if_match(draft))
     await eventually(some_have_it)
@@ -166,6 +174,18 @@ async def kill_during_a_circular(office: Office, officer: Caller) -> None:
     await office.wait_until_ready()
     await eventually(all_have_it, within=300)
     assert len(copies()) == MEMBERS, "a second copy has the Message-ID of the first"
+
+
+async def hear_of_a_release(office: Office) -> None:
+    """Without the publisher's key, a new server sends one e-mail and installs nothing."""
+    await office.publish("next")
+    before = len(office.mails.to(LI))
+    await office.run(NIGHT)
+    await office.run(NIGHT)
+    (email,) = (one for one in office.mails.to(LI)[before:] if "release" in one["Subject"])
+    assert re.search(r"90\.0\.1 .* is available.* gongyue-server upgrade", email.get_content())
+    assert await office.running_release() == "today"
+    await office.publish("between")
 
 
 async def change_every_setting(office: Office, place: SftpServer) -> None:
@@ -189,7 +209,10 @@ async def change_every_setting(office: Office, place: SftpServer) -> None:
     place.change_host_key()
     assert "The fingerprint of" in await office.run_documented("server backup", status=1)
     await office.run_documented("change backups", office.backup_destination())
-    await office.run_documented("change upgrades", [("at night", "yes")])
+    office.sign("v90.0.0", "today")
+    await office.run("sudo git -C /srv/gongyue fetch --tags")
+    screen = await office.run_documented("change upgrades", office.signed_upgrades())
+    assert "The release on this server is signed with this key" in screen
 
 
 async def miss_a_backup(office: Office, place: SftpServer) -> None:
@@ -237,6 +260,7 @@ async def refuse_a_replaced_backup(office: Office, place: SftpServer, plain: byt
 
 async def upgrade_to_a_broken_release(office: Office) -> None:
     await office.publish("broken")
+    office.sign("v90.1.0", "broken")
     await office.run(NIGHT, status=1)
     email = office.mails.to(LI)[-1]
     assert re.search(
@@ -252,7 +276,10 @@ async def upgrade_to_a_broken_release(office: Office) -> None:
     await office.run_documented(
         "server restore", [("Which one", lambda s: backup_numbers(s, "this")[-1]), CONFIRM]
     )
-    assert (await office.running_release(), (await state_of(office))[0]) == ("today", MEMBERS)
+    assert (await office.running_release(), (await office.register_state())[0]) == (
+        "today",
+        MEMBERS,
+    )
 
 
 def backup_numbers(screen: str, which: str) -> list[str]:
@@ -266,11 +293,11 @@ async def restore_a_backup_of_1e62f0d(office: Office, folder: Path) -> None:
     restore = "sudo gongyue-server restore /srv/old.zip"
     assert "--other-keys" in await office.run(restore, [CONFIRM], status=1)
     await office.run(f"{restore} --other-keys", [CONFIRM])
-    assert await state_of(office) == (3, register["register_head"])
+    assert await office.register_state() == (3, register["register_head"])
     office.server.write_file("/srv/old.zip", (ROOT / "tests/released/1e62f0d.zip").read_bytes())
     assert "TEST_CLOCK" in await office.run(f"{restore} --other-keys", [CONFIRM], status=1)
     await office.wait_until_ready()
-    assert await state_of(office) == (3, register["register_head"])
+    assert await office.register_state() == (3, register["register_head"])
 
 
 async def upgrade_and_roll_back(office: Office) -> None:
@@ -278,12 +305,43 @@ async def upgrade_and_roll_back(office: Office) -> None:
     await office.run(NIGHT)
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
     assert await office.running_release() == "today"
-    before = await state_of(office)
+    before = await office.register_state()
     await office.run_documented("server back$")
     await office.run(NIGHT)
-    assert (await office.running_release(), await state_of(office)) == ("first", before)
+    assert (await office.running_release(), await office.register_state()) == ("first", before)
     assert "90.0.0" in await office.run_documented("server upgrade")
     assert await office.running_release() == "today"
+
+
+async def upgrade_only_with_a_signature(office: Office, other_key: SigningKey) -> None:
+    assert "自动升级不验证签名" in await office.run_documented("server check")
+    await office.run_documented(
+        "change upgrades", [("at night", "no"), office.signed_upgrades()[1]]
+    )
+    assert "不验证签名" not in await office.run_documented("server check")
+    await office.publish("next")
+    await office.run(NIGHT)
+    assert "未通过验证" in office.mails.to(LI)[-1]["Subject"]
+    await office.run_documented(
+        "change upgrades", [("at night", "yes"), ("keep the current key", "")]
+    )
+    built = office.server.root / "opt/gongyue" / office.published.commits["next"]
+
+    async def is_rejected(reason: str) -> None:
+        await office.run(NIGHT, status=1)
+        assert reason in office.mails.to(LI)[-1].get_content()
+        assert reason in await office.run_documented("server upgrade", status=1)
+        assert (await office.running_release(), built.exists()) == ("today", False)
+
+    await is_rejected("it has no signed tag v90.0.1")
+    office.sign("v90.0.1", "next", other_key)
+    await is_rejected("is not signed with the publisher's key")
+    office.sign("v90.0.1", "between")
+    await is_rejected("was made for another commit")
+    office.sign("v90.0.1", "next")
+    await office.run(NIGHT)
+    assert "已升级" in office.mails.to(LI)[-1]["Subject"]
+    assert (await office.running_release(), built.exists()) == ("next", True)
 
 
 async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:
@@ -299,7 +357,7 @@ async def restore_the_lost_server(office: Office, sheet: str, register: tuple, a
             CONFIRM,
         ],
     )
-    assert await state_of(office) == register
+    assert await office.register_state() == register
     emptied = membership_psql_command(
         "SELECT count(*) FROM particulars WHERE length(contact_email) = 0"
     )

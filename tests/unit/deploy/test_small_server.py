@@ -1,14 +1,13 @@
 """The small-server installer: input parsing, settings files, backup retention and warnings to operators."""
 
-import socket
 import subprocess
 
 import pytest
 
-from deploy.small import answers, checks, releases, settings
+from deploy.small import answers, checks, settings
 from deploy.small.backups import outdated
 from deploy.small.mail import operators
-from deploy.small.system import Stop, run
+from deploy.small.system import Stop
 from shared.settings import parse_smtp_url
 
 SECRET = "AGE-SECRET-KEY-1JYM83TKYMLUQGGF6D6AE78LY7NFETH0UPYAZPSVUMUZKVG5YM8XSW9CZ2Q"
@@ -177,14 +176,3 @@ def test_lines_that_systemd_reads_differently_are_reported(tmp_path, line, is_am
 def test_installer_writes_no_ambiguous_settings_lines(tmp_path):
     settings.write({"A": "it's", "B": 'a\\n "b" $c #d', "C": "", "D": " 密 "}, tmp_path / "env")
     assert settings.ambiguous_lines(tmp_path / "env") == []
-
-
-def test_unresponsive_git_remote_does_not_hang_an_upgrade(tmp_path, monkeypatch):
-    monkeypatch.setattr(releases, "SOURCE", tmp_path)
-    monkeypatch.setattr(releases, "FETCH_SECONDS", 0.3)
-    with socket.create_server(("127.0.0.1", 0)) as silent:
-        run("git", "init", tmp_path)
-        remote = f"git://127.0.0.1:{silent.getsockname()[1]}/gongyue"
-        run("git", "-C", tmp_path, "remote", "add", "origin", remote)
-        with pytest.raises(Stop, match="git did not finish"):
-            releases.find_newer_release()

@@ -1,0 +1,87 @@
+"""What the server does about new releases at night: install them, or tell the operators that they are available."""
+
+from deploy.small import mail, releases, settings
+from deploy.small.system import Stop, show
+
+ANNOUNCED_FILE = releases.HOME / "announced"
+"""File with the last e-mail about a new release, so that it is sent only once."""
+
+UNSIGNED = Stop(
+    "注意：自动升级不验证签名。请录入发布者的公钥：sudo gongyue-server change upgrades",
+    "Note: automatic upgrades are unsigned. Enter the publisher's public key: sudo gongyue-server change upgrades",
+)
+
+
+def handle_new_release() -> None:
+    """Install or announce the newest release, as the upgrade policy says. Raises ``Stop`` if an upgrade fails."""
+    releases.forget_errors()
+    if releases.policy().is_automatic:
+        _upgrade()
+        return
+    try:
+        _announce()
+    except (
+        Stop,
+        OSError,
+    ) as error:  # not an alarm, because the server may have no access to the repository
+        show(str(error))
+        releases.LOOKUP_ERROR_FILE.write_text(str(error))
+
+
+def notes() -> list[Stop]:
+    """Return what ``check`` says about upgrades without failing."""
+    found = [UNSIGNED] if releases.policy().is_automatic_unsigned else []
+    if releases.LOOKUP_ERROR_FILE.exists():
+        found.append(
+            Stop(
+                "注意：昨夜未能检查或通知新版本。",
+                "Note: last night's check for a new release has failed.",
+                releases.LOOKUP_ERROR_FILE.read_text(),
+            )
+        )
+    return found
+
+
+def _upgrade() -> None:
+    try:
+        commit = _find_untried_release()
+        if commit is None:
+            return
+        releases.upgrade(commit)
+    except (Stop, OSError) as error:
+        mail.try_to_notify_operators("公约系统未能升级 · Gongyue was not upgraded", str(error))
+        releases.UPGRADE_ERROR_FILE.write_text(str(error))
+        raise
+    name = releases.name_of(releases.CURRENT.resolve())
+    text = (
+        f"当前版本：{name}。如有问题，可运行以下命令回退：sudo gongyue-server back\n"
+        f"The server is now running {name}. To roll back, run: sudo gongyue-server back"
+    )
+    mail.try_to_notify_operators(
+        "公约系统已升级 · Gongyue was upgraded", "\n\n".join([text, *map(str, notes())])
+    )
+
+
+def _announce() -> None:
+    commit = _find_untried_release()
+    if commit is None:
+        return
+    name = releases.REPOSITORY.name_of(commit)
+    subject = "公约系统有新版本 · A new release of Gongyue is available"
+    text = (
+        f"新版本 {name} 已发布。如需安装，请在服务器上运行：sudo gongyue-server upgrade\n"
+        f"Release {name} is available. To install it, run this on the server: sudo gongyue-server upgrade"
+    )
+    try:
+        releases.verify(commit)
+    except Stop as error:
+        subject = "公约系统的新版本未通过验证 · A new release of Gongyue cannot be verified"
+        text = str(error)
+    if not ANNOUNCED_FILE.exists() or ANNOUNCED_FILE.read_text() != text:
+        mail.notify_operators(settings.read(), subject, text)
+        ANNOUNCED_FILE.write_text(text)
+
+
+def _find_untried_release() -> str | None:
+    commit = releases.find_newer_release()
+    return None if commit is None or releases.was_abandoned(commit) else commit

@@ -1,0 +1,54 @@
+"""A small server that was installed at an earlier release upgrades to the current code, and goes back."""
+
+import pytest
+
+from deploy.demo.member_list import invented_member_list
+from tests.e2e.small.backup_sources import CSV
+from tests.e2e.small.office import ENGLISH, LI, NIGHT, first_answers, new_office, zone_at_noon
+from tests.e2e.small.published import ReleaseRepository
+from tests.support.bare.sftp_server import SftpServer
+from tests.support.eventually import eventually
+
+pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
+
+
+async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
+    published = ReleaseRepository(tmp_path / "published", first="4706886b")
+    with SftpServer(tmp_path / "place") as place:
+        async with new_office(ENGLISH, published, "first", place) as office:
+            office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
+            await office.run_documented("/install", first_answers(office, is_first=False))
+            officer, _ = await office.sign_in(LI)
+
+            async def import_members(seed):
+                rows = invented_member_list(20, seed=seed)
+                job = await officer.post("/v1/imports", content=rows, headers=CSV, expect=202)
+
+                async def is_done():
+                    return (await officer.get(f"/v1/imports/{job['id']}"))["status"] == "done"
+
+                await eventually(is_done)
+                return await office.register_state()
+
+            before = await import_members(1)
+            await office.publish("today")
+            await office.run(NIGHT)
+            assert (await office.running_release(), await office.register_state()) == (
+                "today",
+                before,
+            )
+            screen = await office.run_documented("server check")
+            assert "automatic upgrades are unsigned" in screen
+            await office.run_documented("change upgrades", office.signed_upgrades())
+            before = await import_members(2)
+
+            await office.run_documented("server back$")
+            assert (await office.running_release(), await office.register_state()) == (
+                "first",
+                before,
+            )
+            assert (await import_members(3))[0] == 60
+            await office.run_documented("server check")
+            await office.publish("next")
+            await office.run(NIGHT)
+            assert await office.running_release() == "first", "it cannot verify signatures"
