@@ -16,6 +16,7 @@ from pydantic import SecretStr
 from pydantic_core import to_jsonable_python
 
 from deploy.cli import app
+from deploy.small.cli import app as server_app
 from shared.serve import parse_options
 from tests.architecture.generate_docs import settings_classes
 from tests.architecture.source_code import ROOT
@@ -58,6 +59,7 @@ def surface() -> dict[str, Fields]:
     services = sorted(file.parent.name for file in ROOT.glob("services/*/__main__.py"))
     return {
         **dict(_commands(typer.main.get_command(app), "gongyue")),
+        **dict(_commands(typer.main.get_command(server_app), "gongyue-server")),
         **{f"python -m services.{service}": _service_options() for service in services},
         "settings": dict(_settings()),
         "docker-compose.yml": _compose_file(),

@@ -12,6 +12,7 @@ from typer.testing import CliRunner
 
 from deploy.cli import app
 from deploy.service_definitions import services
+from shared import VERSION
 from shared.contracts.asyncapi import EVENTS_EXCHANGE
 from shared.contracts.base import Envelope
 from shared.http.problems import status_of
@@ -53,6 +54,11 @@ The releases declared many errors that an operation never returned. An error tha
 unnoticed, because every test validates its responses against the declarations.
 """
 
+_NEW_IMAGE_TAG = re.compile(
+    rf"docker-compose\.yml: GONGYUE_VERSION: the default was \S+ and is {re.escape(VERSION)}"
+)
+"""The images are named after the version of the checkout."""
+
 NEVER_SENT_HEADERS = {
     "POST /v1/convention/imports: response 201.header ETag is gone",
     "POST /v1/convention/translations: response 201.header ETag is gone",
@@ -75,6 +81,8 @@ NEVER_SENT_HEADERS = {
 def is_known(sentence: str) -> bool:
     """Check whether a reported difference is allowed."""
     if _LOST_ERROR.fullmatch(sentence) or sentence in NEVER_SENT_HEADERS:
+        return True
+    if _NEW_IMAGE_TAG.fullmatch(sentence):
         return True
     accepts_more = sentence.endswith(ACCEPTS_MORE) or (
         _RELEASED_ADDRESS in sentence and sentence.endswith(f" and is ^{EMAIL_REGEX}$")

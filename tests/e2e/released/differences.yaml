@@ -86,10 +86,11 @@ answers:
       - "/v1/members/{member_id}/changes/{register_version}/original has no data"
       - "/v1/reports/{id}/letters has no data"
 
+# Each pattern starts with the names that the module and the test have in that release.
 scenarios:
   - releases: [1e62f0d]
     reason: The promises do not cover wording. The deadline has another name, and its calendar entry ends with the reference of its matter.
-    where: ["calendars test_calendar_feed_lists_a_members_deadlines: *Answer to the dispute*"]
+    where: ["calendars test_a_member_subscribes_to_its_last_days: *Answer to the dispute*"]
   - releases: [1e62f0d]
     reason: In the upgrade notes. Under the two-person rule, one officer's request does not erase a filed document.
     where: ["evidence test_evidence_does_not_reveal_the_reporter: *GET /v1/documents/doc_*: 200 *"]
@@ -100,6 +101,6 @@ scenarios:
     reason: >-
       Corrected. An adopted amendment that no officer promulgates used to stay overdue, so one officer could block it. It now takes effect
       automatically, and the agenda announces that instead.
-    where: ["nobody_acts test_agenda_matches_the_automatic_actions_of_the_next_90_days: *'overdue'*"]
+    where: ["nobody_acts test_the_next_90_days_are_as_listed_if_nobody_acts: *'overdue'*"]
 
 going_back: []

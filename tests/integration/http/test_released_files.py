@@ -6,14 +6,13 @@ from typing import Any
 
 import pytest
 
+from tests.released.record import SAMPLE
 from tests.released.surface import FOLDER, RELEASES
 from tests.support.eventually import eventually
 from tests.support.requests import REQUESTS
 from tests.support.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
-
-SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
 
 
 COLUMNS = sorted(
