@@ -18,6 +18,7 @@ from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Scope
 from tests.architecture.source_code import SERVICES, declared
 from tests.integration.http.authority import row_of
+from tests.support.eventually import eventually
 from tests.support.full_lists import FULLER_REQUESTS, fill_lists, send_twice
 from tests.support.portal_app import portal_browser
 from tests.support.portal_client import main_of
@@ -84,15 +85,18 @@ async def check_list(world: World, operation: Operation) -> None:
     """Read a list as each kind of caller that may read it."""
     service, name = operation
     request = await FULLER_REQUESTS.get(name, REQUESTS[operation])(world)
-    most_rows = 0
-    for who in (who for who, status in row_of(operation).items() if status == 200):
-        with recorded_statements(world.database(service)) as statements:
-            response = await world.send(request, who)
-        assert repeated(request.path, statements) == {}, who
-        most_rows = max(most_rows, len(response.json().get("items", ())))
-    assert most_rows > 1 or name in SHORT_LISTS, (
-        f"add rows to {name} in tests/support/full_lists.py"
-    )
+
+    async def has_several_rows() -> bool:
+        """If this times out, add rows to the list in ``tests/support/full_lists.py``."""
+        most_rows = 0
+        for who in (who for who, status in row_of(operation).items() if status == 200):
+            with recorded_statements(world.database(service)) as statements:
+                response = await world.send(request, who)
+            assert repeated(request.path, statements) == {}, who
+            most_rows = max(most_rows, len(response.json().get("items", ())))
+        return most_rows > 1 or name in SHORT_LISTS
+
+    await eventually(has_several_rows)  # workers add some rows, such as webhook deliveries
 
 
 @pytest.mark.parametrize(
