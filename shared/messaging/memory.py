@@ -1,7 +1,9 @@
 """The in-process message bus, used when all services run in one process."""
 
 import asyncio
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from weakref import WeakSet
 
 from shared.logs import get_logger
 from shared.messaging.bus import Consumer, Message, PublishResult, direct_key, topic_matches
@@ -23,6 +25,7 @@ class MemoryBus:
             for service, bindings in expected.items()
         }
         self._listeners: dict[str, tuple[tuple[str, ...], Consumer | None]] = {**self._absent}
+        self._deliveries: dict[str, WeakSet[asyncio.Task[bool]]] = defaultdict(WeakSet)
 
     async def ready(self) -> None:
         """Do nothing, because the in-process bus needs no connection."""
@@ -30,7 +33,7 @@ class MemoryBus:
     async def publish(self, messages: Sequence[Message]) -> list[PublishResult]:
         """Deliver messages to all subscribed services concurrently.
 
-        If a service fails, the result for its messages is ``unknown``.
+        If a service fails or stops, the result for its messages is ``unknown``.
         """
         keys = [direct_key(m.to) if m.to else m.routing_key for m in messages]
         routes = {key: self._routes(key) for key in set(keys)}
@@ -38,21 +41,25 @@ class MemoryBus:
             PublishResult.ACCEPTED if routes[key] or not m.mandatory else PublishResult.UNROUTABLE
             for m, key in zip(messages, keys, strict=True)
         ]
-
-        async def deliver(service: str, consumer: Consumer | None) -> None:
-            share = [i for i, key in enumerate(keys) if service in routes[key]]
-            bodies = [messages[i].body for i in share]
-            if bodies and not await _try_deliver(service, consumer, bodies):
+        shares: dict[asyncio.Task[bool], list[int]] = {}
+        async with asyncio.TaskGroup() as group:
+            for service, (_, consumer) in self._listeners.items():
+                if share := [i for i, key in enumerate(keys) if service in routes[key]]:
+                    bodies = [messages[i].body for i in share]
+                    delivery = group.create_task(_try_deliver(service, consumer, bodies))
+                    self._deliveries[service].add(delivery)
+                    shares[delivery] = share
+        for delivery, share in shares.items():
+            if delivery.cancelled() or not delivery.result():
                 for i in share:  # the relay will retry these messages
                     outcomes[i] = PublishResult.UNKNOWN
-
-        async with asyncio.TaskGroup() as deliveries:
-            for service, (_, consumer) in self._listeners.items():
-                deliveries.create_task(deliver(service, consumer))
         return outcomes
 
     async def consume(self, service: str, bindings: Sequence[str], consumer: Consumer) -> None:
-        """Subscribe ``consumer`` to the messages for ``service`` until cancelled."""
+        """Subscribe ``consumer`` to the messages for ``service`` until cancelled.
+
+        Its running deliveries end first, because the service closes its database next.
+        """
         self._listeners[service] = ((*bindings, direct_key(service)), consumer)
         try:
             await asyncio.Event().wait()
@@ -60,6 +67,8 @@ class MemoryBus:
             del self._listeners[service]
             if service in self._absent:
                 self._listeners[service] = self._absent[service]
+            if running := [one for one in self._deliveries[service] if one.cancel()]:
+                await asyncio.wait(running)
 
     async def close(self) -> None:
         """Do nothing, because the in-process bus has no connection to close."""

@@ -29,3 +29,26 @@ async def test_publish_is_unconfirmed_while_an_expected_consumer_is_missing() ->
     second.cancel()
     assert await published() is PublishResult.UNKNOWN
     first.cancel()
+
+
+async def test_a_consumer_that_stops_ends_its_running_delivery() -> None:
+    """Otherwise the delivery could open a connection after the service has closed its database."""
+    bus, steps, has_begun = MemoryBus(), [], asyncio.Event()
+
+    class SlowConsumer(Consumer):
+        async def ingest(self, _bodies: Sequence[bytes]) -> None:
+            has_begun.set()
+            try:
+                await asyncio.Event().wait()
+            finally:
+                await asyncio.sleep(0)
+                steps.append("rolled back")
+
+    consuming = asyncio.create_task(bus.consume("cases", [KEY], SlowConsumer()))
+    publishing = asyncio.create_task(bus.publish([Message("evt_1", KEY, b"{}")]))
+    await has_begun.wait()
+    consuming.cancel()
+    await asyncio.wait([consuming])
+
+    assert steps == ["rolled back"]
+    assert await publishing == [PublishResult.UNKNOWN]
