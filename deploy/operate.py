@@ -100,18 +100,16 @@ def topology(
     broker permissions.
     """
     from deploy.docker.broker_users import make_broker_users, vhost_of
-    from deploy.service_definitions import services
     from shared.messaging.rabbit import declare_topology
-    from shared.settings import SuiteSettings, exit_on_invalid_settings
+    from shared.settings import SERVICE_NAMES, SuiteSettings, exit_on_invalid_settings
 
     with exit_on_invalid_settings():
         broker = SuiteSettings().broker()
-        names = [service.name for service in services()]
     with _as_administrator("RABBITMQ_PASSWORD"):
-        asyncio.run(declare_topology(broker, names))
+        asyncio.run(declare_topology(broker, SERVICE_NAMES))
         if management is not None:
-            asyncio.run(make_broker_users(management, vhost_of(broker), names))
-    console.print(f"[green]✓[/] queues for {', '.join(names)}")
+            asyncio.run(make_broker_users(management, vhost_of(broker), SERVICE_NAMES))
+    console.print(f"[green]✓[/] queues for {', '.join(SERVICE_NAMES)}")
 
 
 @commands.command()

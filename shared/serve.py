@@ -2,7 +2,6 @@
 
 import argparse
 import asyncio
-import gc
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
@@ -17,6 +16,7 @@ from uvicorn.supervisors import Multiprocess
 
 from shared import logs
 from shared.db.database import Database
+from shared.garbage_collection import freeze_gc
 from shared.http.docs.site import docs_routes
 from shared.http.server.framing import Framing
 from shared.http.server.metrics import enable_multiprocess_metrics
@@ -49,10 +49,6 @@ KEEP_ALIVE_SECONDS = 75
 
 If the server closed an idle connection first, a request could be lost.
 """
-
-
-GC_THRESHOLD = 20_000
-"""The number of new objects that starts a garbage collection. With the default, a batch of events starts dozens."""
 
 
 def main(declare: Callable[[], Service], arguments: Sequence[str] | None = None) -> None:
@@ -120,17 +116,6 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
     app.router.routes.extend(docs_routes([app]))
     freeze_gc()
     return app
-
-
-def freeze_gc() -> None:
-    """Exempt all existing objects from garbage collection.
-
-    Call this once the applications are built, since they live as long as the process. Otherwise each full collection
-    would stall all requests for up to 0.25 s. Young objects are also collected less often.
-    """
-    gc.collect()
-    gc.freeze()
-    gc.set_threshold(GC_THRESHOLD)
 
 
 def server(app: ASGIApp, *, host: str = "127.0.0.1", port: int = 0) -> uvicorn.Server:

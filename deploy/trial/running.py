@@ -13,7 +13,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.demo_runner import fill_example, getting_started_text
 from deploy.trial.example_folder import ExampleFolder, is_unused
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, EmbeddedSuite, prepare, serving
-from shared.serve import freeze_gc
+from shared.garbage_collection import freeze_gc
 from shared.settings import exit_on_invalid_settings
 
 RUNNING = "Gongyue is running · stop with Ctrl-C"

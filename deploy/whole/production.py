@@ -10,9 +10,10 @@ from deploy.service_definitions import services
 from deploy.whole.assembly import SingleProcessSuite
 from services.signin.signer import Signer
 from shared import logs
+from shared.garbage_collection import freeze_gc
 from shared.http.docs.site import prepare_docs
 from shared.http.problems import Unavailable, refusal_for
-from shared.serve import freeze_gc, reject_advanced_clock, server
+from shared.serve import reject_advanced_clock, server
 from shared.service import Service
 from shared.settings import exit_on_invalid_settings
 from shared.tracing import export_traces

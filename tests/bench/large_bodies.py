@@ -20,11 +20,11 @@ from pydantic import TypeAdapter, ValidationError
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
 from services.amendments.founding.domain.founding import MAX_INITIATING_UNITS
+from shared.garbage_collection import freeze_gc
 from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
 from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
 from shared.http.validation import fields_of
-from shared.serve import freeze_gc
 from tests.bench.goal import Count, Measured, Ratio, size
 from tests.bench.servers import Servers
 from tests.support import large_inputs as large
