@@ -102,14 +102,16 @@ def test_secrets_can_be_rotated_after_a_partial_failure(
         assert (refused.returncode, f"run: {NEW_SECRETS} {name}" in refused.stderr) == (1, True)
         assert run(again).returncode == 0
 
+    old_keys = {}
     for exchange, restart in VOLUME_KEY_COMMANDS:
         show = exchange.replace(" rm ", " cat ")
-        old = run(show).stdout
-        assert old
+        old_keys[show] = run(show).stdout
+        assert old_keys[show]
         assert run(exchange).returncode == run(restart).returncode == 0
-        assert run("docker compose up --detach --wait").returncode == 0
+    assert run("docker compose up --detach --wait").returncode == 0
+    for show, old in old_keys.items():
         assert run(show).stdout not in ("", old)
-    assert len(VOLUME_KEY_COMMANDS) == 2
+    assert len(old_keys) == 2
 
 
 def check_replaced(
