@@ -52,6 +52,7 @@ class Database:
             pool_size=pool_size + pool_size // 2 + 1,  # one extra for LISTEN
             max_overflow=0,  # overflow connections would be closed after each use
             pool_timeout=5,
+            pool_use_lifo=True,  # the last connection has the statements prepared and its caches filled
             query_cache_size=CACHED_STATEMENTS,
             hide_parameters=True,  # keep personal data out of logged errors
             connect_args={
