@@ -13,11 +13,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from sqlalchemy import func, select, text
+from sqlalchemy import text
 
 from shared.db.database import Database
 from shared.db.wakeups import NOTIFY, Topic
 from shared.service import Service
+from shared.timers import LONG_AGO
 
 SETTLE_SECONDS = 120
 POLL_SECONDS = 0.02
@@ -52,6 +53,14 @@ class ClockedService:
     database: Database
 
 
+@dataclass(frozen=True, slots=True)
+class _Stop:
+    """The next time at which a timer is due. ``idle`` has the timers that are due later, by service and name."""
+
+    at: datetime
+    idle: frozenset[tuple[str, str]]
+
+
 class TestClock:
     """A test clock that advances procedure time for all the given services together."""
 
@@ -64,8 +73,8 @@ class TestClock:
 
     async def now(self) -> datetime:
         """Return the current procedure time (system time plus the test clock's offset)."""
-        async with self._timed[0].database.engine.connect() as db:
-            now: datetime = (await db.execute(select(func.procedure_now()))).scalar_one()
+        async with self._timed[0].database.read() as db:
+            now: datetime = await db.value("SELECT procedure_now()")
         return now
 
     async def advance_to(self, target: datetime) -> datetime:
@@ -78,54 +87,73 @@ class TestClock:
             if part.service.skip_waiting:
                 async with part.database.begin() as tx:
                     await part.service.skip_waiting(tx, target - now)
-        while (step := await self._next_step(target)) < target:
-            await self._set(step)
-            await self._run_timers()
+        while (stop := await self._next_stop(target)).at < target:
+            await self._set(stop.at)
+            await self._run_timers(stop)
         await self._set(target)
-        await self._run_timers()
+        await self._run_timers(None)
         return await self.now()
 
     async def settle(self) -> None:
         """Wait until every service has published and handled all events."""
         try:
             async with asyncio.timeout(SETTLE_SECONDS):
-                while await self._count_unprocessed():  # noqa: ASYNC110 - polls databases
+                while not await self._is_settled():  # noqa: ASYNC110 - polls databases
                     await asyncio.sleep(POLL_SECONDS)
         except TimeoutError:
             raise ClockError(
                 f"events are still unhandled after {SETTLE_SECONDS} s: see the lists below /operations"
             ) from None
 
-    async def _count_unprocessed(self) -> int:
-        total = 0
-        for part in self._timed:
-            async with part.database.engine.connect() as db:
-                total += (await db.execute(_UNSETTLED)).scalar_one()
-        return total
+    async def _is_settled(self) -> bool:
+        return not sum([await _count_unprocessed(part) for part in self._timed])
 
-    async def _next_step(self, target: datetime) -> datetime:
-        now, step = await self.now(), target
+    async def _next_stop(self, target: datetime) -> _Stop:
+        now, stops = await self.now(), [target]
+        waiting: dict[tuple[str, str], datetime] = {}
         for part in self._timed:
-            async with part.database.begin() as tx:
+            async with part.database.begin_untimed() as tx:
                 for timer in part.service.procedure_timers():
-                    next_stop = timer.next_stop or timer.next_due
-                    due = await next_stop(tx) if next_stop else None
-                    if due is not None and now < due < step:
-                        step = due
-        return step
+                    if timer.next_due and not timer.next_stop:
+                        tx.now = LONG_AGO  # makes next_due include overdue items
+                        due = await timer.next_due(tx) or target
+                        if due > now:
+                            waiting[part.service.name, timer.name] = due
+                            continue
+                    if next_stop := timer.next_stop or timer.next_due:
+                        await tx.read_clock()
+                        if (later := await next_stop(tx)) and later > now:
+                            stops.append(later)
+        at = min([*stops, *waiting.values()])
+        return _Stop(at, frozenset(timer for timer, due in waiting.items() if due > at))
 
     async def _set(self, instant: datetime) -> None:
         advance = instant - datetime.now(UTC)  # noqa: TID251 - the offset is relative to system time
         for part in self._timed:
-            async with part.database.engine.begin() as db:
-                await db.execute(SET_ADVANCE, {"advance": advance})
-
-    async def _run_timers(self) -> None:
-        for part in self._timed:
-            for timer in part.service.procedure_timers():
-                while await timer.run(part.database):
-                    pass
-            # Wake the services, which run in other processes.
             async with part.database.read() as db:
-                await db.rows(NOTIFY, topics=list(Topic), sender="")
+                await db.rows(SET_ADVANCE, advance=advance)
+
+    async def _run_timers(self, stop: _Stop | None) -> None:
+        """Run the timers at a stop on the way, or at the target if ``stop`` is None, and wait for their events.
+
+        Most timers and workers have nothing to do at a stop, and running them all would take most of the time. A timer
+        that is not due still runs after another timer of its service has changed something.
+        """
+        for part in self._timed:
+            is_active = stop is None
+            for timer in part.service.procedure_timers():
+                if not is_active and stop and (part.service.name, timer.name) in stop.idle:
+                    continue
+                while await timer.run(part.database):
+                    is_active = True
+            if is_active or await _count_unprocessed(part):
+                # Wake the service, which may run in other processes.
+                async with part.database.read() as db:
+                    await db.rows(NOTIFY, topics=list(Topic), sender="")
         await self.settle()
+
+
+async def _count_unprocessed(part: ClockedService) -> int:
+    async with part.database.read() as db:
+        count: int = await db.value(_UNSETTLED)
+    return count
