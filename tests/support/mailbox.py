@@ -12,6 +12,8 @@ from typing import Any
 
 from aiosmtpd.smtp import SMTP, Envelope
 
+from tests.support.ports import close_server
+
 MAX_DATE_SKEW_SECONDS = 600
 
 
@@ -113,4 +115,4 @@ async def mailbox(
     try:
         yield box
     finally:
-        server.close()
+        await close_server(server)

@@ -1,5 +1,6 @@
-"""Port allocation for test servers."""
+"""Opening and closing the ports of test servers."""
 
+import asyncio
 import itertools
 import os
 import random
@@ -24,3 +25,18 @@ def free_port() -> int:
         with socket.socket() as probe, suppress(OSError):
             probe.bind(("127.0.0.1", port))
             return port
+
+
+async def close_server(server: asyncio.Server) -> None:
+    """Stop listening, after the connections that have just been accepted have reached their protocols.
+
+    ``Server.close`` alone leaks such a connection, and its ``ResourceWarning`` fails whichever test is running when the
+    garbage collector finds it.
+    """
+    for listener in server.sockets:
+        asyncio.get_running_loop().remove_reader(listener.fileno())
+    for _ in range(
+        3
+    ):  # asyncio accepts, creates the transport and calls the protocol in separate iterations
+        await asyncio.sleep(0)
+    server.close()

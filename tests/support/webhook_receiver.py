@@ -14,6 +14,8 @@ from typing import cast
 
 from httptools import HttpRequestParser
 
+from tests.support.ports import close_server
+
 
 @dataclass(frozen=True, slots=True)
 class Received:
@@ -96,7 +98,7 @@ async def running_receiver(
     try:
         yield receiver
     finally:
-        server.close()
+        await close_server(server)
         for transport in list(open_connections):
             transport.abort()
 
