@@ -35,7 +35,6 @@ from tests.support.bare.sftp_server import SftpServer
 from tests.support.circulars import wait_until_circular_reaches
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.publisher import SigningKey
 
 MEMBERS = 300
 CONFIRM = ("Go on?", "yes")
@@ -77,7 +76,6 @@ async def test_install_operate_and_restore_on_a_new_server_as_documented(
                 office, await container_deployment_backup(saved, postgres)
             )
             assert await office.register_state() == register
-            await upgrade_only_with_a_signature(office, SigningKey(tmp_path / "other-key"))
             assert untried & office.untried == set()
 
 
@@ -311,37 +309,6 @@ async def upgrade_and_roll_back(office: Office) -> None:
     assert (await office.running_release(), await office.register_state()) == ("first", before)
     assert "90.0.0" in await office.run_documented("server upgrade")
     assert await office.running_release() == "today"
-
-
-async def upgrade_only_with_a_signature(office: Office, other_key: SigningKey) -> None:
-    assert "自动升级不验证签名" in await office.run_documented("server check")
-    await office.run_documented(
-        "change upgrades", [("at night", "no"), office.signed_upgrades()[1]]
-    )
-    assert "不验证签名" not in await office.run_documented("server check")
-    await office.publish("next")
-    await office.run(NIGHT)
-    assert "未通过验证" in office.mails.to(LI)[-1]["Subject"]
-    await office.run_documented(
-        "change upgrades", [("at night", "yes"), ("keep the current key", "")]
-    )
-    built = office.server.root / "opt/gongyue" / office.published.commits["next"]
-
-    async def is_rejected(reason: str) -> None:
-        await office.run(NIGHT, status=1)
-        assert reason in office.mails.to(LI)[-1].get_content()
-        assert reason in await office.run_documented("server upgrade", status=1)
-        assert (await office.running_release(), built.exists()) == ("today", False)
-
-    await is_rejected("it has no signed tag v90.0.1")
-    office.sign("v90.0.1", "next", other_key)
-    await is_rejected("is not signed with the publisher's key")
-    office.sign("v90.0.1", "between")
-    await is_rejected("was made for another commit")
-    office.sign("v90.0.1", "next")
-    await office.run(NIGHT)
-    assert "已升级" in office.mails.to(LI)[-1]["Subject"]
-    assert (await office.running_release(), built.exists()) == ("next", True)
 
 
 async def restore_the_lost_server(office: Office, sheet: str, register: tuple, app: TOTP) -> None:

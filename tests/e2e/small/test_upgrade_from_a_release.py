@@ -1,13 +1,25 @@
-"""A small server that was installed at an earlier release upgrades to the current code, and goes back."""
+"""A small server that was installed at an earlier release upgrades to the current code, and then to a signed release
+or back.
+"""
 
 import pytest
 
 from deploy.demo.member_list import invented_member_list
 from tests.e2e.small.backup_sources import CSV
-from tests.e2e.small.office import ENGLISH, LI, NIGHT, first_answers, new_office, zone_at_noon
+from tests.e2e.small.office import (
+    CHINESE,
+    ENGLISH,
+    LI,
+    NIGHT,
+    Office,
+    first_answers,
+    new_office,
+    zone_at_noon,
+)
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.sftp_server import SftpServer
 from tests.support.eventually import eventually
+from tests.support.publisher import SigningKey
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
 
@@ -52,3 +64,45 @@ async def test_a_server_of_4706886b_upgrades_at_night_and_goes_back(tmp_path):
             await office.publish("next")
             await office.run(NIGHT)
             assert await office.running_release() == "first", "it cannot verify signatures"
+
+
+async def test_a_server_with_the_publishers_key_installs_only_a_signed_release(tmp_path):
+    published = ReleaseRepository(tmp_path / "published", first="4706886b")
+    with SftpServer(tmp_path / "place") as place:
+        async with new_office(CHINESE, published, "first", place) as office:
+            office.server.write_file("/etc/gongyue/env", f"GONGYUE_ZONE={zone_at_noon()}\n")
+            await office.run_documented("/install", first_answers(office, is_first=False))
+            await office.publish("today")
+            await office.run(NIGHT)
+            await upgrade_only_with_a_signature(office, SigningKey(tmp_path / "other-key"))
+
+
+async def upgrade_only_with_a_signature(office: Office, other_key: SigningKey) -> None:
+    assert "自动升级不验证签名" in await office.run_documented("server check")
+    await office.run_documented(
+        "change upgrades", [("at night", "no"), office.signed_upgrades()[1]]
+    )
+    assert "不验证签名" not in await office.run_documented("server check")
+    await office.publish("next")
+    await office.run(NIGHT)
+    assert "未通过验证" in office.mails.to(LI)[-1]["Subject"]
+    await office.run_documented(
+        "change upgrades", [("at night", "yes"), ("keep the current key", "")]
+    )
+    built = office.server.root / "opt/gongyue" / office.published.commits["next"]
+
+    async def is_rejected(reason: str) -> None:
+        await office.run(NIGHT, status=1)
+        assert reason in office.mails.to(LI)[-1].get_content()
+        assert reason in await office.run_documented("server upgrade", status=1)
+        assert (await office.running_release(), built.exists()) == ("today", False)
+
+    await is_rejected("it has no signed tag v90.0.1")
+    office.sign("v90.0.1", "next", other_key)
+    await is_rejected("is not signed with the publisher's key")
+    office.sign("v90.0.1", "between")
+    await is_rejected("was made for another commit")
+    office.sign("v90.0.1", "next")
+    await office.run(NIGHT)
+    assert "已升级" in office.mails.to(LI)[-1]["Subject"]
+    assert (await office.running_release(), built.exists()) == ("next", True)
