@@ -146,6 +146,7 @@ $(INSTALLED): requirements.lock
 	    done; \
 	    echo 'Python 3.11 or newer, with its venv module, is needed.' >&2; exit 1; }
 	@$(PYTHON) -m pip install -qq --disable-pip-version-check --no-input \
-	    --require-hashes --only-binary :all: --requirement requirements.lock
+	    --require-hashes --only-binary :all: --requirement requirements.lock --no-compile
+	@$(PYTHON) -W ignore -m compileall -qq -j 0 .venv/lib || true  # pip would use one core; some files are not Python 3
 	@ln -sf ../../deploy/gongyue $(BIN)/gongyue
 	@touch $@

@@ -13,7 +13,7 @@ import pytest
 
 from tests.support.downloads import CACHE, lock_folder
 
-FOLDER = CACHE.resolve() / "bare"
+FOLDER = (CACHE / "bare").resolve()
 SUITE = os.environ.get("TEST_DEBIAN_SUITE", "bookworm")  # noqa: TID251 - not a product setting
 ACCOUNT = "office"
 
