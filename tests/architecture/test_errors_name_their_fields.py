@@ -54,7 +54,9 @@ def test_every_validation_error_names_a_field_or_is_exempt() -> None:
 
 def test_fields_named_by_an_error_exist_in_a_route_that_raises_it() -> None:
     unused = {(kind, place) for kind in VALIDATION_ERRORS.values() for place in kind.places}
-    for route in (route for s in services() for router in s.routers for route in router.routes):
+    for route in (
+        route for s in services() for router in s.api().routers for route in router.routes
+    ):
         assert isinstance(route, ServiceRoute)
         body = route.body_field and route.body_field.field_info.annotation
         places = [f"/{field}" for field in fields_of(body)]

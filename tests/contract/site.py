@@ -12,6 +12,7 @@ from starlette.applications import Starlette
 from shared.http.docs.site import docs_routes
 from shared.kernel.errors import Conflict, Refusal, errors_in
 from shared.kernel.text import Text
+from shared.service import Api
 
 WEBHOOKS = {
     "things.made.v1": {
@@ -44,7 +45,7 @@ def service_app(name: str, *refusals: type[Refusal], summary: str = "Keeps one t
         name=name,
         title=name.title(),
         summary=summary,
-        webhooks=WEBHOOKS if name == "membership" else {},
+        api=lambda: Api(routers=[], webhooks=WEBHOOKS if name == "membership" else {}),
         all_errors=lambda: [*errors_in("shared"), *refusals],
     )
 

@@ -1,7 +1,7 @@
 """Routes for oversight reports: complaints about the association that only the supervising authority can read
 (Art. 24).
 
-These routes write no logs, metrics or idempotency keys (see ``Service.unrecorded``). The routes for reporters ignore
+These routes write no logs, metrics or idempotency keys (see ``Api.unrecorded``). The routes for reporters ignore
 access tokens.
 """
 

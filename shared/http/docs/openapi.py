@@ -143,8 +143,8 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     operations = [one for path in document["paths"].values() for one in path.values()]
     tags = dict.fromkeys(tag for operation in operations for tag in operation["tags"])
     document["tags"] = [{"name": tag} for tag in tags]
-    if app.state.service.webhooks:
-        document["webhooks"] = app.state.service.webhooks
+    if app.state.service.api().webhooks:
+        document["webhooks"] = app.state.service.api().webhooks
     _complete_operations(document["paths"], app)
     return document
 
@@ -156,7 +156,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
     for route in routes:
         method = route.method
         operation = paths[route.path_format][method.lower()]
-        is_unrecorded = operation["operationId"] in app.state.service.unrecorded
+        is_unrecorded = operation["operationId"] in app.state.service.api().unrecorded
         ignores_token = route.allowed.public and is_unrecorded
         errors = route.errors | _approval_errors(route, of_approved)
         errors |= _input_errors(operation) | {Unavailable}

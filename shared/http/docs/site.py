@@ -139,7 +139,7 @@ class _Pages:
             "hub_title": self._hub_title,
             "url": self._url,
             "services": [app.state.service for app in apps],
-            "has_webhooks": any(app.state.service.webhooks for app in apps),
+            "has_webhooks": any(app.state.service.api().webhooks for app in apps),
         }
         return templates
 
@@ -175,7 +175,7 @@ class _Pages:
             webhooks=[
                 {"type": type, **path["post"]}
                 for app in self._apps.values()
-                for type, path in app.state.service.webhooks.items()
+                for type, path in app.state.service.api().webhooks.items()
             ],
             receivers={name: _asset_bytes(name).decode() for name in RECEIVERS},
         )

@@ -18,7 +18,7 @@ PUBLIC_PARAMETERS = {
 ROUTES = {
     (service.name, route.name): route
     for service in services()
-    for router in service.routers
+    for router in service.api().routers
     for route in router.routes
     if route.method == "GET" and route.allowed.public
 }

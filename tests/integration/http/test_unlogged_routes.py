@@ -22,7 +22,7 @@ from shared.http.access import PUBLIC_ACCESS
 from shared.http.dependencies import CurrentTransaction
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
-from shared.service import Part
+from shared.service import Api, Part
 from tests.support.events import an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
@@ -64,10 +64,9 @@ async def app(postgres: TestPostgres) -> AsyncIterator[RunningApp]:
     url = await asyncio.to_thread(postgres.new_database)
     service = replace(
         membership(MembershipSettings(database_url=SecretStr(url)), SUITE),
-        routers=[router],
+        api=lambda: Api(routers=[router], unrecorded=frozenset({"tell_in_confidence"})),
         timers=(),
         gauges={},
-        unrecorded=frozenset({"tell_in_confidence"}),
         uncounted=frozenset({"tell_uncounted"}),
     )
     async with running(service, MemoryBus(), parts=[Part.API]) as app:

@@ -13,7 +13,7 @@ from shared.http.throttling import Quota
 from shared.kernel.actor import Role, Scope
 from shared.messaging.memory import MemoryBus
 from shared.serve import reject_advanced_clock
-from shared.service import Part, Service
+from shared.service import Api, Part, Service
 from tests.integration.membership.office import DAY, Office
 from tests.support.suite import SUITE, running
 
@@ -71,7 +71,7 @@ async def test_route_quota_is_counted_separately_for_each_represented_member(
     units = [await office.member() for _ in range(2)]
     for unit in units:
         await office.chair(unit).post(f"{unit.path}/representatives", firm, expect=201)
-    limited = replace(service, routers=[router])
+    limited = replace(service, api=lambda: Api(routers=[router]))
     async with running(limited, MemoryBus(), parts={Part.API}) as app:
         for unit in units:
             caller = app.as_("firm", member=unit.member_id)

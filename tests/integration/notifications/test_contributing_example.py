@@ -11,7 +11,7 @@ from shared.http.access import PUBLIC_ACCESS, SIGNED_IN
 from shared.http.route import ServiceRoute
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service, create_app
+from shared.service import Api, Part, Service, create_app
 from tests.architecture.source_code import ROOT
 from tests.integration.notifications.conftest import Office
 from tests.support.suite import running
@@ -31,7 +31,9 @@ async def test_example_routes_in_contributing_guide_work(office: Office, service
     await office.add_member()
     await office.issue()
     draft = await office.draft()
-    with_example = replace(service, routers=[module["router"], *service.routers])
+    with_example = replace(
+        service, api=lambda: Api(routers=[module["router"], *service.api().routers])
+    )
     async with running(with_example, MemoryBus(), parts={Part.API}) as app:
         secretary, path = app.as_("secretary", Role.SECRETARY), "/v1/drafts/discarding"
         assert await secretary.get("/v1/drafts") == {"count": 1}
@@ -56,4 +58,4 @@ def test_a_service_does_not_start_with_a_route_that_verifies_no_token(service: S
     router = APIRouter(prefix="/v1/things", dependencies=[Depends(SIGNED_IN)])
     router.get("")(noop_endpoint)
     with pytest.raises(TypeError, match="/v1/things needs route_class=ServiceRoute"):
-        create_app(replace(service, routers=[router]), MemoryBus())
+        create_app(replace(service, api=lambda: Api(routers=[router])), MemoryBus())

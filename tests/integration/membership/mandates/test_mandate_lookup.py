@@ -9,7 +9,7 @@ from services.membership.register.api import OWN_REPRESENTATIVE, MemberId
 from shared.http.dependencies import CurrentReader
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
-from shared.service import Part, Service
+from shared.service import Api, Part, Service
 from tests.integration.membership.office import Office
 from tests.support.statements import recorded_statements
 from tests.support.suite import running
@@ -32,7 +32,9 @@ async def test_mandate_is_checked_without_a_transaction(office: Office, service:
     def note(connection, *_):
         in_transaction.append(connection.connection.driver_connection.is_in_transaction())
 
-    async with running(replace(service, routers=[router]), MemoryBus(), parts={Part.API}) as app:
+    async with running(
+        replace(service, api=lambda: Api(routers=[router])), MemoryBus(), parts={Part.API}
+    ) as app:
         event.listen(app.database.engine.sync_engine, "after_cursor_execute", note)
         path = f"{unit.path}/own"
         assert await app.as_(unit.chair, member=unit.member_id).get(path) == unit.member_id

@@ -53,7 +53,7 @@ def text_fields(kind: Any, name: str, metadata: tuple[Any, ...] = ()) -> Iterato
 
 
 def inputs() -> Iterator[tuple[str, Any]]:
-    for route in (r for one in services() for router in one.routers for r in router.routes):
+    for route in (r for one in services() for router in one.api().routers for r in router.routes):
         yield from text_fields(route.body_type, route.name)
         for field in get_flat_params(route.dependant):
             if field.field_info.in_.value == "query":
