@@ -47,6 +47,7 @@ MAX_SECONDS, MAX_MEGABYTES = 0.5, 100
 PAUSE = 0.005
 FILE_BYTES = size(20 * 1024 * 1024, 200_000)
 ROWS = size(3_000, 300)  # with fewer, the workbook compresses like a zip bomb
+CHARACTERS = size(299_000, 10_000)
 EVERY = size(1, 10)
 """A brief run takes only every tenth route."""
 XLSX = {"Content-Type": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
@@ -143,17 +144,17 @@ async def _found_convention(meter: Meter, world: World) -> None:
     """Measure the routes that import and found the convention, which succeed only once."""
     importing = Request("POST", "/v1/convention/imports", Who.SECRETARY)
     for what, text, valid in (
-        ("a convention of one-word lines", "词\n" * 149_000, False),
-        ("a convention of equal articles", "第一条 词。\n" * 42_000, False),
-        ("a convention of 900 articles", large.convention(299_000, 900), True),
-        ("a convention of 100 articles", large.convention(299_000), True),
+        ("a convention of one-word lines", "词\n" * size(149_000, 2_000), False),
+        ("a convention of equal articles", "第一条 词。\n" * size(42_000, 500), False),
+        ("a convention of 900 articles", large.convention(CHARACTERS, size(900, 50)), True),
+        ("a convention of 100 articles", large.convention(CHARACTERS), True),
     ):
         body = convention_import_body(text=text, title={"zh": "示例公约"}, awaits_founding=True)
         await meter.send(world, what, replace(importing, json=body), valid=valid)
     draw = random.Random(3)
     units = [
         an_initiating_unit(invented_identifier(draw), Who.LEGAL) | {"legal_name_zh": f"示例{n}公司"}
-        for n in range(MAX_INITIATING_UNITS)
+        for n in range(size(MAX_INITIATING_UNITS, 3))
     ]
     naming = Request("POST", "/v1/founding", Who.SECRETARY)
     await meter.send(
@@ -179,7 +180,7 @@ async def _every_route(meter: Meter, world: World) -> None:
     routes = [
         (name, route)
         for name, app in world.apps.items()
-        for router in app.state.service.routers
+        for router in app.state.service.api().routers
         for route in router.routes
         if isinstance(route, ServiceRoute) and "GET" not in route.methods
         if route.body_rule.limit > BODY_BYTES and route.name != "import_members"
