@@ -9,10 +9,11 @@ from playwright.async_api import expect
 from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
+from tests.e2e.pages.checkpoints import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import chromium
 from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded
 
 OLD_CODE = (
@@ -40,14 +41,6 @@ async def enter_members(suite: Suite) -> None:
         return bool((await registrar.get(f"/v1/imports/{job['id']}"))["status"] == "done")
 
     await eventually(is_done)
-
-
-async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:
-    """Make the public log sign a checkpoint now, instead of within a minute."""
-    async with raw_connection(postgres.server.url("notifications", "notifications")) as connection:
-        await connection.execute("UPDATE log_state SET signed_at = '-infinity'")
-    operator = Caller(suite.http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
-    await operator.post("/v1/test-clock", {"seconds": 1})  # runs all timers
 
 
 async def offline_link_on(they: Visitor, postgres: TestPostgres) -> str:

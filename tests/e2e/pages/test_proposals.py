@@ -6,6 +6,7 @@ import pytest
 
 from services.portal.views.proposals import ROUTERS
 from shared.kernel.actor import Role
+from tests.e2e.pages.checkpoints import sign_checkpoint
 from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.support.scenario import Scenario, association
 
@@ -32,7 +33,9 @@ async def write_draft(they: CoveringVisitor, provision: str, addition: str, **wo
 
 
 @pytest.mark.timeout(900)
-async def test_proposals_from_the_draft_to_the_result(browser, suite, office, screenshots):
+async def test_proposals_from_the_draft_to_the_result(
+    browser, suite, office, postgres, screenshots
+):
     async with (
         association(suite, 15) as others,  # with 21 members, a proposal needs three seconders
         covering(browser, suite, ROUTERS, screenshots) as they,
@@ -41,6 +44,8 @@ async def test_proposals_from_the_draft_to_the_result(browser, suite, office, sc
         await second_and_withdraw(they)
         await change_without_a_ballot(they, office)
         await hold_a_ballot(they, office, others)
+        await sign_checkpoint(suite, postgres)
+        await read_the_result(they)
 
 
 async def give_up_drafts(they: CoveringVisitor) -> None:
@@ -150,6 +155,9 @@ async def hold_a_ballot(they: CoveringVisitor, office: Scenario, others: Scenari
     await they.sees("Publish the amendment")
     await they.keep_snapshot("adopted")
     await they.do("Publish the amendment")
+
+
+async def read_the_result(they: CoveringVisitor) -> None:
     await they.become("public")
     await they.open("/proposals?status=promulgated")
     await they.follow(LEAKS["title"])
