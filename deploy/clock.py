@@ -11,17 +11,25 @@ Retries are scheduled in system time, which the clock cannot change. Their delay
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 from sqlalchemy import text
 
 from shared.db.database import Database
 from shared.db.wakeups import NOTIFY, Topic
 from shared.service import Service
-from shared.timers import LONG_AGO
+from shared.timers import LONG_AGO, Timer
 
 SETTLE_SECONDS = 120
 POLL_SECONDS = 0.02
+WRITER_POLLS = 250
+
+RARE_SECONDS = 600
+RARE_STEP = timedelta(days=7)
+"""A timer without due times that runs at most every ``RARE_SECONDS`` only tidies up, and no deadline depends on it.
+
+On the way to its target, the clock runs such timers at most once per ``RARE_STEP``.
+"""
 
 SET_ADVANCE = text(
     "INSERT INTO test_clock (advance) VALUES (:advance) "
@@ -39,6 +47,10 @@ _UNSETTLED = text(
 
 The transactions are counted because their rows are not visible until they commit.
 """
+_WRITERS = text(
+    "SELECT array_agg(CAST(backend_xid AS text)) FROM pg_stat_activity"
+    " WHERE datname = current_database() AND backend_xid IS NOT NULL"
+)
 
 
 class ClockError(Exception):
@@ -87,11 +99,16 @@ class TestClock:
             if part.service.skip_waiting:
                 async with part.database.begin() as tx:
                     await part.service.skip_waiting(tx, target - now)
-        while (stop := await self._next_stop(target)).at < target:
-            await self._set(stop.at)
-            await self._run_timers(stop)
+        reached = tidied = now
+        while (stop := await self._next_stop(reached, target)).at < target:
+            reached = stop.at
+            if reached > await self.now():  # the clock has kept running since the last stop
+                await self._set(reached)
+            if with_rare := reached >= tidied + RARE_STEP:
+                tidied = reached
+            await self._run_timers(stop, with_rare=with_rare)
         await self._set(target)
-        await self._run_timers(None)
+        await self._run_timers(None, with_rare=True)
         return await self.now()
 
     async def settle(self) -> None:
@@ -108,8 +125,9 @@ class TestClock:
     async def _is_settled(self) -> bool:
         return not sum([await _count_unprocessed(part) for part in self._timed])
 
-    async def _next_stop(self, target: datetime) -> _Stop:
-        now, stops = await self.now(), [target]
+    async def _next_stop(self, reached: datetime, target: datetime) -> _Stop:
+        """Return the first stop after the one at ``reached``. It may be in the past, since each stop takes time."""
+        stops = [target]
         waiting: dict[tuple[str, str], datetime] = {}
         for part in self._timed:
             async with part.database.begin_untimed() as tx:
@@ -117,11 +135,11 @@ class TestClock:
                     if timer.next_due and not timer.next_stop:
                         tx.now = LONG_AGO  # makes next_due include overdue items
                         due = await timer.next_due(tx) or target
-                        if due > now:
+                        if due > reached:
                             waiting[part.service.name, timer.name] = due
                             continue
                     if next_stop := timer.next_stop or timer.next_due:
-                        await tx.read_clock()
+                        now = await tx.read_clock()
                         if (later := await next_stop(tx)) and later > now:
                             stops.append(later)
         at = min([*stops, *waiting.values()])
@@ -133,24 +151,50 @@ class TestClock:
             async with part.database.read() as db:
                 await db.rows(SET_ADVANCE, advance=advance)
 
-    async def _run_timers(self, stop: _Stop | None) -> None:
+    async def _run_timers(self, stop: _Stop | None, *, with_rare: bool) -> None:
         """Run the timers at a stop on the way, or at the target if ``stop`` is None, and wait for their events.
 
         Most timers and workers have nothing to do at a stop, and running them all would take most of the time. A timer
         that is not due still runs after another timer of its service has changed something.
         """
         for part in self._timed:
-            is_active = stop is None
+            is_active, has_due = stop is None, False
             for timer in part.service.procedure_timers():
-                if not is_active and stop and (part.service.name, timer.name) in stop.idle:
+                is_idle = stop is not None and (part.service.name, timer.name) in stop.idle
+                if (is_idle and not is_active) or (_is_rare(timer) and not with_rare):
                     continue
+                has_due |= timer.next_due is not None and not is_idle
                 while await timer.run(part.database):
                     is_active = True
+            if has_due:
+                await _wait_for_writers(part)
             if is_active or await _count_unprocessed(part):
                 # Wake the service, which may run in other processes.
                 async with part.database.read() as db:
                     await db.rows(NOTIFY, topics=list(Topic), sender="")
         await self.settle()
+
+
+def _is_rare(timer: Timer) -> bool:
+    return timer.next_due is None and timer.every_seconds >= RARE_SECONDS
+
+
+async def _wait_for_writers(part: ClockedService) -> None:
+    """Wait up to five seconds for the write transactions that are open now.
+
+    The service runs its timers too, and may have locked a due item first. Until it commits, that item hides the next.
+    """
+
+    async def writers() -> set[str]:
+        async with part.database.read() as db:
+            return set(await db.value(_WRITERS) or ())
+
+    remaining = await writers()
+    for _ in range(WRITER_POLLS):
+        if not remaining:
+            return
+        await asyncio.sleep(POLL_SECONDS)
+        remaining &= await writers()
 
 
 async def _count_unprocessed(part: ClockedService) -> int:
