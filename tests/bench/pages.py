@@ -1,6 +1,7 @@
 """The CPU time of the portal's pages, excluding the API calls that they make."""
 
 import asyncio
+import sys
 import time
 from collections.abc import Awaitable, Callable
 from functools import partial
@@ -15,9 +16,10 @@ from deploy.demo.systems import MembersSystems
 from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.web.site import Site
-from tests.bench.goal import Measured, Ratio, interleaved, size
+from tests.bench.goal import BRIEFLY, Measured, Ratio, interleaved, size
 from tests.bench.servers import Servers
 from tests.support.postgres import ZONE
+from tests.support.scenario import association, ensure_convention
 from tests.support.topologies import Suite, embedded
 
 MEMBERS = size(300, 20)
@@ -58,7 +60,12 @@ async def measure(servers: Servers) -> Measured:
             Console(quiet=True),
             member_list=members,
         )
-        await demo.play()
+        if BRIEFLY in sys.argv:  # the demo has its own test
+            await ensure_convention(suite)
+            async with association(suite, MEMBERS):
+                pass
+        else:
+            await demo.play()
         visitor, replay = await _visitor(suite)
         for page in PAGES:  # fill the cache; the suite then stops, so only the pages use CPU
             (await visitor.get(f"/en/{page}")).raise_for_status()

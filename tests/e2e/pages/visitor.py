@@ -212,8 +212,7 @@ class Visitor:
         elif kind in ("checkbox", "radio"):
             labelled = form.get_by_label(re.compile(rf"^\s*{re.escape(value)}", re.I))
             await fields.and_(labelled).first.check()
-        elif await fields.first.evaluate("node => node.tagName") == "SELECT":
-            options = await fields.first.locator("option").all_inner_texts()
+        elif kind is None and (options := await fields.first.locator("option").all_inner_texts()):
             (chosen, *_) = (o for o in options if o.lower().startswith(value.lower()))
             await fields.first.select_option(label=chosen)
         else:
