@@ -71,10 +71,11 @@ test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with 
 	$(call step,tests)
 	@$(PYTEST) $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
 
+# The slow tests also wait for timers and servers. One more worker uses that time.
 .PHONY: test-slow
 test-slow: rabbitmq-if-possible ## run the slow tests: browser, installer, containers, cluster, crashes and long scenarios
 	$(call step,slow tests)
-	@$(PYTEST) -m 'slow and not soak' $(only)
+	@$(PYTEST) --extra-workers 1 -m 'slow and not soak' $(only)
 
 .PHONY: soak
 soak: rabbitmq ## run the pre-release tests: large data sets, long random runs and old releases

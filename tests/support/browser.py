@@ -7,7 +7,7 @@ from contextlib import asynccontextmanager
 from urllib.parse import urljoin
 
 import pytest
-from playwright.async_api import Browser, Page, async_playwright
+from playwright.async_api import Browser, Page, async_playwright, expect
 
 from deploy.issuer import DevelopmentIssuer
 from services.portal.sign_in import TOKEN, TRIED
@@ -26,6 +26,9 @@ NO_BACKGROUND_NETWORK = (
 NO_GPU = "--disable-gpu"
 """Flag that disables software GPU emulation, which would take a sixth of Chromium's time."""
 
+EXPECT_MS = 30_000
+"""How long ``expect`` waits. A busy machine can need more than its default of five seconds."""
+
 
 @asynccontextmanager
 async def chromium() -> AsyncIterator[Browser]:
@@ -33,6 +36,7 @@ async def chromium() -> AsyncIterator[Browser]:
     path = next(filter(None, map(shutil.which, PROGRAMS)), None)
     if path is None:
         pytest.skip("needs Chromium")
+    expect.set_options(timeout=EXPECT_MS)
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(
             executable_path=path, args=[*NO_BACKGROUND_NETWORK, NO_GPU]

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from shared.garbage_collection import GC_THRESHOLD
 from tests.support.broker import NOT_INSTALLED, is_installed
 from tests.support.data import NO_REAL_CONVENTION
 
@@ -25,22 +26,26 @@ MAY_BE_SKIPPED = (
 SCENARIOS = Path(__file__).parents[1] / "e2e"
 MAIN_JOB = SCENARIOS / "test_demo.py"
 
+FAILURE_LINES = 15
+
 LONG_RUN_SECONDS = 10
 """The total test duration, in seconds, above which the report lists the slowest files."""
 
 
-def workers_for(cores: int, memory: int) -> int:
-    """Return the number of test workers: one per core, limited by ``memory`` in bytes."""
-    return max(1, min(cores, memory // WORKER_BYTES))
+def workers_for(cores: int, memory: int, extra: int = 0) -> int:
+    """Return the number of test workers: one per core and ``extra`` more, limited by ``memory`` in bytes."""
+    return max(1, min(cores + extra, memory // WORKER_BYTES))
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     help = "save a Chinese screenshot of every page that the browser tests open in this folder"
     parser.addoption("--screenshots", type=Path, help=help)
+    help = "with -n auto, start this many workers more than there are cores"
+    parser.addoption("--extra-workers", type=int, default=0, help=help)
 
 
 @pytest.hookimpl(optionalhook=True, tryfirst=True)
-def pytest_xdist_auto_num_workers() -> int:
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     """Return the number of workers for ``-n auto``, respecting the container's CPU and memory limits."""
     cores = len(os.sched_getaffinity(0))
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
@@ -49,17 +54,18 @@ def pytest_xdist_auto_num_workers() -> int:
     with suppress(OSError, ValueError):
         quota, period = map(int, Path("/sys/fs/cgroup/cpu.max").read_text().split())
         cores = min(cores, -(-quota // period))
-    return workers_for(cores, memory)
+    return workers_for(cores, memory, config.getoption("extra_workers"))
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
-    """Disable garbage collection while tests are collected, then freeze the objects, which live until the run ends."""
+    """Disable garbage collection while tests are collected, then freeze the objects, as a server does at startup."""
     gc.disable()
     try:
         return (yield)
     finally:
         gc.freeze()
+        gc.set_threshold(GC_THRESHOLD)
         gc.enable()
 
 
@@ -98,9 +104,10 @@ def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.Tes
 
 
 def pytest_report_teststatus(report: pytest.TestReport) -> tuple[str, str, str] | None:
-    """Print the id of a failed test immediately. Its traceback follows at the end of the run."""
+    """Print a failed test and the end of its traceback immediately, in case the run is stopped before its report."""
     if report.failed and report.when == "call":
-        return "failed", f"\nFAILED {report.nodeid}\n", "FAILED"
+        end = "\n".join(line[:200] for line in report.longreprtext.splitlines()[-FAILURE_LINES:])
+        return "failed", f"\nFAILED {report.nodeid}\n{end}\n", "FAILED"
     return None
 
 

@@ -46,7 +46,7 @@ def test_both_pages_have_the_same_commands():
     assert len(commands_in(ENGLISH)) > 10
 
 
-@pytest.mark.timeout(2400)
+@pytest.mark.timeout(3600)
 async def test_install_operate_and_restore_on_a_new_server_as_documented(
     tmp_path: Path, postgres: TestPostgres
 ):

@@ -63,6 +63,10 @@ def test_workers_grow_with_cores_as_far_as_memory_allows(
     assert workers_for(cores, memory * GIB) == workers
 
 
+def test_an_extra_worker_needs_its_own_memory() -> None:
+    assert [workers_for(2, memory * GIB, extra=1) for memory in (4, 16)] == [2, 3]
+
+
 def test_worker_count_hook_takes_precedence_over_xdist(pytestconfig: pytest.Config) -> None:
     *_, first = pytestconfig.hook.pytest_xdist_auto_num_workers.get_hookimpls()
     assert first.plugin_name == "tests.support.run"
@@ -79,6 +83,7 @@ def test_ci_allows_only_listed_skips_and_failures_are_reported_immediately(
     done = run_pytest(tmp_path, environment)
     assert result in done.stdout.splitlines()[-1]
     assert done.stdout.index("FAILED test_some.py::test_wrong") < done.stdout.index("FAILURES")
+    assert done.stdout.index("assert 1 == 2") < done.stdout.index("FAILURES")
 
 
 @pytest.mark.parametrize(
