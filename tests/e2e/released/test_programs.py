@@ -6,11 +6,13 @@ import io
 import shutil
 import sys
 from collections.abc import AsyncIterator
+from datetime import datetime, timedelta
 from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
 
+from deploy.demo.caller import Caller
 from deploy.demo.member_list import invented_member_list
 from deploy.trial.suite import EmbeddedSuite, prepare, serving
 from shared.kernel.actor import Role
@@ -18,6 +20,7 @@ from tests.e2e.released.differences import known, unexplained
 from tests.e2e.released.programs import python_in
 from tests.e2e.test_tour import commands, in_shell, with_strict_curl
 from tests.support.example import copy_example, remove_postgres_files, running
+from tests.support.postgres import ZONE
 from tests.support.releases import RELEASED
 from tests.support.topologies import clone_databases
 
@@ -101,6 +104,18 @@ async def members_of(suite: EmbeddedSuite) -> int:
         return (await http.get("/v1/register")).json()["members_count"]
 
 
+async def end_the_agenda_within_a_month(suite: EmbeddedSuite) -> None:
+    """Advance the clock if the 90-day agenda would end with a month, now or after midnight.
+
+    A scenario of 1e62f0d misses a bulletin that is due at the agenda's last instant, even with that release's own code.
+    """
+    async with suite.client() as http:
+        operator = Caller(http, suite.issuer.token(sub="dev:operator", roles=[Role.OPERATOR]))
+        now = datetime.fromisoformat((await operator.get("/v1/test-clock"))["now"])
+        if (now.astimezone(ZONE) + timedelta(days=93)).day <= 3:
+            await operator.post("/v1/test-clock", {"days": 3})
+
+
 def member_list(count: int) -> str:
     """An invented list in which two companies have the same English name, as real lists do."""
     header, *rows = csv.reader(invented_member_list(count).decode().splitlines())
@@ -154,6 +169,8 @@ async def test_the_scenarios_of_a_release_pass(module, code_of, current_suite, t
     conftest = code / "tests/e2e/cases/conftest.py"
     conftest.write_text(TODAYS_SUITE + conftest.read_text())
     report = tmp_path / "report.xml"
+    if module == "nobody_acts_on_the_register":
+        await end_the_agenda_within_a_month(current_suite)
     _, output = await python_in(
         code,
         *(

@@ -9,6 +9,7 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
+    TIME_TOLERANCE,
     AutomaticAction,
     unmatched,
 )
@@ -39,7 +40,7 @@ async def test_register_and_circular_agendas_match_the_automatic_actions(suite: 
             *await changes_of(scenario, applications, circulars),
             *await reminders_of(scenario, began),
         }
-        happened = {act for act in happened if began < act[2] <= until}
+        happened = {act for act in happened if began < act[2] < until + TIME_TOLERANCE}
         assert unmatched(happened, listed) == set()
         assert unmatched(listed, happened) == set()
         assert {what for _, what, _ in listed} == {
