@@ -45,7 +45,8 @@ LOOKUP_ERROR_FILE = HOME / "lookup-error"
 COMMAND = Path("/usr/local/bin/gongyue-server")
 UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
 TIMERS = ("gongyue-night.timer", "gongyue-morning.timer")
-READY_SECONDS = 60
+READY_SECONDS = 300
+"""Starting takes about ten seconds of CPU time, which can last over a minute on a busy or throttled server."""
 
 HERE = Path(__file__).parent
 
@@ -53,7 +54,7 @@ HERE = Path(__file__).parent
 def start() -> None:
     """Migrate the databases, install the systemd and Caddy configuration, and restart Gongyue on this release.
 
-    Raises ``Stop`` if it is not ready within a minute.
+    Raises ``Stop`` if it exits or is not ready within five minutes.
     """
     present = settings.with_defaults(settings.read())
     settings.write(present)

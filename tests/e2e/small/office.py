@@ -11,6 +11,7 @@ import httpx
 from pyotp import TOTP
 
 from deploy.demo.caller import Caller
+from deploy.small.releases import READY_SECONDS
 from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT
 from tests.e2e.small.published import ReleaseRepository
@@ -186,7 +187,7 @@ class Office:
             except httpx.TransportError:
                 return False
 
-        await eventually(is_ready, within=120)
+        await eventually(is_ready, within=READY_SECONDS)
 
 
 @asynccontextmanager
