@@ -1,13 +1,15 @@
 """Runs a service's app in the test's process. Tests call it over HTTP with signed tokens."""
 
+import time
 from collections.abc import AsyncIterator, Collection
 from contextlib import AsyncExitStack, asynccontextmanager
 
 import httpx
 from fastapi import FastAPI
 
-from deploy.demo.caller import Caller
+from deploy.demo.caller import Caller, auth_headers
 from deploy.issuer import DevelopmentIssuer
+from services.signin.signer import LIFETIME_SECONDS
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
@@ -30,6 +32,25 @@ def token(sub: str, *roles: Role) -> str:
     return issuer.token(sub=sub, roles=roles)
 
 
+class SignedInCaller(Caller):
+    """An API client that renews its access token, which would expire during a long test."""
+
+    def __init__(self, http, sub, roles, member):
+        super().__init__(http, member=member)
+        self._identity = (sub, *roles)
+        self._sign_in()
+
+    def _sign_in(self):
+        self._authorization = auth_headers(token(*self._identity))
+        self._renew_at = time.monotonic() + LIFETIME_SECONDS / 2
+
+    async def request(self, *arguments, headers=None, **options):
+        if time.monotonic() > self._renew_at:
+            self._sign_in()
+        headers = {**self._authorization, **(headers or {})}
+        return await super().request(*arguments, headers=headers, **options)
+
+
 class RunningApp:
     """A service's app running in the test process, with an HTTP client. ``public`` is an anonymous API client."""
 
@@ -45,7 +66,7 @@ class RunningApp:
 
     def as_(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
         """Return an API client signed in as ``sub`` with these roles, optionally acting for ``member``."""
-        return Caller(self.http, token(sub, *roles), member)
+        return SignedInCaller(self.http, sub, roles, member)
 
 
 @asynccontextmanager
