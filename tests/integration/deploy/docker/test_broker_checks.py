@@ -106,4 +106,8 @@ async def test_check_reports_a_new_node_without_queue_replicas(
         grow = f"rabbitmq-queues grow {second.name} all"
         assert (await run("check"))["broker nodes"].endswith(f"run {grow}")
         await asyncio.to_thread(node.control, *grow.split())
-        assert "broker nodes" not in await run("check")
+
+        async def has_replicas() -> bool:
+            return "broker nodes" not in await run("check")
+
+        await eventually(has_replicas)  # The management API lags by a few seconds.
