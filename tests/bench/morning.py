@@ -9,14 +9,17 @@ import asyncio
 import os
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from http import HTTPStatus
 from ipaddress import IPv4Address
 from pathlib import Path
 from statistics import median
 
 import httpx
 
-from tests.bench.goal import Count, Figure, Measured, size
+from tests.bench.goal import Count, Figure, Measured, Ratio, size
 from tests.bench.mail_server import SECONDS as MAIL_SECONDS
 from tests.bench.servers import Servers
 from tests.support import visitors
@@ -46,50 +49,63 @@ async def measure(_servers: Servers) -> Measured:
                 await visitors.finish_import(server, http, path)
                 await visitors.issue_circular(server, http, MEMBERS)
             codes = SignInCodes(mails)
-            figures, read = await _morning(server, wire, codes)
+            morning = await _morning(server, wire, codes)
+            figures = list(morning.figures)
             for name in PUBLIC:
                 figures += await _costs(server, wire, name)
             figures += await _overload(server, wire, codes)
             failed = server.log.read_text().count("] unavailable ")
             figures.append(Figure("morning: calls of the API that timed out", "", [failed]))
             figures.append(Figure("morning: most memory of the process", "MB", [_memory(server)]))
-    return Measured(
-        counts=[Count("representatives who read the circular", MEMBERS, read)], figures=figures
-    )
+    return replace(morning, figures=figures)
 
 
 async def _morning(
     server: SmallServer, wire: httpx.AsyncBaseTransport, codes: SignInCodes
-) -> tuple[list[Figure], int]:
-    """Let every representative sign in and read the circular. Return the measurements and the number who succeeded.
+) -> Measured:
+    """Let every representative sign in and read the circular.
 
-    A rejected visitor retries after five seconds, which counts as waiting time.
+    A rejected visitor starts again after five seconds, which counts as waiting time, and gives up after ten attempts.
+    That is a missed target if the server was overloaded, and an error otherwise.
     """
     waits: list[float] = []
-    refusals: list[PageError] = []
+    refusals: Counter[int] = Counter()
+    gave_up: list[list[int]] = []
 
     async def visit(number: int) -> None:
-        begun = time.perf_counter()
+        begun, statuses = time.perf_counter(), []
         for _ in range(10):
             browser = Browser(server, wire, str(FIRST_ADDRESS + number))
             try:
                 await visitors.read_circular(browser, codes, visitors.representative(number))
             except PageError as refusal:
-                refusals.append(refusal)
+                statuses.append(refusal.args[0])
                 await asyncio.sleep(5)
             else:
                 waits.append(time.perf_counter() - begun)
-                return
+                break
+        else:
+            gave_up.append(statuses)
+        refusals.update(statuses)
 
     before = _cpu(server)
     await _arriving(visit, MEMBERS, PER_SECOND)
     what = f"morning: {MEMBERS:,} sign in and read, {PER_SECOND} a second"
-    return [
+    served = Ratio(
+        what=what, unit="served", ours=[len(waits)], peer="all", peers=[MEMBERS], at_least=1
+    )
+    failed = sum(HTTPStatus.SERVICE_UNAVAILABLE not in statuses for statuses in gave_up)
+    figures = [
         Figure(f"{what}: median wait for all five pages", "s", [median(waits)]),
         Figure(f"{what}: slowest", "s", [max(waits)]),
-        Figure(f"{what}: refusals", "", [len(refusals)]),
+        Figure(f"{what}: refusals", "", [refusals.total()]),
+        *(Figure(f"{what}: with status {status}", "", [n]) for status, n in refusals.items()),
         Figure(f"{what}: each, with its letters", "ms of CPU", [(_cpu(server) - before) / MEMBERS]),
-    ], len(waits)
+    ]
+    counts = [
+        Count("representatives served, or rejected by an overload", MEMBERS, MEMBERS - failed)
+    ]
+    return Measured([served], counts, figures)
 
 
 async def _costs(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) -> list[Figure]:
