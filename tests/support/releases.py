@@ -11,7 +11,7 @@ from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
-RELEASED = ("aa3fd47", "1e62f0d", "4706886b")
+RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6")
 """The released commits, oldest first."""
 
 NEXT_MIGRATION = """

@@ -3,7 +3,7 @@
 # docs/reference/releases.md.
 
 answers:
-  - releases: &all [aa3fd47, 1e62f0d, 4706886b]
+  - releases: &all [aa3fd47, 1e62f0d, 4706886b, bc3e29d6]
     reason: The promises do not cover wording.
     where:
       - "/v1/wordings body.items.builtin.*"
@@ -66,8 +66,10 @@ answers:
       - "/v1/applications/{application_id}/documents/{id} has no data"
       - "/v1/assessments/{id}* has no data"
       - "/v1/association/seals/{sha256} has no data"
+      - "/v1/certificates/{certificate_id} has no data"
       - "/v1/circulars/{circular_id}/documents/{id} has no data"
       - "/v1/claim-codes/{batch_id}* has no data"
+      - "/v1/clearance-certificates/{clearance_id} has no data"
       - "/v1/clearances/{member_id}/{clearance_id} has no data"
       - "/v1/deletion-requests/{request_id} has no data"
       - "/v1/documents/{id} has no data"
@@ -80,6 +82,7 @@ answers:
       - "/v1/members/{member_id}/certificates/{certificate_id} has no data"
       - "/v1/petitions/{petition_id} has no data"
       - "/v1/proposal-drafts/{draft_id} has no data"
+      - "/v1/proposal-drafts/{draft_id}/collisions has no data"
       - "/v1/circulars/{circular_id}/preview has no data"
       - "/v1/deliveries/{delivery_id} has no data"
       - "/v1/members/{member_id}/representatives/{representative_id} has no data"
