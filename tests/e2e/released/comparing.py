@@ -45,7 +45,8 @@ def _content(response: httpx.Response) -> Any:
         case "application/json":
             return response.json()
         case "text/csv":
-            return list(csv.DictReader(response.text.splitlines(keepends=True)))
+            rows = csv.DictReader(response.text.splitlines(keepends=True))
+            return [_with_sorted_cells(row) for row in rows]
         case "application/atom+xml":
             entries = ElementTree.fromstring(response.content).iter(f"{ATOM}entry")
             return [
@@ -54,6 +55,12 @@ def _content(response: httpx.Response) -> Any:
                 for entry in entries
             ]
     return response.content
+
+
+def _with_sorted_cells(row: dict[str, str]) -> dict[str, str]:
+    """Sort the items in the CSV cells that hold an ``UNORDERED`` list."""
+    unordered = row.keys() & UNORDERED.keys()
+    return row | {name: "; ".join(sorted(row[name].split("; "))) for name in unordered}
 
 
 def _of_values(old: Any, new: Any, path: str) -> Iterator[str]:
