@@ -32,6 +32,7 @@ def test_a_duration_must_not_exceed_its_target(ours: float, is_held: bool) -> No
 
 def test_p99_is_the_99th_percentile() -> None:
     assert p99([*range(101)]) == 99
+    assert p99([7]) == 7  # a short import leaves time for only one request
 
 
 async def test_measurements_of_variants_are_interleaved() -> None:
