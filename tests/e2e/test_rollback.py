@@ -3,7 +3,7 @@ notification.
 """
 
 import asyncio
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
@@ -11,7 +11,6 @@ import httpx
 import pytest
 
 from deploy.demo.caller import Caller
-from deploy.docker.databases import migrate
 from shared.contracts.membership import ApplicationWaits
 from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
@@ -22,7 +21,12 @@ from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.releases import RELEASED, extract_release
 from tests.support.suite import RunningApp, issuer, running, token
-from tests.support.topologies import ServiceProcess, configured_services, serving_jwks
+from tests.support.topologies import (
+    ServiceProcess,
+    configured_services,
+    migrate_databases,
+    serving_jwks,
+)
 
 pytestmark = pytest.mark.rabbit
 
@@ -84,14 +88,6 @@ class Association:
         )
 
 
-def prepare(postgres: TestPostgres, services: Sequence[Service]) -> None:
-    """Recreate and migrate the databases of ``services``."""
-    postgres.server.drop_databases([service.name for service in services])
-    for service in services:
-        postgres.server.create_database(service.name, owner=service.name)
-        migrate(service, postgres.server.url().replace("+asyncpg", ""))
-
-
 @pytest.mark.parametrize("revision", RELEASED)
 async def test_each_application_is_notified_exactly_once_across_a_rollback(
     revision: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
@@ -101,7 +97,7 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
     async with serving_jwks(issuer) as keys, AsyncExitStack() as earlier:
         membership, _, _, notifications = configured_services(postgres, rabbit, keys)
         both = (membership, notifications)
-        await asyncio.to_thread(prepare, postgres, both)
+        await asyncio.to_thread(migrate_databases, postgres, both)
         await fresh_topology(rabbit.url, [service.name for service in both])
         association = Association(*both, rabbit.url)
 

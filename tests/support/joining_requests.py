@@ -1,7 +1,11 @@
 """Factories of valid requests for joining on paper and for inviting members by e-mail."""
 
+from datetime import datetime
+
 from deploy.demo.caller import if_match, path_of
+from shared.kernel.time_limits import civil_day
 from tests.support.member_requests import get, post
+from tests.support.postgres import ZONE
 from tests.support.world import Request, Who, World
 
 
@@ -19,7 +23,7 @@ async def return_paper(world: World) -> Request:
 async def record_paper(world: World) -> Request:
     made = await world.application("approval")
     json = {
-        "signed_on": made["created_at"][:10],
+        "signed_on": str(civil_day(datetime.fromisoformat(made["created_at"]), ZONE)),
         "clerk": {"name": "李敏", "scopes": ["circulars"]},
     }
     return post(f"{path_of(made)}/paper-signature", Who.REGISTRAR, json, headers=if_match(made))

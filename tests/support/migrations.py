@@ -137,5 +137,5 @@ if __name__ == "__main__":
     postgres = TestPostgres()
     postgres.server.start()
     declared: Service = getattr(import_module(sys.argv[1]), sys.argv[2])()
-    sys.stdout.write(next_revision(declared, postgres.clone("empty", lambda _url: None)))
+    sys.stdout.write(next_revision(declared, postgres.empty_database()))
     postgres.server.stop()

@@ -40,6 +40,11 @@ class FakeRegister:
         self._sequence: dict[str, int] = {}
 
     @property
+    def today(self) -> date:
+        """The day of ``now`` in the association's time zone."""
+        return civil_day(self.now, ZONE)
+
+    @property
     def version(self) -> int:
         """The register version after the latest change."""
         return len(self.changes)
@@ -78,7 +83,7 @@ class FakeRegister:
             member_id,
             period_id=self._period[member_id],
             ending=ending,
-            effective_on=since or civil_day(self.now, ZONE),
+            effective_on=since or self.today,
             ground_case_id=case,
             successor_member_id=into,
         )
@@ -88,7 +93,7 @@ class FakeRegister:
         self._record(
             MemberParticularsChanged,
             member_id,
-            valid_from=civil_day(self.now, ZONE),
+            valid_from=self.today,
             **_particulars(member_id, sectors, name),
         )
 
@@ -147,7 +152,7 @@ class FakeRegister:
             period_id=self._period[unit],
             basis=basis,
             application_id=None,
-            effective_on=on or civil_day(self.now, ZONE),
+            effective_on=on or self.today,
             **_particulars(unit, sectors, "示例"),
         )
         return unit

@@ -41,7 +41,7 @@ from tests.support.broker import RabbitNode
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
-from tests.support.postgres import ZONE, TestPostgres
+from tests.support.postgres import ZONE, TestPostgres, start_clock
 
 ISSUER = "https://issuer.test"
 
@@ -121,7 +121,7 @@ async def separate(
         jwks_url = await stack.enter_async_context(serving_jwks(issuer))
         declared = configured_services(postgres, rabbit, jwks_url)
         if restored is None:
-            await asyncio.to_thread(_create_databases, postgres, declared)
+            await asyncio.to_thread(migrate_databases, postgres, declared)
         services = [service for service in declared if service.name in only]
         await fresh_topology(rabbit.url, [service.name for service in services])
         ports: dict[str, int] = {}
@@ -308,8 +308,10 @@ def clone_databases(postgres: TestPostgres) -> None:
         postgres.server.create_database(service.name, owner=service.name, template=template)
 
 
-def _create_databases(postgres: TestPostgres, services: Sequence[Service]) -> None:
-    postgres.server.drop_databases(SERVICES)
+def migrate_databases(postgres: TestPostgres, services: Sequence[Service]) -> None:
+    """Replace the databases of ``services`` with new ones, which are migrated as in a deployment."""
+    postgres.server.drop_databases([service.name for service in services])
     for service in services:
         postgres.server.create_database(service.name, owner=service.name)
         migrate(service, postgres.server.url().replace("+asyncpg", ""))
+        start_clock(postgres.server.url(service.name))

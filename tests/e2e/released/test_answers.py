@@ -31,7 +31,7 @@ CSV_OR_ANYTHING = {"Accept": "text/csv, */*"}
 
 def on_empty_databases(postgres: TestPostgres) -> Sequence[Service]:
     def with_database(service: Service) -> Service:
-        url = SecretStr(postgres.clone("without_tables", lambda _url: None))
+        url = SecretStr(postgres.empty_database())
         return replace(service, settings=service.settings.model_copy(update={"database_url": url}))
 
     return [with_database(service) for service in services()]

@@ -144,14 +144,7 @@ class Office(RosterOffice):
     async def at(self, instant: str | datetime) -> None:
         """Set the test clock to the given time."""
         when = datetime.fromisoformat(instant) if isinstance(instant, str) else instant
-        async with self.database.begin() as tx:
-            await tx.run(
-                text(
-                    "INSERT INTO test_clock (advance) VALUES (:at - clock_timestamp())"
-                    ' ON CONFLICT ("only") DO UPDATE SET advance = excluded.advance'
-                ),
-                at=when,
-            )
+        await self.set_clock(when)
         self.register.now = when
 
     async def announced(self, type: str) -> list[Json]:

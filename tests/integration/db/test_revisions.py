@@ -88,7 +88,7 @@ def conflicts(
 @pytest.mark.parametrize("name", SERVICES)
 def test_revisions_are_backward_compatible(name: str, postgres: TestPostgres) -> None:
     migrations = declared(name).migrations
-    url = postgres.clone("empty", lambda _url: None)
+    url = postgres.empty_database()
     upgrade(url, migrations, RELEASED[name])
     numbers = sorted(file.name[:4] for file in (migrations / "versions").glob("[0-9]*.py"))
     for number in numbers[numbers.index(RELEASED[name]) + 1 :]:

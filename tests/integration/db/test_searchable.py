@@ -21,7 +21,7 @@ from tests.support.postgres import SEARCHABLE, TestPostgres
 async def test_searchable_normalizes_script_width_case_and_punctuation(
     postgres: TestPostgres, typed: str, meant: str
 ) -> None:
-    engine = create_async_engine(postgres.clone("searchable", lambda _url: None))
+    engine = create_async_engine(postgres.empty_database())
     async with engine.connect() as connection:
         await connection.exec_driver_sql(SEARCHABLE)
         found = await connection.scalar(text("SELECT searchable(:typed)"), {"typed": typed})

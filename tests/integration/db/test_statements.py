@@ -113,7 +113,7 @@ async def test_now_is_the_transaction_time_or_else_the_procedure_clock(
         assert await tx.row(now) == (tx.now, tx.today)
         tx.now = datetime(2030, 1, 1, 17, tzinfo=UTC)
         assert await tx.row(now) == (tx.now, date(2030, 1, 2))
-        await tx.run(text("INSERT INTO test_clock (advance) VALUES ('1000 days')"))
+        await tx.run(text("UPDATE test_clock SET advance = advance + interval '1000 days'"))
     async with database.begin() as tx, database.read() as db:
         row = await db.row(now)
         assert row is not None

@@ -136,7 +136,7 @@ async def test_all_problems_are_reported_in_one_run(
     monkeypatch.setenv("GONGYUE_ENVIRONMENT", "production")
     monkeypatch.setenv("GONGYUE_TOKEN_SECONDS", "1")
     monkeypatch.setenv("GONGYUE_JWKS_URL", f"http://127.0.0.1:{free_port()}/keys")
-    monkeypatch.setenv("CASES_DATABASE_URL", postgres.clone("empty", lambda _url: None))
+    monkeypatch.setenv("CASES_DATABASE_URL", postgres.empty_database())
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", postgres.server.url("nothing"))
     async with await aio_pika.connect(rabbit.url) as connection:
         await (await connection.channel()).queue_delete(queue_name("cases"))

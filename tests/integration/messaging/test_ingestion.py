@@ -126,7 +126,7 @@ async def test_small_batch_is_handled_before_it_is_acknowledged(
 
 async def test_handler_sees_the_test_clock_time(subscriber: Subscriber) -> None:
     async with subscriber.database.begin() as tx:
-        await tx.run(text("INSERT INTO test_clock (advance) VALUES (interval '1 year')"))
+        await tx.run(text("UPDATE test_clock SET advance = advance + interval '1 year'"))
     async with subscriber.database.begin() as tx:
         before = tx.now
     await subscriber.store_and_handle(bulletin_event(new_id("bul"), 1))

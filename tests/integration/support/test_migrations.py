@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 
 def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: TestPostgres) -> None:
     service = replace(notifications(), migrations=tmp_path)
-    revision = next_revision(service, postgres.clone("empty", lambda _url: None))
+    revision = next_revision(service, postgres.empty_database())
     assert "create_table('notices'" in revision
     # The tables that all services share are created by a single call.
     assert "create_table('incoming_events'" not in revision
@@ -24,6 +24,6 @@ def test_first_revision_creates_the_declared_tables(tmp_path: Path, postgres: Te
     (tmp_path / "versions").mkdir()
     (tmp_path / "versions" / "0001_first.py").write_text(revision)
     (tmp_path / "env.py").write_text("from shared.db.migrations import run\n\nrun()\n")
-    url = postgres.clone("empty", lambda _url: None)
+    url = postgres.empty_database()
     upgrade(url, tmp_path)
     assert asyncio.run(migration_steps(url, service.tables)) == ("    pass", "    pass")

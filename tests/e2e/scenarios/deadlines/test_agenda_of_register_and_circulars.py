@@ -8,11 +8,13 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
+from shared.kernel.time_limits import civil_day
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
     TIME_TOLERANCE,
     AutomaticAction,
     unmatched,
 )
+from tests.support.postgres import ZONE
 from tests.support.scenario import Scenario, association
 from tests.support.topologies import Suite
 from tests.support.world import application_fields
@@ -60,7 +62,7 @@ async def now_of(scenario: Scenario) -> datetime:
 async def start_all_deadlines(scenario: Scenario) -> tuple[list[Any], list[Any]]:
     """Set up every kind of automatic action in the two services. Return the applications and the circulars."""
     registrar, secretary = scenario.with_role(Role.REGISTRAR), scenario.with_role(Role.SECRETARY)
-    today = (await now_of(scenario)).date()
+    today = civil_day(await now_of(scenario), ZONE)
     applications = []
     for identifier in IDENTIFIERS:
         body = {**application_fields(f"person-{scenario.units[0]}"), "identifier": identifier}

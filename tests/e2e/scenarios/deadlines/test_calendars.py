@@ -48,8 +48,8 @@ async def test_calendar_feed_lists_a_members_deadlines(suite: Suite) -> None:
             str(e["summary"]) for e in events
         ]
         assert second_opinion.vevent.dtstart.value == events[0].decoded("dtstart")
-        today = date.fromisoformat((await scenario.unit(A).get("/v1/test-clock"))["now"][:10])
-        assert events[0].decoded("dtstart") - today in (timedelta(30), timedelta(31))
+        today = date.fromisoformat((await scenario.public().get("/v1/register"))["as_of"])
+        assert events[0].decoded("dtstart") - today == timedelta(30)
         assert str(events[0]["url"]) == dispute["url"].replace("/v1/", "/en/")
         assert str(events[0]["description"]).startswith("Article 21: ")
         assert "修改" not in answer.text

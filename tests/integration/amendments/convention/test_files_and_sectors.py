@@ -32,10 +32,10 @@ async def test_new_sectors_apply_at_once_and_outlast_a_scheduled_rulebook(office
     repeated = {"items": [ROAD, ROAD | {"key": "other"}]}
     refused = await office.secretary.request("PUT", SECTORS, repeated, expect=422)
     assert refused.json()["code"] == "sector_repeated"
-    later = office.register.now + timedelta(days=20)
+    later = office.register.today + timedelta(days=20)
     rule = {"key": "dispute.answer_term", "value": {"months": 0, "days": 20}}
     words = {"text": {"zh": "二十日。"}, "reasons": {"zh": "从速。"}, "provision_id": "art_21"}
-    change = {**words, "rule_changes": [rule], "effective_on": later.date().isoformat()}
+    change = {**words, "rule_changes": [rule], "effective_on": str(later)}
     waiting = await office.secretary.post("/v1/interpretations", change, expect=409)
     await office.second_secretary.approve(waiting)
     for _ in range(2):

@@ -187,7 +187,7 @@ async def test_a_version_applies_from_the_day_on_which_it_comes_into_force(offic
     """There is no text for a date before the first version (Art. 31)."""
     await office.members(1)
     adopted = await office.adopt()
-    later = (office.register.now + timedelta(days=20)).date().isoformat()
+    later = str(office.register.today + timedelta(days=20))
     await office.promulgate(adopted, later)
     for query, number in ((f"?on={later}", 2), ("", 1), ("?version=2", 2)):
         shown = await office.public.get(f"{CONVENTION}{query}")
@@ -315,17 +315,18 @@ async def test_the_organ_can_change_house_rules_but_no_rules_that_protect_member
 
 
 async def test_deadlines_fall_on_working_days_once_chinese_holidays_are_enabled(
-    office: Office,
+    empty: Office,
 ) -> None:
     """The Spring Festival of 2027 ends on Saturday, 13 February. The Sunday after it is a working day."""
-    await office.at("2027-01-22T12:00:00+08:00")
-    before = await office.secretary.post("/v1/proposals", a_draft("art_5"), expect=201)
+    await empty.at("2027-01-22T12:00:00+08:00")
+    await empty.secretary.post(IMPORTS, convention_import_body(), expect=201)
+    before = await empty.secretary.post("/v1/proposals", a_draft("art_5"), expect=201)
     rule = {"key": "holidays.CN", "value": {"months": 0, "days": 1}}
     text = {**INTERPRETATION, "provision_id": "art_22", "rule_changes": [rule]}
-    await post_with_approval(office, "/v1/interpretations", text)
-    await office.at("2027-01-23T12:00:00+08:00")
-    after = await office.secretary.post("/v1/proposals", a_draft("art_6"), expect=201)
-    agenda = await office.secretary.get("/v1/amendments-agenda")
+    await post_with_approval(empty, "/v1/interpretations", text)
+    await empty.at("2027-01-23T12:00:00+08:00")
+    after = await empty.secretary.post("/v1/proposals", a_draft("art_6"), expect=201)
+    agenda = await empty.secretary.get("/v1/amendments-agenda")
     last_days = {due["url"].rpartition("/")[2]: due["due_on"] for due in reversed(agenda["items"])}
     assert last_days == {before["id"]: "2027-02-06", after["id"]: "2027-02-14"}
 

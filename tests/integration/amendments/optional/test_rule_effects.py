@@ -8,12 +8,13 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from services.amendments.service import amendments
 from services.amendments.settings import AmendmentsSettings
+from shared.kernel.time_limits import civil_day
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.integration.amendments.office import Json, Office, a_draft
 from tests.support.convention import convention_import_body
 from tests.support.office import migrated_service
-from tests.support.postgres import TestPostgres
+from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
 
 pytestmark = pytest.mark.slow
@@ -86,7 +87,7 @@ class Scenario:
 
     async def _extend(self, article: str, until: Any) -> None:
         ballot = await self.office.read(self.made[article])
-        body = {"last_day": until.date().isoformat(), "reason": "停电"}
+        body = {"last_day": str(civil_day(until, ZONE)), "reason": "停电"}
         path, headers = f"{path_of(ballot)}/extension", if_match(ballot)
         answer = await self.office.ballot_officer.request("POST", path, body, headers=headers)
         self.extensions.append(answer.is_success)

@@ -28,7 +28,7 @@ async def open_and_vote(office: Office, *ballots: tuple[Json, int]) -> list[Json
 
 
 def in_days(office: Office, days: int) -> str:
-    return str(office.register.now.date() + timedelta(days=days))
+    return str(office.register.today + timedelta(days=days))
 
 
 async def test_conflicting_amendment_with_more_votes_takes_effect_automatically(

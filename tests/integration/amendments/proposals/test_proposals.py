@@ -194,7 +194,7 @@ async def test_without_two_person_rule_secretary_picks_effective_date_within_lim
     office: Office,
 ) -> None:
     def in_days(days: int) -> str:
-        return str(office.register.now.date() + timedelta(days=days))
+        return str(office.register.today + timedelta(days=days))
 
     await office.members(1)
     await post_with_approval(office, "/v1/interpretations", single_officer_interpretation())

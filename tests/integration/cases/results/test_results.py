@@ -1,9 +1,13 @@
 """Searching published case results (Art. 22)."""
 
+from datetime import datetime
+
 import pytest
 
 from deploy.demo.association import finding
+from shared.kernel.time_limits import civil_day
 from tests.support.case_office import CaseOffice
+from tests.support.postgres import ZONE
 from tests.support.violation_case import Case
 
 pytestmark = pytest.mark.slow
@@ -49,7 +53,7 @@ async def test_a_result_is_found_by_its_year_and_by_the_name_of_the_unit(
 ) -> None:
     officer = office_with_results.officer()
     (clear, circular) = (await officer.get("/v1/case-results"))["items"]
-    year = circular["published_at"][:4]
+    year = civil_day(datetime.fromisoformat(circular["published_at"]), ZONE).year
     assert len((await officer.get(f"/v1/case-results?year={year}"))["items"]) == 2
     case = (await officer.get(f"/v1/violation-cases?unit={circular['member_id']}"))["items"][0]
     (respondent,) = (p for p in case["participants"] if p["capacity"] == "respondent")

@@ -34,7 +34,7 @@ def on_empty_databases(postgres: TestPostgres, services: Sequence[Service]) -> l
     """Return copies of the services that use new databases without tables."""
     moved = []
     for service in services:
-        url = SecretStr(postgres.clone("empty", lambda _: None))
+        url = SecretStr(postgres.empty_database())
         settings = service.settings.model_copy(update={"database_url": url})
         moved.append(replace(service, settings=settings))
     return moved

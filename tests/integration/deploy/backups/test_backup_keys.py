@@ -65,7 +65,7 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
             errors="replace"
         )
     assert not [name for name in SETTINGS[1:] if keys[name] in shown + content]
-    empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    empty = {name: postgres.empty_database() for name in NAMES}
     set_database_urls(monkeypatch, empty)
     for name in SETTINGS[1:]:
         with monkeypatch.context() as changed:
@@ -92,7 +92,7 @@ def test_backup_made_without_an_authority_key_is_restored_without_one(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, later: str
 ) -> None:
     monkeypatch.setenv("CASES_AUTHORITY_KEY", "")
-    empty = [{name: postgres.clone("empty", lambda _url: None) for name in NAMES} for _ in "ab"]
+    empty = [{name: postgres.empty_database() for name in NAMES} for _ in "ab"]
     set_database_urls(monkeypatch, empty[0])
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 0
     assert "CASES_AUTHORITY_KEY" not in backup(tmp_path / "gongyue.zip").output
@@ -106,7 +106,7 @@ def test_backup_made_without_an_authority_key_is_restored_without_one(
 def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    empty = {name: postgres.empty_database() for name in NAMES}
     set_database_urls(monkeypatch, empty)
     refused = restore(EXAMPLE)
     assert refused.exit_code == 1
@@ -119,7 +119,7 @@ def test_key_mismatch_in_an_older_backup_is_detected_from_webhook_secrets(
 def test_production_refuses_a_backup_whose_clock_was_advanced(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    empty = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    empty = {name: postgres.empty_database() for name in NAMES}
     set_database_urls(monkeypatch, empty)
     monkeypatch.setenv("GONGYUE_ENVIRONMENT", "production")
     for name in ("PUBLIC_URL", "ISSUER", "JWKS_URL"):

@@ -40,7 +40,7 @@ def set_database_urls(monkeypatch: pytest.MonkeyPatch, urls: Urls) -> None:
 @pytest.fixture
 def empty_databases(postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch) -> Urls:
     """Configure empty databases for the command and return their URLs."""
-    urls = {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
+    urls = {name: postgres.empty_database() for name in NAMES}
     set_database_urls(monkeypatch, urls)
     return urls
 
@@ -111,9 +111,7 @@ def test_restore_lists_the_officers_who_have_roles(
         """,
     )
     assert CliRunner().invoke(app, ["backup", str(tmp_path / "new.zip")]).exit_code == 0
-    set_database_urls(
-        monkeypatch, {name: postgres.clone("empty", lambda _url: None) for name in NAMES}
-    )
+    set_database_urls(monkeypatch, {name: postgres.empty_database() for name in NAMES})
     text = restore(tmp_path / "new.zip").output
     assert "李敏 <li@a.cn>: secretary" in text
     assert "何平" not in text

@@ -166,7 +166,7 @@ def test_migrate_reports_the_failed_service_and_can_be_rerun(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     names = ("membership", "cases", "amendments", "notifications")
-    urls = {name: postgres.clone("empty", lambda _url: None) for name in names}
+    urls = {name: postgres.empty_database() for name in names}
     for name, url in urls.items():
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
     monkeypatch.setenv("AMENDMENTS_DATABASE_URL", f"{urls['amendments']}0")

@@ -29,7 +29,7 @@ def sequence_of(number: str) -> int:
 async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
     await office.add_member()
     numbers = [(await office.issue())["number"] for _ in range(3)]
-    year = office.register.now.year
+    year = office.register.today.year
     assert [sequence_of(number) for number in numbers] == [1, 2, 3]
     assert all(number.startswith("C-") for number in numbers)
     assert int(numbers[0].split("-")[1]) in (year, year + 1)

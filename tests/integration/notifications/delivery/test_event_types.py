@@ -39,7 +39,7 @@ async def test_the_list_of_event_types_is_public(office: Office) -> None:
 async def test_webhooks_match_the_published_schema_of_their_type(office: Office) -> None:
     """The test sends one webhook of every type."""
     unit = await office.add_member()
-    register, on = office.register, office.register.now.date()
+    register, on = office.register, office.register.today
     ending = {"member_id": unit, "ending": "withdrawn", "effective_on": on}
     async with owners_of(office) as owners:
         await owners.endpoint(unit)

@@ -23,7 +23,7 @@ async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> 
             assert webhook_body(request)["data"] == {
                 "notice_id": notice["id"],
                 "about_id": promulgated.convention_id,
-                "number": f"P-{office.register.now.year}-001",
+                "number": f"P-{office.register.today.year}-001",
                 "category": "convention",
                 "register_version": office.register.version,
                 "acknowledge_by": None,

@@ -282,7 +282,7 @@ async def test_results_and_promulgations_are_numbered_without_gaps(
     office: Office, publisher: EventPublisher
 ) -> None:
     unit = await office.add_member()
-    year = office.register.now.year
+    year = office.register.today.year
     decided, promulgated = example_event(ProposalDecided), example_event(ConventionPromulgated)
     await publisher.announce(decided, example_event(ProposalVotesCast, unit), promulgated)
     await publisher.announce(example_event(ProposalDecided))
@@ -309,7 +309,7 @@ async def test_an_event_that_waits_for_the_roster_uses_no_number(
     assert await office.scalar("SELECT count(*) FROM numbers") == 0
     unit = await office.add_member()
     await publisher.try_again()
-    assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
+    assert await office.numbers_in(unit) == [f"P-{office.register.today.year}-001"]
 
 
 @pytest.mark.parametrize("type_", [ProposalOpened, BulletinPublished], ids=lambda t: t.type)
@@ -338,7 +338,7 @@ async def test_importing_the_convention_needs_no_members_and_uses_no_number(
     await publisher.announce(
         example_event(ConventionPromulgated, convention_id=imported.convention_id)
     )
-    assert await office.numbers_in(unit) == [f"P-{office.register.now.year}-001"]
+    assert await office.numbers_in(unit) == [f"P-{office.register.today.year}-001"]
 
 
 async def test_a_unit_that_left_keeps_its_notices_and_gets_no_new_ones(
