@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 
 import pytest
+from hypothesis import HealthCheck, settings
 
 from shared import logs
 from shared.db.database import Database
@@ -12,6 +13,19 @@ from tests.support.declared_responses import Received, declaration_mismatch, rec
 from tests.support.postgres import ZONE, TestPostgres
 
 logs.configure(json=False, level="WARNING")
+
+# Property tests try the same examples in every run, and no result depends on the machine's speed. `make soak` selects
+# the variant "random" with --hypothesis-profile.
+REPEATABLE = settings(
+    derandomize=True,
+    database=None,
+    deadline=None,
+    suppress_health_check=[HealthCheck.too_slow],
+    print_blob=True,
+)
+settings.register_profile("repeatable", REPEATABLE)
+settings.register_profile("random", REPEATABLE, derandomize=False)
+settings.load_profile("repeatable")
 
 
 @pytest.fixture(scope="session")

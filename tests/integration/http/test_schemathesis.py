@@ -7,7 +7,7 @@ from typing import Any
 
 import httpx
 import pytest
-from hypothesis import HealthCheck, Phase, given, seed, settings
+from hypothesis import HealthCheck, Phase, given, settings
 from hypothesis import strategies as st
 from hypothesis.errors import Unsatisfiable
 from schemathesis import Case, GenerationMode
@@ -89,11 +89,8 @@ def test_any_request_gets_a_documented_response(
         nowhere = described.as_strategy(mode)
         there = described.as_strategy(mode, path_parameters=path, headers={"If-Match": "*"})
 
-        @seed(30)
         @settings(
             max_examples=examples,
-            database=None,
-            deadline=None,
             phases=[Phase.generate],
             suppress_health_check=list(HealthCheck),
         )

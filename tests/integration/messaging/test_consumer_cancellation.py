@@ -1,7 +1,6 @@
 """RabbitMQ consumers stop when canceled, even while they are connecting."""
 
 import asyncio
-import random
 from collections.abc import Coroutine, Sequence
 
 import pytest
@@ -25,10 +24,10 @@ class Idle:
     store_and_handle = ingest_redelivered = ingest
 
 
-async def ends_when_cancelled(work: Coroutine[None, None, None]) -> bool:
-    """Cancel ``work`` at a random moment of its startup, and return whether it stopped."""
+async def ends_when_cancelled(work: Coroutine[None, None, None], after: float) -> bool:
+    """Cancel ``work`` after ``after`` seconds, and return whether it stopped."""
     task = asyncio.create_task(work)
-    await asyncio.sleep(random.uniform(0, MAX_STARTUP_SECONDS))
+    await asyncio.sleep(after)
     task.cancel()
     ended, _ = await asyncio.wait([task], timeout=30)
     return bool(ended)
@@ -36,11 +35,14 @@ async def ends_when_cancelled(work: Coroutine[None, None, None]) -> bool:
 
 async def test_consumer_stops_when_cancelled_at_any_point_of_startup(rabbit: RabbitNode) -> None:
     await fresh_topology(rabbit.url, ["cases"])
-    for _ in range(ROUNDS):
+    count = AT_ONCE * ROUNDS
+    moments = [MAX_STARTUP_SECONDS * number / count for number in range(count)]
+    for first in range(ROUNDS):
         consumers = (
             RabbitBus(rabbit.url).consume("cases", ["membership.#"], Idle()) for _ in range(AT_ONCE)
         )
-        assert all(await asyncio.gather(*map(ends_when_cancelled, consumers)))
+        ended = map(ends_when_cancelled, consumers, moments[first::ROUNDS])
+        assert all(await asyncio.gather(*ended))
     others = asyncio.all_tasks() - {asyncio.current_task()}
     await asyncio.gather(
         *others, return_exceptions=True

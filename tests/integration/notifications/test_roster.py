@@ -131,7 +131,7 @@ async def two_databases(
     return await new_database(), await new_database()
 
 
-@settings(max_examples=25, deadline=None, suppress_health_check=list(HealthCheck))
+@settings(max_examples=25, suppress_health_check=list(HealthCheck))
 @given(deliveries())
 async def test_the_roster_does_not_depend_on_order_repetition_or_batches(
     two_databases: tuple[Database, Database],

@@ -71,7 +71,7 @@ def questions(draw):
     return question(text, kind, draw(options), multiple=draw(st.booleans()))
 
 
-@settings(max_examples=150, derandomize=True, database=None, deadline=None)
+@settings(max_examples=150)
 @given(questions(), st.sampled_from(("person", "comment")))
 def test_the_api_reads_exactly_the_questions_that_the_builder_writes(first, unit):
     entered = [first, question("手机号码", repeated=True)]

@@ -287,13 +287,7 @@ class Membership(RuleBasedStateMachine):
 
     @rule(span=spans)
     def time_passes(self, span: timedelta) -> None:
-        self.run(
-            self.sql(
-                "INSERT INTO test_clock (advance) VALUES (:span)"
-                ' ON CONFLICT ("only") DO UPDATE SET advance = test_clock.advance + excluded.advance',
-                span=span,
-            )
-        )
+        self.run(self.sql("UPDATE test_clock SET advance = advance + :span", span=span))
 
     @rule()
     def the_timer_runs(self) -> None:
@@ -399,9 +393,7 @@ def test_register_stays_consistent_under_random_actions(postgres: TestPostgres) 
 
     run_state_machine_as_test(
         OnThisServer,
-        settings=settings(
-            max_examples=4, stateful_step_count=40, deadline=None, derandomize=True, database=None
-        ),
+        settings=settings(max_examples=4, stateful_step_count=40),
     )
 
 

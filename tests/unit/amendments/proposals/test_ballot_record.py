@@ -7,7 +7,7 @@ from services.amendments.proposals.domain.vote import Choice
 from tests.unit.amendments.ballots import a_counted_ballot, verify_record
 
 
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=60)
 @given(st.integers(1, 60), st.data())
 def test_the_verifier_and_the_service_get_the_same_result(units: int, data: st.DataObject) -> None:
     vote = st.tuples(st.integers(0, units - 1), st.sampled_from(Choice))

@@ -19,7 +19,6 @@ from tests.unit.amendments.text_import.test_word_files import OUTLINE
 from tests.unit.amendments.text_import.test_wrapped_lines import RIGHT
 
 PDF = (DATA / "conventions" / "libreoffice.pdf").read_bytes()
-SEEDED = settings(max_examples=40, derandomize=True, database=None, deadline=None)
 HEADER = "\n// 示例茶叶协会文件"
 OLD_FORMAT = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 
@@ -128,21 +127,21 @@ def assert_text_or_clear_error(file):
     return found
 
 
-@SEEDED
+@settings(max_examples=40)
 @given(st.data())
 def test_a_damaged_word_file_gives_its_whole_text_or_an_error(word_parts, data):
     found = assert_text_or_clear_error(damaged(zipped(word_parts), data.draw))
     assert not isinstance(found, Extraction) or found.text == "第一条 守法。"
 
 
-@SEEDED
+@settings(max_examples=40)
 @given(st.data())
 def test_damaged_xml_in_a_word_file_gives_a_text_or_an_error(word_parts, data):
     name = data.draw(st.sampled_from(sorted(word_parts)))
     assert_text_or_clear_error(zipped(word_parts | {name: damaged(word_parts[name], data.draw)}))
 
 
-@settings(SEEDED, max_examples=20)
+@settings(max_examples=20)
 @given(st.data())
 def test_a_damaged_pdf_gives_an_error_or_a_text_that_hides_no_loss(data):
     found = assert_text_or_clear_error(damaged(PDF, data.draw))

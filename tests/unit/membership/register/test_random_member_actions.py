@@ -250,4 +250,4 @@ class MemberLife(RuleBasedStateMachine):
 
 
 TestMemberLife = MemberLife.TestCase
-TestMemberLife.settings = settings(max_examples=30, stateful_step_count=40, deadline=None)
+TestMemberLife.settings = settings(max_examples=30, stateful_step_count=40)

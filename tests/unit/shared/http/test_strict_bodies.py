@@ -13,7 +13,7 @@ from fastapi import FastAPI, Request, Response
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse
 from fastapi.routing import APIRoute
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import ValidationError, create_model
 
@@ -346,14 +346,12 @@ _json = st.recursive(
 )
 
 
-@settings(deadline=None)
 @given(_json)
 def test_json_within_the_limits_is_parsed_without_changes(value: object) -> None:
     assert parse_json(json.dumps(value).encode()) == value
     assert parse_json(json.dumps(value, ensure_ascii=False, indent=1).encode()) == value
 
 
-@settings(deadline=None)
 @given(st.binary() | st.text(alphabet='[]{}",:\\u0dE-+.ntf \n').map(str.encode))
 def test_arbitrary_input_is_rejected_or_parsed_like_the_standard_library(body: bytes) -> None:
     try:

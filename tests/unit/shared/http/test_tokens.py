@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 from jwt.utils import base64url_encode
 
@@ -205,7 +205,6 @@ async def test_a_value_that_is_not_a_string_raises_bad_token(shown: Any) -> None
     assert await VerifierHarness().rejects(shown)
 
 
-@settings(deadline=None)
 @given(st.text() | st.text("eyJ.-_", max_size=40), st.text(), st.text())
 def test_random_text_raises_bad_token(noise: str, header: str, claims: str) -> None:
     async def refused() -> bool:

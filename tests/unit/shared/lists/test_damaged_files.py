@@ -4,7 +4,7 @@ import io
 import zipfile
 
 import pytest
-from hypothesis import given, seed, settings
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.membership.imports.domain.list_problems import explain_problem
@@ -43,18 +43,15 @@ def assert_read_or_explained(result):
 
 
 BYTES = st.binary(min_size=1, max_size=4)
-FAST = settings(max_examples=25, deadline=None, database=None)
 
 
-@seed(9)
-@settings(FAST, max_examples=100)
+@settings(max_examples=100)
 @given(damaged(AN_XLS, BYTES))
 def test_a_damaged_xls_file_is_read_or_explained(data):
     assert_read_or_explained(parse_xls(data))
 
 
-@seed(9)
-@FAST
+@settings(max_examples=25)
 @given(
     damaged(AN_ODS, BYTES)
     | damaged(CONTENT, st.sampled_from([b"9", b"x", b"-", b'"', b"<"])).map(

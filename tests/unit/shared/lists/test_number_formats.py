@@ -1,7 +1,7 @@
 from datetime import datetime
 
 import pytest
-from hypothesis import given, seed, settings
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from shared.lists.number_formats import date_text, number_text
@@ -49,8 +49,7 @@ def test_a_date_is_displayed_as_its_format_says_unless_that_is_ambiguous(code, t
     assert date_text(datetime(2021, 6, 1, 9, 5), code) == text  # noqa: DTZ001
 
 
-@seed(5)
-@settings(max_examples=50, deadline=None, database=None)
+@settings(max_examples=50)
 @given(st.floats(-1e29, 1e29), st.text('0#?.,%;"[]<=1$\\_*/ymdhs元', max_size=12))
 def test_no_format_makes_a_workbook_unreadable(number, code):
     assert isinstance(number_text(number, code) + date_text(datetime.min, code), str)  # noqa: DTZ901
