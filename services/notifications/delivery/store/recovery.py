@@ -97,15 +97,15 @@ _REQUEUE_RETRYING = text(
 async def id_before(tx: Transaction, since: datetime) -> str:
     """Return the message id to use as the cursor for all messages created at or after ``since``.
 
-    Ids encode the system time. If only the test clock has reached ``since``, the cursor is looked up in the messages
-    table instead.
+    Ids encode the system time. The cursor is looked up in the messages table instead if only the test clock has reached
+    ``since``, or if the test clock is behind the system clock, as in an example that was paused.
     """
     found = await tx.row(
         """
         SELECT (SELECT coalesce(max(id), :least) FROM webhook_messages WHERE id < earliest.id) AS id
         FROM webhook_messages AS earliest
-        WHERE CAST(:since AS timestamptz) > statement_timestamp() AND EXISTS (SELECT FROM test_clock)
-          AND earliest.created_at >= :since
+        WHERE earliest.created_at >= :since AND EXISTS (
+            SELECT FROM test_clock WHERE advance < interval '0' OR CAST(:since AS timestamptz) > statement_timestamp())
         ORDER BY earliest.id LIMIT 1
         """,
         since=since,

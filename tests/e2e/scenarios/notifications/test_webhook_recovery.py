@@ -175,7 +175,7 @@ async def test_endpoint_disabled_by_an_outage_recovers_missed_events_in_order(su
         assert [request.webhook_id for request in receiver.received] == missed
         times = [webhook_body(request)["timestamp"] for request in receiver.received]
         assert times == sorted(times)
-        # The suite's clock is days ahead of the system clock.
+        # The suite's clock differs from the system clock by days.
         receiver.received.clear()
         await unit.post(f"{endpoint}/recovery", {"since": times[-1]}, expect=202)
         await until(endpoint, is_recovering=False)

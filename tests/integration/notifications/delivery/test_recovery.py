@@ -84,6 +84,24 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
         await owners.of(unit).post(f"{path_of(made)}/recovery", unknown, expect=404)
 
 
+@pytest.mark.parametrize("days", [-30, 30])
+async def test_recovery_starts_at_the_given_time_of_a_test_clock(office: Office, days: int) -> None:
+    """Message ids encode the system time, and the test clock can be behind it or ahead of it."""
+    await office.execute("UPDATE test_clock SET advance = :advance", advance=timedelta(days=days))
+    office.register.now = await office.scalar("SELECT procedure_now()")
+    unit = await office.add_member()
+    async with owners_of(office) as owners:
+        made = await owners.endpoint(unit)
+        first, second = [(await office.issue())["number"] for _ in range(2)]
+        await owners.idle()
+        since = webhook_body(owners.requests()[-1])["timestamp"]
+        await owners.of(unit).post(f"{path_of(made)}/recovery", {"since": since}, expect=202)
+        await owners.until(unit, made, is_recovering=False)
+        await owners.idle()
+        numbers = [webhook_body(request)["data"]["number"] for request in owners.requests()]
+        assert numbers == [first, second, second]
+
+
 @pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
 async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
     office: Office, way: str
