@@ -33,6 +33,9 @@ class DurablePostgres(TestPostgres):
         self._folder = None
         self.server = EmbeddedPostgres()
 
+    def start_clock(self, url: str) -> None:
+        """Keep the system time: a real installation has no test clock, and the benchmarks' SQL uses ``now()``."""
+
 
 class Servers:
     """The running servers. ``postgres``: the PostgreSQL server. ``broker``: the URL of the RabbitMQ node."""

@@ -41,7 +41,7 @@ from tests.support.broker import RabbitNode
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
-from tests.support.postgres import ZONE, TestPostgres, start_clock
+from tests.support.postgres import ZONE, TestPostgres
 
 ISSUER = "https://issuer.test"
 
@@ -314,4 +314,4 @@ def migrate_databases(postgres: TestPostgres, services: Sequence[Service]) -> No
     for service in services:
         postgres.server.create_database(service.name, owner=service.name)
         migrate(service, postgres.server.url().replace("+asyncpg", ""))
-        start_clock(postgres.server.url(service.name))
+        postgres.start_clock(postgres.server.url(service.name))

@@ -18,7 +18,7 @@ async def test_migration_backfills_unit_identifiers_from_received_events(service
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "0003")
     async with raw_connection(url) as db:
-        now = await db.fetchval("SELECT now()")
+        now = await db.fetchval("SELECT procedure_now()")
         register = FakeRegister(now)
         unit = register.accede()
         (event,) = register.to_envelopes(register.changes)

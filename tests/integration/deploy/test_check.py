@@ -50,7 +50,7 @@ async def deployment(
 ) -> AsyncIterator[Mailbox]:
     """Configure a complete deployment with no running services, and yield its mail server."""
     for name in NAMES:
-        url = await asyncio.to_thread(postgres.clone, "empty", lambda _url: None)
+        url = await asyncio.to_thread(postgres.empty_database)
         monkeypatch.setenv(f"{name.upper()}_DATABASE_URL", url)
     monkeypatch.setenv("GONGYUE_BROKER_URL", rabbit.url)
     monkeypatch.setenv("NOTIFICATIONS_MAIL_FROM", "Association <notices@office.example>")

@@ -57,7 +57,7 @@ async def test_concurrent_upgrades_run_one_after_the_other(
     postgres: TestPostgres, service: Service
 ) -> None:
     """Replicas that start together all run the migrations. The first does the work, the others find it done."""
-    url = await asyncio.to_thread(postgres.clone, "empty", lambda _url: None)
+    url = await asyncio.to_thread(postgres.empty_database)
     engine = create_async_engine(url)
     async with engine.begin() as first, engine.connect() as watching:
         await first.execute(text("SELECT pg_advisory_xact_lock(:lock)"), {"lock": LOCK})

@@ -10,7 +10,7 @@ from tests.support.violation_case import Case
 
 _MANY_MANDATES = """
     INSERT INTO roster_mandates (representative_id, member_id, period_id, subject, scopes, valid_from)
-    SELECT 'rep_' || i, 'mem_' || i, 'per_' || i, 'https://issuer.test ' || i, '{all}', now()
+    SELECT 'rep_' || i, 'mem_' || i, 'per_' || i, 'https://issuer.test ' || i, '{all}', procedure_now()
     FROM generate_series(1, 3000) AS i
 """
 

@@ -69,7 +69,7 @@ async def test_a_certificate_stored_by_release_0_2_can_be_verified(office: Offic
     made = await office.registrar.post(f"{unit.path}/certificates", expect=201)
     original = made["original"].replace(made["id"], id)
     await office.execute(
-        "INSERT INTO certificates (id, member_id, original, issued_at) VALUES (:id, :member, :original, now())",
+        "INSERT INTO certificates (id, member_id, original, issued_at) VALUES (:id, :member, :original, procedure_now())",
         id=id,
         member=unit.member_id,
         original=original,

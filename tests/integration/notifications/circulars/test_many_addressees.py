@@ -14,7 +14,7 @@ _MORE_MEMBERS = """
     WITH added AS (SELECT lpad(to_hex(i), 32, '0') AS id FROM generate_series(1, :count) AS i),
     periods AS (
         INSERT INTO roster_periods (period_id, entered_version, member_id, opened_on)
-        SELECT 'per_' || id, 1, 'mem_' || id, current_date FROM added
+        SELECT 'per_' || id, 1, 'mem_' || id, CAST(procedure_now() AS date) FROM added
     ), names AS (
         INSERT INTO roster_particulars (member_id, entered_version, legal_name_zh, legal_name_en, sectors)
         SELECT 'mem_' || id, 1, id, id, '{}' FROM added

@@ -38,7 +38,7 @@ MISSED = text(
     """
     WITH endpoint AS (UPDATE webhook_endpoints SET recovering_after = 'whm_0')
     INSERT INTO webhook_messages (id, type, data, link, is_test, created_at, member_id, is_expanded)
-    SELECT 'whm_0' || lpad(CAST(n AS text), 31, '0'), 'membership.member.acceded.v1', '{}', '/', false, now(),
+    SELECT 'whm_0' || lpad(CAST(n AS text), 31, '0'), 'membership.member.acceded.v1', '{}', '/', false, procedure_now(),
            :member_id, true
     FROM generate_series(1, CAST(:count AS integer)) AS n
     """

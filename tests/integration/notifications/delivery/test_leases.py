@@ -77,7 +77,9 @@ async def attempts(office: Office, unit: str, made: dict[str, Any]) -> list[list
 async def test_webhooks_are_not_delayed_after_the_clock_is_set_back(
     office: Office, is_killed: bool
 ) -> None:
-    """The same applies to the lease of a killed deliverer."""
+    """The same applies to the lease of a killed deliverer. As in production, there is no test clock."""
+    await office.execute("DELETE FROM test_clock")
+    office.register.now = await office.scalar("SELECT procedure_now()")
     await endpoint_with_pending_deliveries(office, await office.add_member())
     if is_killed:
         await lease(office)

@@ -133,8 +133,8 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
         made = await owners.endpoint(unit)
         rotated = await rotate(owners, unit, made)
         until = datetime.fromisoformat(rotated["former_secrets_until"])
-        async with office.database.begin() as tx:
-            assert timedelta(hours=23) < until - tx.now <= timedelta(hours=24)
+        system_time = await office.scalar("SELECT clock_timestamp()")
+        assert timedelta(hours=23) < until - system_time <= timedelta(hours=24)
         await end_overlaps(office)
         for request in await next_requests(owners, unit, made):
             assert verifies(rotated["secret"], request)

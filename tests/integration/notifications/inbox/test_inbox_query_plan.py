@@ -19,7 +19,7 @@ _MANY_NOTICES = """
                          audience, register_version, register_head, issued_at)
     SELECT 'ntc_' || lpad(to_hex(i), 32, '0'), 'notifications.circular.issued.v1', 'cir_' || i, 'policy',
            'C-2026-' || i, json_build_object('zh', '标题', 'en', null), json_build_object('zh', '正文', 'en', null), '/v1/circulars/x', 'all', :version, repeat('a', 64),
-           now() - interval '1 year' + i * interval '1 minute'
+           procedure_now() - interval '1 year' + i * interval '1 minute'
     FROM generate_series(1, :count) AS i
 """
 

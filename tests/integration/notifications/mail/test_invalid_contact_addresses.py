@@ -20,6 +20,7 @@ from tests.integration.notifications.mail.test_contact_emails import (
     mailing,
     set_contact_address,
 )
+from tests.support.postgres import ZONE
 
 pytestmark = pytest.mark.slow
 
@@ -88,15 +89,20 @@ async def report_bounce(office: Office, address: str, answer: str = NOT_FOUND) -
     await operator.request("POST", "/v1/receivers/bounces", content=report.encode(), expect=204)
 
 
+async def system_day(office: Office) -> str:
+    """Return today's date by the system clock, with which rejected e-mails are recorded."""
+    return str(civil_day(await office.scalar("SELECT clock_timestamp()"), ZONE))
+
+
 async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: Office) -> None:
     async with mailing(office) as (owners, box):
         box.refusals[DEAD] = "550 5.1.1 No such mailbox"
+        first_day = await system_day(office)
         unit = await set_contact_address(owners, DEAD)
         await office.issue()
         await owners.idle()
         (event,) = await unreachable_events(office)
-        async with office.database.begin() as tx:
-            assert event["since"] == str(civil_day(tx.now, tx.zone) - timedelta(days=1))
+        assert event["since"] in (first_day, await system_day(office))
         assert (event["member_id"], event["email"]) == (unit, DEAD)
         assert event["legal_name_zh"] == f"示例{unit[-4:]}公司"
 
