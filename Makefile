@@ -13,11 +13,13 @@ workers = auto
 PYTEST = $(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder
 # All other files in tests/e2e are slow, so `make test` need not even import them.
 FAST = tests/unit tests/architecture tests/contract tests/released tests/e2e/test_demo.py tests/integration
+SELECTED = $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
+RANDOM_EXAMPLES = --hypothesis-profile random
 step = @printf '%s\n' '── $(1)'
 
 .PHONY: help
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Container images often disable the bytecode cache, which makes each process that a test starts recompile everything.
 unexport PYTHONDONTWRITEBYTECODE
@@ -69,7 +71,7 @@ imports: $(INSTALLED) ## check the import rules in .importlinter
 .PHONY: test
 test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with `make test only=tests/e2e/pages workers=1`
 	$(call step,tests)
-	@$(PYTEST) $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
+	@$(PYTEST) $(SELECTED)
 
 # The slow tests also wait for timers and servers. One more worker uses that time.
 .PHONY: test-slow
@@ -78,9 +80,21 @@ test-slow: rabbitmq-if-possible ## run the slow tests: browser, installer, conta
 	@$(PYTEST) --extra-workers 1 -m 'slow and not soak' $(only)
 
 .PHONY: soak
-soak: rabbitmq ## run the pre-release tests: large data sets, long random runs and old releases
+soak: rabbitmq ## run the pre-release tests: large data sets, long random runs, old releases and `make test-dates`
 	$(call step,soak)
-	@$(PYTEST) --dist worksteal -m soak $(only)
+	@$(PYTEST) $(RANDOM_EXAMPLES) --dist worksteal -m soak $(only)
+	@$(if $(only),,$(MAKE) test-dates)
+
+# New Year while it is still the old year in UTC, the last hour of a month, Spring Festival, and five years ahead.
+STARTS = 2027-01-01T03:00+08:00 2027-01-31T23:00+08:00 2027-02-06T10:00+08:00 $(shell date -d '5 years' +%F)T10:00+08:00
+
+.PHONY: test-dates
+test-dates: rabbitmq-if-possible ## run `make test` at four other start times, with random examples in property tests
+	@failed=; for start in $(STARTS); do \
+	    printf '%s\n' "── tests with TEST_START=$$start"; \
+	    TEST_START=$$start $(PYTEST) $(RANDOM_EXAMPLES) $(SELECTED) || failed="$$failed $$start"; \
+	done; \
+	[ -z "$$failed" ] || { echo "Tests failed with these values of TEST_START:$$failed" >&2; exit 1; }
 
 .PHONY: proof
 proof: $(INSTALLED) ## start docker-compose.yml, run the demonstration and inject failures (needs Docker)
