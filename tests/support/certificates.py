@@ -2,7 +2,7 @@
 
 import ssl
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from cryptography import x509
@@ -57,8 +57,9 @@ class Authority:
         return context
 
 
-def authority(folder: Path, now: datetime) -> Authority:
-    """Create a certificate authority that is valid from a day before ``now`` until a year after it."""
+def authority(folder: Path) -> Authority:
+    """Create a certificate authority that is valid from yesterday for a year."""
+    now = datetime.now(UTC)  # noqa: TID251 - TLS checks the system clock
     key = generate_private_key(SECP256R1())
     name = _name("authority of the tests")
     signs_certificates = x509.KeyUsage(False, False, False, False, False, True, True, False, False)

@@ -5,7 +5,6 @@ import json
 import ssl
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from datetime import UTC, datetime
 from pathlib import Path
 
 import httpx
@@ -26,7 +25,7 @@ EMAIL = b"To: b@unit.example\r\nMessage-ID: <1@office.example>\r\n\r\nx\r\n"
 @pytest.fixture
 def certificates(tmp_path: Path) -> tuple[ssl.SSLContext, SuiteSettings]:
     """A TLS context for a local server, and settings that trust the CA that signed its certificate."""
-    own = authority(tmp_path, datetime.now(UTC))  # noqa: TID251 - TLS checks the machine's clock
+    own = authority(tmp_path)
     file = tmp_path / "authority.pem"
     file.write_text(pem(own.certificate))
     return own.server_context("localhost"), SuiteSettings(ca_file=str(file))

@@ -10,7 +10,6 @@ import threading
 import time
 from collections.abc import Iterable
 from contextlib import ExitStack
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Self
 
@@ -202,7 +201,7 @@ class BareServer:
         self._boot()
 
     def _write_config_files(self) -> None:
-        self.authority = self._trusting or authority(self._folder, datetime.now(UTC))  # noqa: TID251
+        self.authority = self._trusting or authority(self._folder)
         key = self.authority.key.private_bytes(
             Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()
         )

@@ -1,6 +1,5 @@
 """The password of the mail server is only sent over TLS."""
 
-from datetime import UTC, datetime
 from pathlib import Path
 
 import httpx
@@ -26,7 +25,7 @@ URL = "https://gongyue.association.example"
 
 @pytest.fixture
 def trusted_ca(tmp_path: Path) -> Authority:
-    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+    return authority(tmp_path)
 
 
 class PasswordRecorder:

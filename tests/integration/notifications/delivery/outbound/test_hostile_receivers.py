@@ -4,7 +4,6 @@ import asyncio
 import contextlib
 import os
 import time
-from datetime import UTC, datetime
 from itertools import cycle, islice
 from pathlib import Path
 
@@ -85,7 +84,7 @@ async def attempt(
 
 @pytest.fixture
 def trusted_ca(tmp_path: Path) -> Authority:
-    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+    return authority(tmp_path)
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,5 @@
 """Webhooks through an HTTP proxy. TLS is end to end, and the proxy gets the host name."""
 
-from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -19,7 +18,7 @@ HOST = "hooks.example.com"
 
 @pytest.fixture
 def trusted_ca(tmp_path: Path) -> Authority:
-    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+    return authority(tmp_path)
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,6 @@
 import asyncio
 import ssl
 import warnings
-from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -28,7 +27,7 @@ TLS_FAILED = AttemptResponse(AttemptOutcome.TLS_FAILED)
 
 @pytest.fixture
 def trusted_ca(tmp_path: Path) -> Authority:
-    return authority(tmp_path, datetime.fromtimestamp(tmp_path.stat().st_mtime, UTC))
+    return authority(tmp_path)
 
 
 def sender(trusted: Authority) -> Sender:
