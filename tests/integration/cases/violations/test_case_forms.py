@@ -1,5 +1,6 @@
 """What the pages and forms of a violation case show, and what they send to the API."""
 
+from datetime import timedelta
 from typing import Any
 
 import pytest
@@ -28,13 +29,13 @@ async def last_details(case: Case) -> Any:
 async def test_opening_form_names_the_source_and_assigns_the_investigator(
     office: CaseOffice, pages: CasePages
 ) -> None:
-    source = await Case.open(office)
+    source, day = await Case.open(office), str(office.register.today + timedelta(days=30))
     fields = {
         **STATEMENT,
         "respondent": office.units[C],
         "allegations-0-facts": "抓取数据。",
         "allegations-0-provision": "art_13",
-        "allegations-0-from_on": "2026-06-01",
+        "allegations-0-from_on": day,
         "investigates": True,
     }
     page = await pages.complete(
@@ -44,7 +45,24 @@ async def test_opening_form_names_the_source_and_assigns_the_investigator(
     case = (await office.officer(1).get("/v1/violation-cases?mine=true"))["items"][0]
     assert case["source_id"] == source.id
     opening = (await office.officer(1).get(f"/v1/violation-cases/{case['id']}/docket"))["items"][0]
-    assert [one["to_on"] for one in opening["details"]["allegations"]] == ["2026-06-01"]
+    assert [one["to_on"] for one in opening["details"]["allegations"]] == [day]
+
+
+async def test_an_error_about_all_allegations_is_shown_with_the_entered_text(
+    office: CaseOffice, pages: CasePages
+) -> None:
+    """The conduct is older than the membership."""
+    fields = {
+        **STATEMENT,
+        "respondent": office.units[C],
+        "allegations-0-facts": "抓取数据。",
+        "allegations-0-provision": "art_13",
+        "allegations-0-from_on": str(office.register.today - timedelta(days=30)),
+    }
+    refused = await pages.submit(officer(1), "/v1/violation-cases/new", fields)
+    assert refused.status_code == 422
+    assert "The form was not sent" in refused.text
+    assert "抓取数据。" in refused.text
 
 
 async def test_amended_allegations_are_served_and_the_first_stay_in_the_history(
