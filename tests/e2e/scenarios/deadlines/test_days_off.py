@@ -108,8 +108,11 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
             len(await wait_for_notices(office.api, "amendments.days_off.entry_due", 1, str(year)))
             == 1
         )
-        assert "Enter the public holidays" in await office.text("/")
-        assert f"schedule for {year} has not been recorded" in await office.text("/days-off")
+        # The current year's holidays may be missing too.
+        task = f"Enter the public holidays for {year}"
+        warning = f"schedule for {year} has not been recorded"
+        assert task in await office.text("/")
+        assert warning in await office.text("/days-off")
 
         assert "Postponement is on" in await office.text("/days-off")
         assert "Enter at least one date" in (await office.submit("/days-off/new")).text
@@ -125,8 +128,8 @@ async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
         await record_days_off(
             scenario, year=year, days_off="1月1日\n2月1日至9日\n5月1日至5日\n10月1日至7日"
         )
-        assert "Enter the public holidays" not in await office.text("/")
-        assert "has not been recorded" not in await office.text("/days-off")
+        assert task not in await office.text("/")
+        assert warning not in await office.text("/days-off")
 
 
 async def test_approved_holidays_postpone_all_running_deadlines_irreversibly(
