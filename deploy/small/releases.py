@@ -23,6 +23,7 @@ from deploy.small.system import (
     as_administrator,
     run,
     run_unchecked,
+    say,
     write_atomically,
 )
 from deploy.small.upgrade_policy import UpgradePolicy
@@ -161,16 +162,43 @@ def roll_back() -> Path:
     before = PREVIOUS.resolve()
     if not before.exists() or before == RELEASE:
         raise Stop("本服务器上没有更早的版本。", "This server has no earlier release.")
+    if not is_rollback_supported(_version_of(RELEASE), _version_of(before)):
+        _warn_of_older_release(name_of(before))
     if not ABANDONED.exists():  # an existing link points to a later release
         _link(ABANDONED, RELEASE)
     _switch_to(before)
     return before
 
 
+def is_rollback_supported(running: str, earlier: str) -> bool:
+    """Check whether the version ``earlier`` is certain to work on data that the version ``running`` has written.
+
+    That holds back to the previous minor version. Across major versions, the numbers do not show which one that is.
+    """
+    (major, minor), (earlier_major, earlier_minor) = (
+        map(int, version.split(".")[:2]) for version in (running, earlier)
+    )
+    return major == earlier_major and minor - earlier_minor <= 1
+
+
+def _warn_of_older_release(name: str) -> None:
+    say(
+        f"注意：{name} 比当前版本旧得多，可能无法处理升级后录入的数据。回退将继续。"
+        "如果出现错误，请重新升级（sudo gongyue-server upgrade），或恢复升级前的备份（sudo gongyue-server restore）。",
+        f"Warning: {name} is much older than the running release, and may fail on data entered since the upgrade."
+        " The rollback continues. If errors occur, upgrade again (sudo gongyue-server upgrade), or restore the backup"
+        " from before the upgrade (sudo gongyue-server restore).",
+    )
+
+
 def name_of(release: Path) -> str:
     """Return the display name of the release in a folder: its version number and short commit hash."""
+    return f"{_version_of(release)} ({release.name[:7]})"
+
+
+def _version_of(release: Path) -> str:
     (number,) = re.findall(r'^VERSION = "(.*)"', (release / "shared/__init__.py").read_text(), re.M)
-    return f"{number} ({release.name[:7]})"
+    return str(number)
 
 
 def _switch_to(release: Path) -> None:
