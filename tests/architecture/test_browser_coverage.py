@@ -1,4 +1,4 @@
-"""Every router of the portal is covered by a browser test."""
+"""Every router of the portal is covered by a scenario in ``tests/e2e/pages``."""
 
 import ast
 import importlib

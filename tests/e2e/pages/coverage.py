@@ -1,53 +1,35 @@
-"""Checks that a browser scenario covers its pages, and that each page is accessible and fits a phone."""
+"""Checks that a scenario covers its pages, and passes each page to the audit."""
 
-import asyncio
 import re
 from collections.abc import AsyncIterator, Mapping, Sequence
-from contextlib import asynccontextmanager
-from dataclasses import dataclass
+from contextlib import aclosing, asynccontextmanager
 from pathlib import Path
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urlsplit
 
-from axe_playwright_python.async_playwright import Axe
 from fastapi import APIRouter
 from lxml import html
-from playwright.async_api import Browser, Page
+from playwright.async_api import Browser
 
 from services.portal.api import NO_MEMBER
 from services.portal.api import Visitor as TokenHolder
 from services.portal.sign_in import MEMBER, TOKEN
 from services.portal.web.page import POLICY
-from tests.e2e.pages.visitor import PHONE, Visitor, visiting
+from tests.e2e.pages.audit import Snapshot, audit
+from tests.e2e.pages.walker import Walker
 from tests.support.portal_routes import address_of, addresses_of
 from tests.support.topologies import Suite
 
-PHONE_SCREEN = {"width": PHONE, "height": 844}
-DESK_SCREEN = {"width": 1280, "height": 700}
-RUN_AXE = """async () => {
-    const {violations} = await axe.run({resultTypes: ["violations"]});
-    return violations.map((one) => `${one.id}: ${one.nodes[0].html}`);
-}"""
 INTERNAL_ID = re.compile(r"\b[a-z]{3}_[0-9a-f]{32}\b")
 
 
-@dataclass(frozen=True)
-class Snapshot:
-    """A page as one role saw it."""
-
-    role: str
-    route: str
-    url: str
-    source: str
-
-
-class CoveringVisitor(Visitor):
+class CoveringVisitor(Walker):
     """A visitor that also follows one link to each other page, in both languages, for each role that is offered it.
 
     ``offered`` and ``sent`` hold the forms as a role and a route.
     """
 
-    def __init__(self, browser: Browser, suite: Suite) -> None:
-        super().__init__(browser, suite)
+    def __init__(self, suite: Suite) -> None:
+        super().__init__(suite)
         self.routes: set[str] = set()
         self.opened: set[tuple[str, str]] = set()
         self.offered: set[tuple[str, str]] = set()
@@ -56,26 +38,37 @@ class CoveringVisitor(Visitor):
         self.errors: list[str] = []
 
     async def on_page(self) -> None:
-        role, source = await self._role(), await self.page.content()
+        role, source = self._role(), self.page.source
         if self.page.url.startswith(f"{self.url}/en/"):
             await self._inspect(role, self.page.url, source)
 
     async def on_submit(self, url: str) -> None:
-        self.sent.add((await self._role(), _route_of(url)))
+        self.sent.add((self._role(), _route_of(url)))
 
     async def follow_download(self, name: str) -> None:
         """Fetch the file behind a link."""
-        link = await self.page.get_by_role("link", name=name, exact=True).get_attribute("href")
-        await self._fetch(await self._role(), f"{self.url}{link}", self.page.url)
-        self.opened.add((await self._role(), _route_of(link or "")))
+        link = self.page.links(name)[0].get("href")
+        await self._fetch(self._role(), f"{self.url}{link}", self.page.url)
+        self.opened.add((self._role(), _route_of(link)))
 
     async def keep_snapshot(self, name: str) -> None:
         """Also check this state of a page that has been seen before, and include it in the screenshots."""
-        role, url = await self._role(), self.page.url
+        role, url = self._role(), self.page.url
         route = f"{_route_of(url)} {name}"
-        self.snapshots.append(Snapshot(role, route, url, await self.page.content()))
+        self.snapshots.append(Snapshot(role, route, url, self.page.source))
         if chinese := await self._fetch(role, url.replace("/en/", "/zh/", 1)):
             self.snapshots.append(Snapshot(role, route, url.replace("/en/", "/zh/", 1), chinese))
+
+    def keep_response(self, name: str) -> None:
+        """Also check a page that exists only as the response to a form."""
+        self.snapshots.append(Snapshot(self._role(), name, self.page.url, self.page.source))
+
+    async def keep_posted(self, name: str) -> None:
+        """Also check, in both languages, the response to this page's form if no button of it is pressed."""
+        button, url = self.page.document.xpath("//main//form/button[@hidden]")[0], self.page.url
+        for address in (url, url.replace("/en/", "/zh/", 1)):
+            response = await self.page.http.send(self.page.request_of(button, address))
+            self.snapshots.append(Snapshot(self._role(), name, address, response.text))
 
     async def _inspect(self, role: str, url: str, source: str) -> None:
         route = _route_of(url)
@@ -102,18 +95,18 @@ class CoveringVisitor(Visitor):
 
     async def _fetch(self, role: str, url: str, linked_from: str = "") -> str | None:
         """Return the HTML of a page, or None for a download, a redirect or an error."""
-        response = await self.page.context.request.get(url, max_redirects=0)
-        if response.status >= 400 and not (role == "public" and response.status == 401):
-            self.errors.append(f"{role} gets {response.status} at {url}, linked from {linked_from}")
-        is_page = response.status == 200 and "text/html" in response.headers["content-type"]
+        response = await self.page.http.get(url)
+        if response.status_code >= 400 and not (role == "public" and response.status_code == 401):
+            self.errors.append(
+                f"{role} gets {response.status_code} at {url}, linked from {linked_from}"
+            )
+        is_page = response.status_code == 200 and "text/html" in response.headers["content-type"]
         if is_page and response.headers.get("content-security-policy") != POLICY:
             self.errors.append(f"{url} lacks the content security policy")
-        return await response.text() if is_page else None
+        return response.text if is_page else None
 
-    async def _role(self) -> str:
-        cookies = {
-            one["name"]: one["value"].strip('"') for one in await self.page.context.cookies()
-        }
+    def _role(self) -> str:
+        cookies = self.page.cookies
         if TOKEN not in cookies:
             return "public"
         is_member = cookies.get(MEMBER, "") not in ("", NO_MEMBER)
@@ -144,7 +137,7 @@ async def covering(
     ``exempt`` gives the reason why a route, or ``role route``, cannot be covered here.
     """
     addresses = addresses_of(routers)
-    async with visiting(browser, suite, CoveringVisitor) as they:
+    async with aclosing(CoveringVisitor(suite)) as they:
         they.routes = {one.path for one in addresses}
         yield they
     visited = {route for _, route in they.opened | they.sent}
@@ -159,47 +152,3 @@ async def covering(
     errors = [f"{gap}: {why}" for gap, why in sorted(gaps.items()) if gap not in (exempt or {})]
     errors += they.errors + await audit(browser, they.snapshots, screenshots)
     assert errors == [], "\n".join(errors)
-
-
-async def audit(
-    browser: Browser, snapshots: Sequence[Snapshot], screenshots: Path | None
-) -> list[str]:
-    """Check the width of every snapshot, and run axe on each route: alternately in the light and the dark scheme.
-
-    axe needs scripts, which the visitor's browser lacks, so the saved pages are written into another window. That
-    window never navigates, so axe is loaded only once.
-    """
-    if not snapshots:
-        return []
-    async with await browser.new_context(bypass_csp=True, viewport=PHONE_SCREEN) as context:
-        page, errors, audited = await context.new_page(), [], set()
-        await page.goto(urljoin(snapshots[0].url, "/en/menu"))
-        await page.evaluate(Axe().axe_script)
-        for snapshot in snapshots:
-            found = []
-            await page.set_content(snapshot.source)
-            if await page.evaluate("document.documentElement.scrollWidth > innerWidth"):
-                found.append(f"scrolls sideways at {PHONE} px")
-            if snapshot.route not in audited:
-                audited.add(snapshot.route)
-                await page.emulate_media(color_scheme="dark" if len(audited) % 2 else "light")
-                found += await page.evaluate(RUN_AXE)
-            if snapshot is snapshots[0]:  # a phone hides the sidebar, which all pages share
-                await page.set_viewport_size(DESK_SCREEN)
-                found += await page.evaluate(RUN_AXE)
-                await page.set_viewport_size(PHONE_SCREEN)
-            errors += [f"{snapshot.role} at {snapshot.url}: {error}" for error in found]
-            if screenshots and not urlsplit(snapshot.url).path.startswith("/en/"):
-                await _take_screenshot(page, snapshot, screenshots)
-    return errors
-
-
-async def _take_screenshot(page: Page, snapshot: Snapshot, folder: Path) -> None:
-    name = re.sub(r"\W+", "-", f"{snapshot.route} {snapshot.role}").strip("-")
-    await asyncio.to_thread(folder.mkdir, parents=True, exist_ok=True)
-    await page.emulate_media(color_scheme="light")
-    if snapshot.role in ("member", "guest", "public"):
-        await page.screenshot(path=folder / f"{name}.phone.png", full_page=True)
-    await page.set_viewport_size(DESK_SCREEN)
-    await page.screenshot(path=folder / f"{name}.png", full_page=True)
-    await page.set_viewport_size(PHONE_SCREEN)

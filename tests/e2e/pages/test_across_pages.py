@@ -9,7 +9,7 @@ from typer.testing import CliRunner
 
 from deploy.cli import app
 from shared.kernel.actor import Role
-from tests.e2e.pages.coverage import Snapshot, audit
+from tests.e2e.pages.audit import Snapshot, audit
 from tests.e2e.pages.test_certificates import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.browser import reload_with_expiring_token
@@ -89,6 +89,16 @@ async def test_a_token_is_renewed_before_it_expires(browser, suite, office):
         await reload_with_expiring_token(they.page, suite.issuer, "dev:somebody")
 
 
+async def test_a_member_searches_on_a_phone(browser, suite, office):
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-a")
+        await they.click(they.page.get_by_role("banner").get_by_role("link", name="Search"))
+        await they.page.locator("main").get_by_role("searchbox").fill("8")
+        async with they.page.expect_navigation():
+            await they.page.keyboard.press("Enter")
+        await they.sees("Article 8")
+
+
 async def test_the_first_tab_stop_skips_the_menus(browser, suite, office):
     async with visiting(browser, suite, Visitor) as they:
         await they.become("secretary")
@@ -120,12 +130,20 @@ async def test_leaving_a_changed_form_asks_first_and_sending_it_does_not(browser
         assert asked == ["beforeunload"]
 
 
-async def test_the_audit_finds_a_wide_page_and_a_missing_label(browser, suite):
+async def test_the_audit_finds_planted_errors(browser, suite):
     page = await suite.http.get("/en/menu")
-    broken = page.text.replace("</main>", '<input style="min-width: 400px"></main>')
+    planted = (
+        '<canvas width="900"></canvas><input style="top: 0"><p popover><a class="btn">Go</a></p>'
+    )
+    broken = page.text.replace("</main>", f"{planted}</main>")
     snapshots = [
         Snapshot("public", route, str(page.url), source)
         for route, source in (("/menu", page.text), ("/broken", broken))
     ]
     errors = await audit(browser, snapshots, None)
-    assert [error.split(": ")[1] for error in errors] == ["scrolls sideways at 390 px", "label"]
+    assert [error.split(": ")[1] for error in errors] == [
+        "scrolls sideways at 390 px",
+        "hidden button",
+        "blocked",
+        "label",
+    ]

@@ -1,4 +1,4 @@
-"""Violation cases and their published results, in a browser."""
+"""Violation cases and their published results, on the pages."""
 
 from datetime import timedelta
 
@@ -36,8 +36,7 @@ async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots
     async with covering(browser, suite, cases.ROUTERS, screenshots, exempt) as they:
         await they.become("member-b")
         await they.open("/violation-cases")
-        cookies = {one["name"]: one["value"] for one in await they.page.context.cookies()}
-        member = await office.public().get(f"/v1/members/{cookies[MEMBER]}")
+        member = await office.public().get(f"/v1/members/{they.page.cookies[MEMBER]}")
         path = await open_and_serve(they, member["legal_name_zh"])
         await ask_for_time_and_object(they, path)
         await investigate_and_decide(they, path)

@@ -1,4 +1,4 @@
-"""Circulars, their replies and the inbox, in a browser."""
+"""Circulars, their replies and the inbox, on the pages."""
 
 from datetime import timedelta
 
@@ -63,7 +63,7 @@ async def write_an_invitation(they):
     forums["repeated-2-choices"] = "数据/算法\n安全\n出海"
     await they.do("Save and preview", {**forums, "files": "会议议程.pdf"})
     await they.do("Attach files", {"files": "旧议程.pdf"})
-    await they.click(they.page.get_by_role("link", name="Remove").last)
+    await they.click(they.page.links("Remove")[-1])
     await they.do("Remove the attachment")
     await they.follow("Edit the draft")
     await they.keep_snapshot("builder")
@@ -172,7 +172,7 @@ async def use_the_inbox(they):
         await they.open("/inbox?unread=true")
         await they.sees("Mark all as read")
         await they.keep_snapshot("filled")
-        await they.follow_first(".unread")
+        await they.click(they.links_in("unread")[0])
         await they.keep_snapshot("message")
         await they.do("Mark as read")
         await they.do("Mark all as read")
@@ -182,7 +182,7 @@ async def use_the_inbox(they):
     await they.become("member-c")
     await they.do("Message settings", {"email": "Proposals"})
     await they.follow("Message settings")
-    await expect(they.page.locator('[name="email"][value="proposal"]')).to_be_checked()
+    assert they.page.document.xpath("//input[@name='email'][@value='proposal'][@checked]")
 
 
 async def test_a_file_that_the_server_would_refuse_is_taken_out_at_once(browser, suite):

@@ -1,17 +1,16 @@
-"""The convention from its import to its first amendment, with its rules and public holidays, in a browser."""
+"""The convention from its import to its first amendment, with its rules and public holidays, on the pages."""
 
 from datetime import date
 from random import Random
 
 import pytest
-from httpx import Response
 
 from deploy.demo.member_list import invented_identifier
 from services.portal.views.convention import ROUTERS
 from shared.kernel.actor import Role
-from tests.e2e.pages.coverage import Snapshot, covering
+from tests.e2e.pages.coverage import covering
+from tests.e2e.pages.window import File
 from tests.support.data import read_data_file
-from tests.support.html_form import HtmlForm
 from tests.support.portal_client import PortalClient
 from tests.support.scenario import association
 from tests.support.word_files import paragraph, run, word_file
@@ -36,36 +35,24 @@ async def approve(they):
     await PortalClient(they.suite, "r", Role.REGISTRAR).complete(f"{they.path}/agreement")
 
 
-async def keep_posted(they, name, route="/convention/imports"):
-    """Keep a step of the import form, which cannot be opened by its address, in both languages."""
-    fields = HtmlForm(Response(200, text=await they.page.content())).request({})
-    url = they.page.url.partition("#")[0]
-    for address in (url, url.replace("/en/", "/zh/")):
-        form = {name: values[0] for name, values in fields["data"].items()}
-        page = await they.page.request.post(address, form=form)
-        snapshot = Snapshot("secretary", f"{route} {name}", address, await page.text())
-        they.snapshots.append(snapshot)
-
-
 async def import_text(they):
     await they.become("secretary")
     await they.open("/convention")
     await they.refused("Import the text", {"file": "公约.pdf"}, "This file is damaged")
     lines = ["云川市互联网行业自律公约", *TEXT.split("\n")]
     blocks = [paragraph(run(line, "<w:strike/>" if "通报" in line else "")) for line in lines]
-    file = {"name": "公约.docx", "mimeType": "application/msword", "buffer": word_file(blocks)}
-    await they.page.locator("[name=file]").set_input_files(file)
-    await they.press("Check the text")
+    file = File("公约.docx", "application/msword", word_file(blocks))
+    await they.press("Check the text", {"file": file})
     await they.sees("Text that is crossed out was read too.")
-    await keep_posted(they, "doubts")
+    await they.keep_posted("/convention/imports doubts")
     await they.press("Check again", {"mark-11": "Leave it out"})
-    await they.page.get_by_label("Our own sectors").check()
-    await they.press("Add a sector", {"sectors-0-name_zh": "应用服务"})
-    await keep_posted(they, "checked")
-    majority = they.page.get_by_label("Majority needed for an amendment · ")
-    await majority.nth(1).fill("3")
-    await majority.nth(2).fill("4")
-    await majority.nth(3).select_option("4")
+    await they.press(
+        "Add a sector", {"division": "Our own sectors", "sectors-0-name_zh": "应用服务"}
+    )
+    await they.keep_posted("/convention/imports checked")
+    labelled = "//*[starts-with(@aria-label, 'Majority needed for an amendment · ')]"
+    _, numerator, denominator, article = they.page.document.xpath(labelled)
+    numerator.value, denominator.value, article.value = "3", "4", "4"
     signing = "The founding members still have to sign"
     await they.do("Import now", {"signing": signing, "division": "The sectors of the Internet"})
 
@@ -80,7 +67,7 @@ async def found(they):
     )
     twice = {"table": read_data_file("spreadsheets/founders.tsv").decode()}
     await they.refused("Name the founding members", twice, "tick each entry")
-    await keep_posted(they, "same name", "/founding/new")
+    await they.keep_posted("/founding/new same name")
     await they.refused("Save the list", {"confirmed": "Row 2"}, "tick each entry")
     await they.do("Save the list", {"confirmed": "Row 3"})
     await they.do("Change the list", {"table": table})
@@ -94,7 +81,7 @@ async def found(they):
     await they.become("secretary")
     await they.open("/founding/new?each=1")
     await they.keep_snapshot("each")
-    await they.click(they.page.get_by_role("button", name="Remove").last)
+    await they.click(they.page.starting_with("button", "Remove")[-1])
     await they.do("Save the list")
     # Half of the list has changed, so the earlier signature has lapsed.
     await they.become(SIGNATORY)
@@ -134,12 +121,7 @@ async def preview_and_record_days(they, year):
     await they.press("Preview the calendar", {"days_off": text})
     await they.sees(f"Changed to working days: {saturday} Aug")
     await they.sees("is not the weekday that your text states")
-    fields = HtmlForm(Response(200, text=await they.page.content())).request({})["data"]
-    for url in (they.page.url, they.page.url.replace("/en/", "/zh/")):
-        page = await they.page.request.post(url, form={k: v[0] for k, v in fields.items()})
-        they.snapshots.append(
-            Snapshot("secretary", "/days-off/new preview", url, await page.text())
-        )
+    await they.keep_posted("/days-off/new preview")
     # A text that was edited after the preview is not saved unseen.
     await they.press("Save the days", {"days_off": f"8月16日至18日放假。\n8月{saturday}日上班。"})
     await they.sees("Nothing has been saved yet")
@@ -172,7 +154,7 @@ async def change_rules_and_holidays(they):
     await they.sees("Changed to working days")
     await approve(they)
     await they.open(f"/days-off?year={year}")
-    assert await they.page.get_by_role("link", name="Remove").count() <= 1
+    assert len(they.page.links("Remove")) <= 1
 
 
 async def amend(office):
@@ -207,5 +189,5 @@ async def test_a_convention_is_founded_interpreted_and_amended(browser, suite, s
         early = await PortalClient(suite).get_page("/convention?on=2001-01-01")
         assert "was not in force on 1 January 2001" in early.text
         for extension in ("txt", "md", "xml"):
-            file = await they.page.request.get(f"{they.url}/en/convention/text.{extension}")
-            assert "制定本公约" in await file.text()
+            file = await they.page.http.get(f"{they.url}/en/convention/text.{extension}")
+            assert "制定本公约" in file.text

@@ -1,4 +1,4 @@
-"""Disputes, inspections, conflicts of interest and complaints, in a browser."""
+"""Disputes, inspections, conflicts of interest and complaints, on the pages."""
 
 from datetime import timedelta
 
@@ -8,8 +8,9 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from deploy.oversight import encrypt_answer
 from services.portal.views import disputes
 from shared.kernel.actor import Role
-from tests.e2e.pages.coverage import CoveringVisitor, Snapshot, covering
-from tests.e2e.pages.visitor import MAIN_BUTTON
+from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.e2e.pages.walker import MAIN_BUTTON
+from tests.e2e.pages.window import form_of
 from tests.support.oversight_requests import PATH
 from tests.support.portal_client import page_of
 from tests.support.scenario import Scenario
@@ -106,7 +107,7 @@ async def consult(they: CoveringVisitor, office: Scenario) -> str:
 async def mediate(they: CoveringVisitor, path: str) -> None:
     await switch(they, "mediator", "/disputes")
     await they.follow("Awaiting a mediator")
-    assert CLAIM["title"] not in await they.page.content()
+    assert CLAIM["title"] not in they.page.source
     await they.do("Take this mediation", {"no_conflict": True})
     await they.do("Record a mediation session", {"text": "双方到会陈述，均同意由调解员提出方案。"})
     await they.do(
@@ -233,7 +234,7 @@ async def test_a_visitor_complains_to_the_authority(browser, suite, office, scre
         complaint = {"text": "办案人员收受被调查单位的礼品。", "attachments": "照片.pdf"}
         await they.do("Send to the authority", complaint)
         await they.sees("Your complaint has been sent")
-        code = await they.page.locator("main code").first.inner_text()
+        code = they.page.text("main//code")
         (report,) = (await office.with_role(Role.AUTHORITY).get(PATH))["items"]
 
         await switch(they, "authority", "/oversight-reports")
@@ -251,7 +252,7 @@ async def test_a_visitor_complains_to_the_authority(browser, suite, office, scre
 async def keep_chinese_response(they: CoveringVisitor, path: str, field: str, value: str) -> None:
     """Check a page that exists only as the response to a form."""
     await they.page.goto(f"{they.url}/zh{path}")
-    await they.page.locator(f'main [name="{field}"]').fill(value)
-    await they.click(they.page.locator(MAIN_BUTTON))
-    source = await they.page.content()
-    they.snapshots.append(Snapshot("public", f"{path} sent", they.page.url, source))
+    (button,) = they.page.document.xpath(MAIN_BUTTON)
+    they.page.fill(form_of(button), field, value)
+    await they.click(button)
+    they.keep_response(f"{path} sent")

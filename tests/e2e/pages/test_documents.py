@@ -1,10 +1,11 @@
-"""The documents in a browser: reached by links, accessible, and printed on A4."""
+"""The documents: reached by links, accessible, and printed on A4."""
 
 import re
 from dataclasses import replace
 from datetime import date
 from io import BytesIO
 from unicodedata import normalize
+from urllib.parse import urljoin
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -35,6 +36,19 @@ async def printed(page):
     ]
 
 
+async def printed_copy(browser, window):
+    """Open the window's page in the browser, and return the text of each printed sheet."""
+    async with await browser.new_context(java_script_enabled=False) as context:
+        cookies = window.http.cookies.jar
+        root = urljoin(window.url, "/")
+        await context.add_cookies(
+            [{"name": c.name, "value": c.value, "url": root} for c in cookies]
+        )
+        page = await context.new_page()
+        await page.goto(window.url)
+        return await printed(page)
+
+
 @pytest.mark.timeout(300)
 async def test_every_document_is_reached_from_its_record(browser, suite, screenshots):
     work = await Paperwork.start(suite)
@@ -49,7 +63,7 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
     async with covering(browser, suite, documents.ROUTERS, screenshots, exempt) as they:
         await they.become("secretary")
         await they.page.goto(f"{they.url}/zh{page_of(circular)}")
-        *letter, slip = await printed(they.page)
+        *letter, slip = await printed_copy(browser, they.page)
         assert squeezed(normalize("NFKC", CIRCULAR)) in letter[0]
         assert letter[0].startswith("云川市互联网行业协会文件")
         assert "反馈回执" in letter[-1]
@@ -57,7 +71,9 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
         await they.open(page_of(circular))
         await they.follow("Print for members without e-mail")
         await they.follow("Print addressed copies")
-        is_slip = [one.startswith("Attachment2Replyslip") for one in await printed(they.page)]
+        is_slip = [
+            one.startswith("Attachment2Replyslip") for one in await printed_copy(browser, they.page)
+        ]
         assert is_slip == [False, True] * 2
         for person, path, link in (
             ("secretary", page_of(proposal), "Read the announcement"),
@@ -70,7 +86,7 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
             await they.open(path)
             await they.follow(link)
         await they.page.goto(f"{they.url}/zh{page_of(application)}/papers/instrument")
-        assert len(await printed(they.page)) == 1  # the seal covers the authorization
+        assert len(await printed_copy(browser, they.page)) == 1  # the seal covers the authorization
         for person, path, link in (
             ("secretary", page_of(circular), "Download as Word"),
             ("case_officer", f"/case-results/{result}", "Download as Word"),

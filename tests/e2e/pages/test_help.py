@@ -1,4 +1,4 @@
-"""Help, in a browser."""
+"""Help, on the pages."""
 
 import pytest
 
@@ -15,8 +15,8 @@ async def test_a_member_opens_the_guide_and_every_other_chapter(
     async with covering(browser, suite, [chapters.router], screenshots) as they:
         await they.become("member-a")
         await they.open("/menu")
-        link = they.page.locator("main").get_by_role("link", name="Help")
-        assert await link.get_attribute("href") == f"/en{FOR_MEMBERS}"
+        (link,) = they.page.links("Help")
+        assert link.get("href") == f"/en{FOR_MEMBERS}"
         await they.open(FOR_MEMBERS)
         await they.sees("Reply to a circular")
 

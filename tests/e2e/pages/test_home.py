@@ -1,4 +1,4 @@
-"""The home page of each role, deadlines, search and the menu, in a browser."""
+"""The home page of each role, deadlines, search and the menu, on the pages."""
 
 import pytest
 
@@ -65,10 +65,7 @@ async def test_each_role_finds_its_work(browser, suite, office, screenshots):
             await they.open("/menu")
 
         await they.become("member-a")
-        await they.click(they.page.get_by_role("banner").get_by_role("link", name="Search"))
-        await they.page.locator("main").get_by_role("searchbox").fill("会员大会")
-        async with they.page.expect_navigation():
-            await they.page.keyboard.press("Enter")
+        await they.open("/search?q=会员大会")
         await they.sees("关于召开2027年会员大会的通知")
         await they.keep_snapshot("results")
         await they.open("/search?q=8")

@@ -1,4 +1,4 @@
-"""Applying, importing members, access codes and personal data, in a browser."""
+"""Applying, importing members, access codes and personal data, on the pages."""
 
 import csv
 import io
@@ -100,7 +100,7 @@ async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
     await they.open(path)
     await they.sees("The paper is dated")
     await they.open("/menu")
-    assert await they.page.get_by_role("link", name="Violation cases").count() == 0
+    assert not they.page.links("Violation cases", within="")
     await they.open("/violation-cases")
     await they.sees("Need more permissions?")
 
@@ -143,7 +143,7 @@ async def answer_questions(they: CoveringVisitor) -> None:
     }
     fields = {f"{kind}_answer": label for kind, label in answers.items()}
     await they.do("Check again", fields | {"crossed_out_chosen": "Row 11"})
-    await they.sees("Rows without problems\n7")
+    await they.sees("Rows without problems 7")
     await they.keep_snapshot("answered")
 
 
@@ -167,12 +167,12 @@ async def import_members(they: CoveringVisitor) -> str:
     await they.download("Issue access codes")
     await they.open("/member-access")
     await they.sees("No access yet")
-    assert await they.page.get_by_role("link", name="Invite").count() == 0
+    assert not they.page.links("Invite")
     letters = await they.download("Issue access codes", {"earlier_codes": "Replace"})
     await they.become("registrar-2")
     await they.open("/claim-codes")
     await they.keep_snapshot("filled")
-    await they.follow_first(".row")
+    await they.click(they.links_in("row")[0])
     await they.keep_snapshot("waiting")
     await they.do("Approve the access codes")
     return next(csv.DictReader(io.StringIO(letters.decode("utf-8-sig"))))["Access code"]

@@ -1,4 +1,4 @@
-"""The register, a member's own page, terminations and bulletins, in a browser."""
+"""The register, a member's own page, terminations and bulletins, on the pages."""
 
 from datetime import timedelta
 from random import Random
@@ -7,7 +7,7 @@ import pytest
 
 from deploy.demo.member_list import invented_identifier
 from services.portal.views import members
-from tests.e2e.pages.coverage import CoveringVisitor, Snapshot, covering
+from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -38,11 +38,6 @@ async def open_in_chinese(they: CoveringVisitor, path: str) -> None:
     await they.page.goto(f"{they.url}/zh{path}")
 
 
-async def keep_response(they: CoveringVisitor, role: str, name: str) -> None:
-    """Also check a page that only answers a form, and cannot be opened again."""
-    they.snapshots.append(Snapshot(role, name, they.page.url, await they.page.content()))
-
-
 async def keep_own_details(they: CoveringVisitor, member: str) -> None:
     await they.become("member-a")
     await they.open(member)
@@ -62,7 +57,7 @@ async def share_the_work(they: CoveringVisitor, office: Scenario, member: str) -
     await office.dispute(1, 0)
     await open_in_chinese(they, f"{member}/invitations")
     await they.do("生成邀请码", {"name": "何静", "scopes": "通知"})
-    await keep_response(they, "member", "invitation code")
+    they.keep_response("invitation code")
     await they.open(member)
     await they.do("Invite a colleague", {"name": "刘洋", "scopes": "Circulars"})
     await they.follow("I have saved the code")
@@ -122,7 +117,7 @@ async def keep_the_register(they: CoveringVisitor, member: str, taken: str) -> N
     await they.do("Correct the credit code", right)
     await open_in_chinese(they, f"{member}/claim-code")
     await they.do("签发启用码", {"reasons": "原法定代表人已离职。"})
-    await keep_response(they, "registrar", "access code")
+    they.keep_response("access code")
 
     await they.become("registrar-2")
     await they.open(member)
@@ -199,7 +194,7 @@ async def restore_a_membership(they: CoveringVisitor, member: str) -> None:
     await they.open("/endings")
     await they.keep_snapshot("filled")
     await they.open("/bulletins")
-    await they.click(they.page.locator("main .row a").last)
+    await they.click(they.links_in("row")[-1])
     await they.keep_snapshot("with changes")
     await they.do("Publish a correction", {"correction_zh": "本期退出单位应为1家。"})
     await they.keep_snapshot("correction")

@@ -1,4 +1,4 @@
-"""Approvals, staff, webhooks, settings, statistics and system status, in a browser."""
+"""Approvals, staff, webhooks, settings, statistics and system status, on the pages."""
 
 import csv
 import io
@@ -166,7 +166,7 @@ async def test_a_member_connects_its_system(browser, suite, office, screenshots)
         await they.refused("Add and verify", {"target_url": "oa"}, "Webhook URL")
         fields = {"target_url": receiver.url("oa"), "description": "办公系统"}
         await they.do("Add and verify", fields)
-        assert "whsec_" in await they.page.inner_text("main")
+        assert "whsec_" in they.page.text()
         await they.keep_snapshot("secret")
         await they.follow("I have saved it")
         endpoint = they.path
@@ -204,15 +204,15 @@ async def test_the_secretary_sets_the_name_and_reads_the_statistics(
         await they.become("secretary")
         await they.open("/association")
         await they.do("Edit the name", {"office_address": "云川市示例路1号"})
-        assert "云川市示例路1号" in await they.page.inner_text("footer")
+        assert "云川市示例路1号" in they.page.text("footer")
         await they.attach("Upload a logo", "logo.png", "image/png", png_image())
         await they.keep_snapshot("logo")
         await they.do("Remove the logo")
         await they.sees("No logo has been uploaded.")
 
         await they.open("/figures")
-        link = await they.page.get_by_role("link", name="Export as CSV").get_attribute("href")
-        file = await (await they.page.request.get(they.url + link)).body()
+        link = they.page.links("Export as CSV")[0].get("href")
+        file = (await they.page.http.get(they.url + link)).content
         assert dict(csv.reader(io.StringIO(file.decode("utf-8-sig"))))["Members"] == "6"
 
         await they.become("public")
@@ -243,7 +243,7 @@ async def test_the_administrator_fixes_problems(browser, suite, office, notifica
         await they.do("Skip")
         await they.do("Retry")
         await they.open("/receivers")
-        await they.follow_first('.row:has-text("Contact e-mail")')
+        await they.click(they.links_in("row", "Contact e-mail")[0])
         await they.keep_snapshot("disabled")
         await they.do("Enable again")
 
@@ -252,10 +252,10 @@ async def test_the_administrator_fixes_problems(browser, suite, office, notifica
         await they.follow("A ballot has been extended")
         await they.refused("Save", {"title_zh": "{{ nothing }}"}, "Chinese subject")
         await they.press("Preview", {"title_zh": "请注意，表决已延期"})
-        assert "not saved yet" in await they.page.inner_text("main")
+        assert "not saved yet" in they.page.text()
         await they.keep_snapshot("preview")
         await they.do("Save")
         await they.sees("Customized")
         await they.follow("A ballot has been extended")
         await they.do("Restore the original")
-        assert "Customized" not in await they.page.inner_text("main")
+        assert "Customized" not in they.page.text()

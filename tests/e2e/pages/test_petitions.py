@@ -1,4 +1,4 @@
-"""Questions and requests, in a browser."""
+"""Questions and requests, on the pages."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Drafts, proposals and ballots, in a browser."""
+"""Drafts, proposals and ballots, on the pages."""
 
 from datetime import timedelta
 
@@ -28,7 +28,7 @@ ANNEX = {
 
 async def write_draft(they: CoveringVisitor, provision: str, addition: str, **words: str) -> None:
     await they.open(f"/proposal-drafts/new?provision={provision}")
-    present = await they.page.locator('[name="changes-0-texts"]').input_value()
+    present = they.page.document.xpath("//*[@name='changes-0-texts']")[0].value
     await they.do("Save and preview", {**LEAKS, **words, "changes-0-texts": present + addition})
 
 

@@ -1,4 +1,4 @@
-"""Uses the pages in Chromium without scripts, as one person after another."""
+"""Uses the pages in Chromium without scripts, as one person after another. ``Walker`` does the same over HTTP."""
 
 import asyncio
 import re
@@ -84,19 +84,11 @@ class Visitor:
     async def open(self, path: str) -> None:
         """Open a page in English."""
         await self.page.goto(f"{self.url}/en{path}")
-        await self.on_page()
-
-    async def on_page(self) -> None:
-        """Called after each page has loaded."""
-
-    async def on_submit(self, url: str) -> None:
-        """Called after a form has been accepted at ``url``."""
 
     async def click(self, target: Locator) -> None:
         """Click a link or button, and wait for the next page."""
         async with self.page.expect_navigation():
             await target.click()
-        await self.on_page()
 
     async def follow(self, name: str) -> None:
         """Click on the first link whose text contains ``name``."""
@@ -127,7 +119,6 @@ class Visitor:
         button = await self._filled(action, fields)
         async with self.page.expect_download() as download:
             await button.click()
-        await self.on_submit(self.page.url)
         return await asyncio.to_thread(Path(await (await download.value).path()).read_bytes)
 
     async def choose(
@@ -154,11 +145,6 @@ class Visitor:
             await button.click()
         response = await navigation.value
         assert response.ok, await self._text()
-        request = response.request
-        while request.redirected_from:
-            request = request.redirected_from
-        await self.on_submit(request.url)
-        await self.on_page()
 
     async def _filled(self, action: str, fields: Mapping[str, str | bool]) -> Locator:
         """The button of an act whose form is filled in. The text of the button, or of the link to its page, begins with ``action``."""
@@ -222,7 +208,6 @@ class Visitor:
         """Reload the page until it shows ``text``, because another service may still have to hear of it."""
         for _ in range(PATIENCE_SECONDS * 5):
             if text in await self._text():
-                await self.on_page()
                 return
             await asyncio.sleep(0.2)
             await self.page.reload()
