@@ -13,7 +13,7 @@ workers = auto
 PYTEST = $(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder
 # All other files in tests/e2e are slow, so `make test` need not even import them.
 FAST = tests/unit tests/architecture tests/contract tests/released tests/e2e/test_demo.py tests/integration
-SELECTED = $(if $(only),-m 'not soak' $(only),-m 'not slow and not soak' $(FAST))
+SELECTED = $(if $(only),-m 'not deploy and not soak' $(only),-m 'not slow and not deploy and not soak' $(FAST))
 RANDOM_EXAMPLES = --hypothesis-profile random
 step = @printf '%s\n' '── $(1)'
 
@@ -75,12 +75,17 @@ test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with 
 
 # The slow tests also wait for timers and servers. One more worker uses that time.
 .PHONY: test-slow
-test-slow: rabbitmq-if-possible ## run the slow tests: browser, installer, containers, cluster, crashes and long scenarios
+test-slow: rabbitmq-if-possible ## run the slow tests: pages, browser, crashes, long scenarios and the newest release
 	$(call step,slow tests)
-	@$(PYTEST) --extra-workers 1 -m 'slow and not soak' $(only)
+	@$(PYTEST) --extra-workers 1 -m 'slow and not deploy and not soak' $(only)
+
+.PHONY: test-deploy
+test-deploy: rabbitmq ## run the deployment tests, which CI does not: installer, containers, cluster and benchmark
+	$(call step,deployment tests)
+	@$(PYTEST) -m 'deploy and not soak' $(only)
 
 .PHONY: soak
-soak: rabbitmq ## run the pre-release tests: large data sets, long random runs, old releases and `make test-dates`
+soak: rabbitmq ## run the pre-release tests: large data sets, long random runs, older releases and `make test-dates`
 	$(call step,soak)
 	@$(PYTEST) $(RANDOM_EXAMPLES) --dist worksteal -m soak $(only)
 	@$(if $(only),,$(MAKE) test-dates)

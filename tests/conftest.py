@@ -1,16 +1,18 @@
 """Session-wide servers, and fixtures shared by all test tiers."""
 
-import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from contextlib import AsyncExitStack
 
 import pytest
+import pytest_asyncio
 from hypothesis import HealthCheck, settings
 
 from shared import logs
 from shared.db.database import Database
 from tests.support.broker import RabbitNode
 from tests.support.declared_responses import Received, declaration_mismatch, record_responses
-from tests.support.postgres import ZONE, TestPostgres
+from tests.support.postgres import TestPostgres, shared_tables
+from tests.support.reused_databases import NewDatabases, ReusedDatabases
 
 logs.configure(json=False, level="WARNING")
 
@@ -35,6 +37,21 @@ def postgres() -> Iterator[TestPostgres]:
     postgres.server.start()
     yield postgres
     postgres.stop()
+
+
+@pytest_asyncio.fixture(loop_scope="session", scope="session")
+async def reused_databases(postgres: TestPostgres) -> AsyncIterator[ReusedDatabases]:
+    async with AsyncExitStack() as stack:
+        yield ReusedDatabases(postgres, stack)
+
+
+@pytest.fixture
+def databases(
+    request: pytest.FixtureRequest, postgres: TestPostgres, reused_databases: ReusedDatabases
+) -> NewDatabases:
+    """The source of a service's database. It reuses one, unless the test is marked ``own_database``."""
+    is_own = request.node.get_closest_marker("own_database")
+    return NewDatabases(postgres) if is_own else reused_databases
 
 
 @pytest.fixture(autouse=True)
@@ -72,15 +89,8 @@ def rabbit() -> Iterator[RabbitNode]:
 @pytest.fixture
 async def new_database(postgres: TestPostgres) -> AsyncIterator[Callable[[], Awaitable[Database]]]:
     """A factory of databases that contain only the tables common to all services. They are closed after the test."""
-    opened: list[Database] = []
-
-    async def make() -> Database:
-        opened.append(Database(await asyncio.to_thread(postgres.new_database), zone=ZONE))
-        return opened[-1]
-
-    yield make
-    for database in opened:
-        await database.close()
+    async with AsyncExitStack() as stack:
+        yield lambda: stack.enter_async_context(shared_tables(postgres))
 
 
 @pytest.fixture(scope="session")

@@ -120,6 +120,7 @@ def add_import(folder: Path, module: str, imported: str) -> None:
         file.write(f"\nimport {imported}\n")
 
 
+@pytest.mark.slow
 def test_the_violations_together_break_every_contract(source_copy: Path) -> None:
     for _, module, imported in VIOLATIONS:
         add_import(source_copy, module, imported)

@@ -6,6 +6,8 @@ import pytest
 
 from tests.architecture.source_code import SOURCE_PACKAGES, fresh_python, module_name, sources
 
+pytestmark = pytest.mark.slow
+
 IMPORTING = """
 import gc, os, sys, threading
 from importlib import import_module

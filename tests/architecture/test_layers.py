@@ -207,6 +207,7 @@ def test_a_service_has_no_violation(check: Check, service: str) -> None:
 
 
 @pytest.mark.parametrize(("check", "file", "line"), PLANTED)
+@pytest.mark.slow
 def test_a_planted_violation_is_found(check: Check, file: str, line: str, tmp_path: Path) -> None:
     copy = tmp_path / "services" / "notifications"
     shutil.copytree(ROOT / "services/notifications", copy, ignore=shutil.ignore_patterns("*.pyc"))

@@ -7,6 +7,8 @@ import pytest
 
 from tests.architecture.source_code import ROOT, SERVICES, declared, fresh_python
 
+pytestmark = pytest.mark.slow
+
 TOOLS = {
     "alembic",
     "hypothesis",

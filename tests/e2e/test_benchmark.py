@@ -8,6 +8,7 @@ import pytest
 
 
 @pytest.mark.timeout(900)
+@pytest.mark.deploy
 def test_every_goal_runs_and_finds_no_lost_data(tmp_path: Path) -> None:
     done = subprocess.run(
         [sys.executable, "-m", "tests.bench", "--briefly", "--json", tmp_path / "bench.json"],

@@ -1,6 +1,6 @@
 """End-to-end test that runs the demo and then checks that no data was lost.
 
-``make test`` runs it in one process. ``make soak`` also runs it in separate processes with RabbitMQ.
+``make test`` runs it in one process. ``make test-slow`` also runs it in separate processes with RabbitMQ and nginx.
 """
 
 import asyncio
@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator
 from io import StringIO
 
 import asyncpg
+import httpx
 import pytest
 from rich.console import Console
 
@@ -16,6 +17,7 @@ from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from tests.support.broker import RabbitNode
 from tests.support.eventually import eventually
+from tests.support.gateway import running_gateway
 from tests.support.lost_events import Rows, delivery_summary, find_losses
 from tests.support.postgres import TestPostgres
 from tests.support.topologies import Suite, embedded, separate
@@ -24,7 +26,7 @@ MEMBERS = 60
 
 
 @pytest.fixture(
-    params=["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.soak])]
+    params=["embedded", pytest.param("separate", marks=[pytest.mark.rabbit, pytest.mark.slow])]
 )
 async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> AsyncIterator[Suite]:
     if request.param == "embedded":
@@ -32,7 +34,14 @@ async def suite(request: pytest.FixtureRequest, postgres: TestPostgres) -> Async
             yield running
     else:
         async with separate(postgres, request.getfixturevalue("rabbit")) as running:
-            yield running
+            ports = {f"{name}-api": process.port for name, process in running.processes.items()}
+            async with (
+                running_gateway(ports) as port,
+                httpx.AsyncClient(
+                    base_url=f"http://127.0.0.1:{port}", timeout=60, trust_env=False
+                ) as http,
+            ):
+                yield Suite(http, running.issuer, running.advance)
 
 
 def rows_on(postgres: TestPostgres) -> Rows:

@@ -1,5 +1,5 @@
-"""Rolling back to a released commit and upgrading again, as in docs/operations/containers.md, loses and duplicates no
-notification.
+"""Rolling back to the previous minor version and upgrading again, as in docs/operations/containers.md, loses and
+duplicates no notification.
 """
 
 import asyncio
@@ -19,7 +19,7 @@ from tests.support.broker import RabbitNode
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import RELEASED, extract_release
+from tests.support.releases import PREVIOUS_MINOR, extract_release, older_in_soak
 from tests.support.suite import RunningApp, issuer, running, token
 from tests.support.topologies import (
     ServiceProcess,
@@ -88,7 +88,7 @@ class Association:
         )
 
 
-@pytest.mark.parametrize("revision", RELEASED)
+@pytest.mark.parametrize("revision", older_in_soak(PREVIOUS_MINOR))
 async def test_each_application_is_notified_exactly_once_across_a_rollback(
     revision: str, postgres: TestPostgres, rabbit: RabbitNode, tmp_path: Path
 ) -> None:
@@ -103,8 +103,7 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
 
         async def go_back(service: Service) -> str:
             process = ServiceProcess(service, keys, rabbit.url)
-            # The first release never reports ready in this setup.
-            process.folder, process.probe = code, "/livez"
+            process.folder = code
             await earlier.enter_async_context(process)
             return f"http://127.0.0.1:{process.port}"
 
@@ -115,7 +114,7 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
             await association.apply(app.http)
         async with httpx.AsyncClient(base_url=await go_back(membership), trust_env=False) as http:
             await association.apply(http)
-        assert await association.missed() == (1 if revision == RELEASED[0] else 0)
+        assert await association.missed() == 0
         await earlier.aclose()
         async with association.running(membership) as app, association.running(notifications):
             await association.apply(app.http)

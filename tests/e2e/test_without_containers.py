@@ -19,7 +19,7 @@ from tests.support.containers.network import forward
 from tests.support.postgres import TestPostgres
 from tests.support.tools import find_tool
 
-pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(900)]
 
 BLOCK = re.compile(r"^```(?:sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 SERVER = re.compile(r"^((?:gongyue|python) .*--host (\S+)[^#\n]*|nginx [^#\n]*).*$", re.MULTILINE)

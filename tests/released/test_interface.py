@@ -24,6 +24,7 @@ from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
 from tests.released.test_new_errors import CODE
 from tests.support.openapi_checks import openapi_documents
+from tests.support.releases import NEWEST
 
 KNOWN = {
     "docker-compose.yml: GONGYUE_PORT: the default was 8000 and is 127.0.0.1:8000": "Plain HTTP was"
@@ -106,11 +107,14 @@ def assert_compatible(found: Iterable[str]) -> None:
 
 
 @pytest.mark.parametrize("service", services(), ids=lambda service: service.name)
-def test_clients_of_the_released_api_work(service: Service) -> None:
+@pytest.mark.parametrize(
+    "commit",
+    [pytest.param(one, marks=() if one == NEWEST else pytest.mark.slow) for one in RELEASES],
+)
+def test_clients_of_the_released_api_work(commit: str, service: Service) -> None:
     today = openapi_documents()[service.name]
-    for commit in RELEASES:
-        file = FOLDER / commit / f"openapi-{service.name}.json"
-        assert_compatible(breaks(json.loads(file.read_text(encoding="utf-8")), today))
+    file = FOLDER / commit / f"openapi-{service.name}.json"
+    assert_compatible(breaks(json.loads(file.read_text(encoding="utf-8")), today))
 
 
 @pytest.mark.parametrize("service", services(), ids=lambda service: service.name)

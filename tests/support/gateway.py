@@ -2,7 +2,7 @@
 
 import asyncio
 import tempfile
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from pathlib import Path
 
@@ -15,10 +15,12 @@ CONFIGURATION = Path(__file__).parents[2] / "deploy/gateway/nginx.conf"
 
 @asynccontextmanager
 async def running_gateway(
-    upstream: int, change: Callable[[str], str] = lambda configuration: configuration
+    upstream: int | Mapping[str, int],
+    change: Callable[[str], str] = lambda configuration: configuration,
 ) -> AsyncIterator[int]:
-    """Run the nginx gateway for the duration of the block and yield its port. All requests go to port ``upstream``.
+    """Run the nginx gateway for the duration of the block and yield its port.
 
+    ``upstream`` is the port for all requests, or the ports by host name in the deployment's routing table.
     ``change`` modifies the configuration text, so that a test can verify that it detects a wrong configuration.
     """
     port = free_port()
@@ -39,7 +41,7 @@ async def running_gateway(
 
 
 def _write_configuration(
-    folder: Path, port: int, upstream: int, change: Callable[[str], str]
+    folder: Path, port: int, upstream: int | Mapping[str, int], change: Callable[[str], str]
 ) -> Path:
     """Write the nginx configuration, adapted to local paths and ports, into ``folder`` and return the file's path."""
     folder.chmod(0o777)  # the workers run as another user if nginx is started by root
@@ -47,13 +49,22 @@ def _write_configuration(
     for pattern, value in {
         "/tmp/": f"{folder}/",
         "listen 8000": f"listen 127.0.0.1:{port}",
-        "include upstreams.conf;": f"map $uri $upstream {{ default 127.0.0.1:{upstream}; }}",
+        "include upstreams.conf;": _routing_table(upstream),
     }.items():
         assert pattern in configuration
         configuration = configuration.replace(pattern, value)
     file = folder / "nginx.conf"
     file.write_text(configuration)
     return file
+
+
+def _routing_table(upstream: int | Mapping[str, int]) -> str:
+    if isinstance(upstream, int):
+        return f"map $uri $upstream {{ default 127.0.0.1:{upstream}; }}"
+    table = CONFIGURATION.with_name("upstreams.conf").read_text()
+    for host, port in upstream.items():
+        table = table.replace(f" {host}:8000;", f" 127.0.0.1:{port};")
+    return table
 
 
 async def accepts_connections(port: int) -> bool:

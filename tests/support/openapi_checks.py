@@ -24,8 +24,6 @@ IRREGULAR_ACTIONS = {
 }
 """The actions whose route does not always have their name."""
 
-_documents: dict[tuple[str, int], dict[str, Any]] = {}
-
 
 def check_allowed_actions(apps: Sequence[FastAPI]) -> Callable[[httpx.Response], Awaitable[None]]:
     """Return an httpx response hook that fails if a resource lists an allowed action that has no route."""
@@ -58,19 +56,19 @@ def _has_route(routes: Sequence[tuple[str, str]], path: str, action: str) -> boo
 
 
 @cache
+def _default_apps() -> dict[str, FastAPI]:
+    return {s.name: create_app(s, MemoryBus(), parts={Part.API}) for s in services()}
+
+
 def openapi_documents() -> dict[str, dict[str, Any]]:
     """Return the OpenAPI document of each service with default settings. The result is cached, so do not modify it."""
-    return {s.name: create_app(s, MemoryBus(), parts={Part.API}).openapi() for s in services()}
+    return {name: app.openapi() for name, app in _default_apps().items()}
 
 
 def document_of(app: FastAPI) -> dict[str, Any]:
-    """Return the app's OpenAPI document, cached by service and number of routes, as generating it takes half a
-    second.
-    """
-    name = app.state.service.name, len(app.routes)
-    if name not in _documents:
-        _documents[name] = app.openapi()
-    return _documents[name]
+    """Return the app's OpenAPI document, which takes half a second to generate. Apps with the usual routes share one."""
+    default = _default_apps().get(app.state.service.name, app)
+    return (default if len(default.routes) == len(app.routes) else app).openapi()
 
 
 def _write_routes(app: FastAPI) -> list[tuple[str, str]]:

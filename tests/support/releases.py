@@ -14,6 +14,11 @@ from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6")
 """The released commits, oldest first."""
 
+NEWEST = RELEASED[-1]
+
+PREVIOUS_MINOR = ("bc3e29d6",)
+"""The releases that users can roll back to after they have used the current code."""
+
 NEXT_MIGRATION = """
 from alembic import op
 revision, down_revision = "{number:04}", "{before}"
@@ -22,6 +27,11 @@ def upgrade():
         op.execute(f'ALTER TABLE "{{table}}" ADD COLUMN later text')
     op.execute("CREATE TABLE later (id text PRIMARY KEY)")
 """
+
+
+def older_in_soak(commits: Sequence[str]) -> list[object]:
+    """Return ``commits`` as test parameters. CI runs the newest release, and ``make soak`` the others."""
+    return [pytest.param(one, marks=() if one == NEWEST else pytest.mark.soak) for one in commits]
 
 
 def extract_release(revision: str, folder: Path) -> Path:

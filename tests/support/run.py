@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from pytest_asyncio import is_async_test
 
 from shared.garbage_collection import GC_THRESHOLD
 from tests.support.broker import NOT_INSTALLED, is_installed
@@ -25,6 +26,12 @@ MAY_BE_SKIPPED = (
 
 SCENARIOS = Path(__file__).parents[1] / "e2e"
 MAIN_JOB = SCENARIOS / "test_demo.py"
+
+INTEGRATION = Path(__file__).parents[1] / "integration"
+SERVICE_TESTS = [
+    INTEGRATION / name for name in ("membership", "cases", "amendments", "notifications")
+]
+ON_UVLOOP = INTEGRATION / "notifications" / "delivery" / "outbound"
 
 FAILURE_LINES = 15
 
@@ -71,17 +78,29 @@ def pytest_collection() -> Generator[None, object, object]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark end-to-end tests as slow, and run the files with the longest timeouts first so that workers finish
-    together.
+    """Mark end-to-end tests as slow, choose the event loop of the services' tests, and run the files with the longest
+    timeouts first so that workers finish together.
     """
     timeouts: dict[Path, float] = defaultdict(float)
     for item in items:
         if item.path.is_relative_to(SCENARIOS) and item.path != MAIN_JOB:
             item.add_marker("slow")
+        if _uses_session_loop(item):
+            item.add_marker(pytest.mark.asyncio(loop_scope="session"), append=False)
         timeout = item.get_closest_marker("timeout")
         if timeout and not item.get_closest_marker("soak"):
             timeouts[item.path] = max(timeouts[item.path], timeout.args[0])
     items.sort(key=lambda item: -timeouts[item.path])
+
+
+def _uses_session_loop(item: pytest.Item) -> bool:
+    """Check whether this is an async test of a service. These share an event loop, because they share their pools."""
+    return (
+        is_async_test(item)
+        and any(map(item.path.is_relative_to, SERVICE_TESTS))
+        and not item.path.is_relative_to(ON_UVLOOP)
+        and "loop_scope" not in item.get_closest_marker("asyncio").kwargs
+    )
 
 
 @pytest.hookimpl(tryfirst=True)

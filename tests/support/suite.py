@@ -71,10 +71,14 @@ class RunningApp:
 
 @asynccontextmanager
 async def running(
-    service: Service, bus: Bus, *, parts: Collection[Part] = ALL_PARTS
+    service: Service,
+    bus: Bus,
+    *,
+    parts: Collection[Part] = ALL_PARTS,
+    database: Database | None = None,
 ) -> AsyncIterator[RunningApp]:
     """Run the app of ``service`` for the duration of the block. ``parts`` selects the components to start."""
-    app = create_app(service, bus, parts=parts, tokens=issuer.verifier())
+    app = create_app(service, bus, parts=parts, tokens=issuer.verifier(), database=database)
     async with AsyncExitStack() as stack:
         await stack.enter_async_context(app.router.lifespan_context(app))
         http = await stack.enter_async_context(

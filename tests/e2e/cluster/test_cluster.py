@@ -15,7 +15,7 @@ from tests.support.containers import Machine
 from tests.support.eventually import eventually
 from tests.support.tools import find_tool
 
-pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(900)]
 
 FOLDER = Path(__file__).parent
 BLOCK = re.compile(r"^```(?:sh|text)\n(.*?)^```$", re.MULTILINE | re.DOTALL)

@@ -21,7 +21,7 @@ from tests.e2e.released.programs import gongyue, serving_release
 from tests.integration.deploy.backups.test_released_backups import restored_services
 from tests.released.surface import FOLDER
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import RELEASED
+from tests.support.releases import RELEASED, older_in_soak
 from tests.support.world import running_world
 
 pytestmark = pytest.mark.timeout(900)
@@ -48,7 +48,7 @@ async def rewind_clocks(restored: Sequence[Service], backup: Path) -> None:
             await db.execute("UPDATE test_clock SET advance = advance - $1::interval", age)
 
 
-@pytest.mark.parametrize("commit", RELEASED)
+@pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_each_role_reads_the_same_values_as_in_the_release(commit, code_of, postgres):
     """Only the APIs run, so that no timer changes the data."""
     backup, code = FOLDER / f"{commit}.zip", code_of(commit)

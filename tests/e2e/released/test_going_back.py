@@ -1,4 +1,8 @@
-"""Downgrade to each release with all data, read, write, make a backup, and upgrade again."""
+"""Downgrade to each release with all data, read, write, make a backup, and upgrade again.
+
+The previous minor version gets data that the current code has written. An older release gets its own data, after an
+upgrade that has not been used.
+"""
 
 import asyncio
 from pathlib import Path
@@ -24,10 +28,11 @@ from tests.integration.deploy.backups.test_released_backups import (
     write_to_each_service,
 )
 from tests.integration.membership.office import Unit, an_application
+from tests.released.surface import FOLDER
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.example import copy_example, remove_postgres_files
-from tests.support.releases import RELEASED
+from tests.support.releases import PREVIOUS_MINOR, RELEASED, older_in_soak
 from tests.support.world import World, running_world
 
 pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(600)]
@@ -40,9 +45,11 @@ CIRCULAR = {
 }
 
 
-@pytest.fixture(scope="module")
-def example_backup(tmp_path_factory) -> Path:
-    """A backup of the example association, made with the current code."""
+@pytest.fixture
+def original(commit, tmp_path_factory) -> Path:
+    """A backup of the example association, made by the newest code from which ``commit`` must accept data."""
+    if commit not in PREVIOUS_MINOR:
+        return FOLDER / f"{commit}.zip"
     folder = tmp_path_factory.mktemp("going_back")
     copy_example(folder / "data", tmp_path_factory)
     with open_data_folder(folder / "data") as services:
@@ -90,21 +97,21 @@ async def write(http: httpx.AsyncClient, issuer: DevelopmentIssuer, member: str)
     return [f"/v1/members/{joined}", dispute, path_of(circular), path_of(proposal)]
 
 
-@pytest.mark.parametrize("commit", RELEASED)
+@pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_the_example_association_survives_a_downgrade_and_upgrade(
-    commit, example_backup, code_of, postgres, rabbit, tmp_path
+    commit, original, code_of, postgres, rabbit, tmp_path
 ):
     code, file = code_of(commit), tmp_path / f"made_by_{commit}.zip"
-    services = await asyncio.to_thread(restored_services, postgres, example_backup)
+    services = await asyncio.to_thread(restored_services, postgres, original)
     issuer = DevelopmentIssuer(None, issuer=OWN_ISSUER, environment="development")
-    member = BackupContents(example_backup).unit_with_webhooks()
+    member = BackupContents(original).unit_with_webhooks()
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
         await eventually(
             lambda: has_sent_all_events(today)
         )  # as docs/operations/containers.md requires
     await fresh_topology(rabbit.url, [service.name for service in services])
     async with serving_release(code, services, issuer, rabbit.url) as release:
-        reads = read_all(release, commit, headers_by_role(issuer, example_backup))
+        reads = read_all(release, commit, headers_by_role(issuer, original))
         failed = [read.route async for read in reads if read.response.is_server_error]
         written = await write(release, issuer, member)
     assert unexplained("going_back", commit, failed) == []

@@ -1,6 +1,7 @@
-"""Release 4706886b reads applications on paper, and the members that joined that way."""
+"""Applications on paper, and the members that joined that way, keep the stored form that release 4706886b reads."""
 
 import httpx
+import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
@@ -11,6 +12,8 @@ from tests.support.suite import issuer
 from tests.support.topologies import ServiceProcess, serving_jwks
 
 __all__ = ["office", "service"]
+
+pytestmark = [pytest.mark.soak, pytest.mark.asyncio(loop_scope="session")]
 
 
 async def test_applications_on_paper_survive_a_downgrade_and_an_upgrade(office, service, code_of):

@@ -21,7 +21,7 @@ from tests.e2e.released.programs import python_in
 from tests.e2e.test_tour import commands, in_shell, with_strict_curl
 from tests.support.example import copy_example, remove_postgres_files, running
 from tests.support.postgres import ZONE
-from tests.support.releases import RELEASED
+from tests.support.releases import RELEASED, older_in_soak
 from tests.support.topologies import clone_databases
 
 pytestmark = pytest.mark.timeout(900)
@@ -126,7 +126,7 @@ def member_list(count: int) -> str:
     return file.getvalue()
 
 
-@pytest.mark.parametrize("commit", RELEASED)
+@pytest.mark.parametrize("commit", older_in_soak(RELEASED))
 async def test_the_demo_of_a_release_runs_to_completion(commit, code_of, current_suite, tmp_path):
     file = tmp_path / "members.csv"
     file.write_text(member_list(30), encoding="utf-8")
@@ -141,7 +141,7 @@ async def test_the_demo_of_a_release_runs_to_completion(commit, code_of, current
     assert await members_of(current_suite) > 0, "today's suite did not answer"
 
 
-@pytest.mark.parametrize("commit", RELEASED[1:])  # the first release has no tour
+@pytest.mark.parametrize("commit", older_in_soak(RELEASED[1:]))  # the first release has no tour
 def test_the_tour_of_a_release_succeeds(commit, code_of, tmp_path, tmp_path_factory):
     """The current suite replaces ``gongyue up``. All other commands run the release's own code."""
     code, launcher = code_of(commit), tmp_path / ".venv" / "bin" / "gongyue"

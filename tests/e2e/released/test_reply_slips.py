@@ -1,8 +1,9 @@
-"""Release 4706886b and today's code work on the same reply slips."""
+"""Reply slips keep the stored form of release 4706886b, and today's code reads what that release stored."""
 
 import json
 
 import httpx
+import pytest
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
@@ -13,6 +14,8 @@ from tests.support.suite import issuer
 from tests.support.topologies import ServiceProcess, serving_jwks
 
 __all__ = ["office", "service"]
+
+pytestmark = [pytest.mark.soak, pytest.mark.asyncio(loop_scope="session")]
 
 SUMS_AND_WORKBOOK = """
 import json, sys, zoneinfo

@@ -47,6 +47,7 @@ def test_both_pages_have_the_same_commands():
 
 
 @pytest.mark.timeout(3600)
+@pytest.mark.deploy
 async def test_install_operate_and_restore_on_a_new_server_as_documented(
     tmp_path: Path, postgres: TestPostgres
 ):
@@ -304,7 +305,7 @@ async def upgrade_and_roll_back(office: Office) -> None:
     assert "已升级" in office.mails.to(LI)[-1]["Subject"]
     assert await office.running_release() == "today"
     before = await office.register_state()
-    await office.run_documented("server back$")
+    assert "is much older" in await office.run_documented("server back$")  # from 90.0.0
     await office.run(NIGHT)
     assert (await office.running_release(), await office.register_state()) == ("first", before)
     assert "90.0.0" in await office.run_documented("server upgrade")

@@ -25,6 +25,7 @@ SCENARIO = (
 
 
 @pytest.mark.timeout(900)
+@pytest.mark.soak
 async def test_small_office_completes_a_full_year_in_the_browser(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -2,6 +2,8 @@
 
 import asyncio
 
+import pytest
+
 from shared.db.migrations import downgrade, upgrade
 from shared.service import Service
 from tests.integration.amendments.office import Office
@@ -15,6 +17,7 @@ async def test_the_migrations_create_exactly_the_declared_tables(service: Servic
     assert lacking.strip() == "pass", f"the migrations lack these steps:\n{lacking}"
 
 
+@pytest.mark.slow
 async def test_the_migrations_can_be_reverted_and_run_again(
     service: Service, postgres: TestPostgres
 ) -> None:

@@ -1,8 +1,8 @@
-"""Fixtures: the cases service on a fresh database, with a made-up register and convention."""
+"""Fixtures: the cases service on an empty database, with a made-up register and convention."""
 
 from collections.abc import AsyncIterator
 
-import pytest
+import pytest_asyncio
 
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
@@ -10,25 +10,25 @@ from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.support.case_office import CaseOffice
 from tests.support.case_pages import CasePages, pages_of
-from tests.support.office import migrated_service
-from tests.support.postgres import TestPostgres
+from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running
 
 
-@pytest.fixture
-async def service(postgres: TestPostgres) -> Service:
-    """The cases service with a migrated database."""
-    return await migrated_service(postgres, cases, CasesSettings)
+@pytest_asyncio.fixture(loop_scope="session")
+async def service(databases: NewDatabases) -> Service:
+    """The cases service on an empty database."""
+    return await databases.service(cases, CasesSettings)
 
 
-@pytest.fixture
-async def office(service: Service) -> AsyncIterator[CaseOffice]:
+@pytest_asyncio.fixture(loop_scope="session")
+async def office(service: Service, databases: NewDatabases) -> AsyncIterator[CaseOffice]:
     """The running API. Tests call the timers themselves."""
-    async with running(service, MemoryBus(), parts={Part.API}) as app:
+    pool = databases.pool_of(service)
+    async with running(service, MemoryBus(), parts={Part.API}, database=pool) as app:
         yield await CaseOffice.create(app, service)
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def pages(office: CaseOffice) -> AsyncIterator[CasePages]:
     """A client for the portal pages, backed by this API."""
     async with pages_of(office) as found:

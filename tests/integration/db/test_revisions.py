@@ -16,6 +16,8 @@ from tests.architecture.sql_in_code import texts_in
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.statements import sql_of
 
+pytestmark = pytest.mark.slow
+
 RELEASED = {"amendments": "0003", "cases": "0002", "membership": "0004", "notifications": "0005"}
 """The revisions of the first release. Earlier revisions do not follow this rule."""
 

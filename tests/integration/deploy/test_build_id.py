@@ -78,6 +78,7 @@ def test_copies_without_a_commit_differ_if_their_files_do(source):
 
 
 @pytest.mark.parametrize("hooks", [["build_wheel"], ["build_sdist", "build_wheel"]])
+@pytest.mark.slow
 def test_a_wheel_has_the_commit(source, tmp_path, hooks):
     folder = source.folder
     for hook in hooks:

@@ -20,7 +20,7 @@ from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
 from tests.support.joining_requests import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.openapi_checks import document_of
-from tests.support.requests import REQUESTS, Operation
+from tests.support.requests import REQUESTS, SAMPLE, Operation
 from tests.support.text_requests import FOUNDING_OPERATIONS
 from tests.support.world import Request, Who, World
 
@@ -102,7 +102,11 @@ async def documents(world: World) -> dict[str, Any]:
     return documents_of(world)
 
 
-@pytest.mark.parametrize("operation", REQUESTS, ids=".".join)
+@pytest.mark.parametrize(
+    "operation",
+    [pytest.param(one, marks=() if one in SAMPLE else pytest.mark.slow) for one in REQUESTS],
+    ids=".".join,
+)
 async def test_callers_get_the_status_in_the_table_and_the_documented_response(
     world: World, documents: dict[str, Any], operation: Operation
 ) -> None:

@@ -1,4 +1,7 @@
-"""Schemathesis tests: the response to any generated request conforms to the OpenAPI document."""
+"""Schemathesis tests: the response to any generated request conforms to the OpenAPI document.
+
+CI tries a sample of the operations, and ``make soak`` all of them.
+"""
 
 import asyncio
 import re
@@ -17,7 +20,7 @@ from schemathesis.errors import FailureGroup
 from shared.kernel.text import clean_text, normal_form
 from tests.integration.http.api_documents import documents_of, operation_id_of
 from tests.support.postgres import TestPostgres
-from tests.support.requests import REQUESTS, Operation
+from tests.support.requests import REQUESTS, SAMPLE, Operation
 from tests.support.world import Request, Who, World, populated_world
 
 pytestmark = pytest.mark.slow
@@ -75,8 +78,16 @@ def running(postgres: TestPostgres) -> Iterator[RunningServices]:
         runner.run(opened.__aexit__(None, None, None))
 
 
-@pytest.mark.parametrize("operation", REQUESTS, ids=".".join)
-@pytest.mark.parametrize("examples", [2, pytest.param(100, marks=pytest.mark.soak)])
+@pytest.mark.parametrize(
+    ("operation", "examples"),
+    [
+        *(pytest.param(one, 2, id=f"2-{'.'.join(one)}") for one in SAMPLE),
+        *(
+            pytest.param(one, 100, id=f"100-{'.'.join(one)}", marks=pytest.mark.soak)
+            for one in REQUESTS
+        ),
+    ],
+)
 def test_any_request_gets_a_documented_response(
     running: RunningServices, operation: Operation, examples: int
 ) -> None:

@@ -1,7 +1,9 @@
 """Events of other services that membership handles: founding, rulebook and replay requests."""
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import AsyncIterator, Sequence
 from datetime import datetime
+
+import pytest_asyncio
 
 from deploy.demo.caller import if_match
 from shared.contracts.amendments import (
@@ -30,6 +32,7 @@ from shared.messaging.handler import EventHandler, EventHandlers
 from tests.integration.membership.office import DAY, Office, Unit
 from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
+from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
 
 ROSTER: EventHandlers = {
@@ -213,8 +216,15 @@ async def member_with_changes(office: Office) -> Unit:
     return unit
 
 
+@pytest_asyncio.fixture(loop_scope="session")
+async def listener(postgres: TestPostgres) -> AsyncIterator[Database]:
+    """The database of another service."""
+    async with shared_tables(postgres) as database:
+        yield database
+
+
 async def test_replay_returns_every_register_change_in_order(
-    office: Office, new_database: Callable[[], Awaitable[Database]]
+    office: Office, listener: Database
 ) -> None:
     """Replay works after old outbox rows were deleted. A roster built from the events matches the register."""
     await member_with_changes(office)
@@ -229,7 +239,6 @@ async def test_replay_returns_every_register_change_in_order(
         assert int(event.follows) == follows.get(event.partitionkey, 0)
         follows[event.partitionkey] = int(event.sequence)
     assert max(follows.values()) > sum(e.partitionkey == received[0].partitionkey for e in received)
-    listener = await new_database()
     await store_and_handle(listener, received[::-1])
     async with listener.begin() as tx:
         reached = await watermark(tx)
@@ -244,7 +253,7 @@ async def store_and_handle(listener: Database, received: Sequence[Envelope]) -> 
 
 
 async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
-    office: Office, new_database: Callable[[], Awaitable[Database]]
+    office: Office, listener: Database
 ) -> None:
     unit = await office.member()
     successor = {
@@ -255,7 +264,6 @@ async def test_roster_switches_to_a_scheduled_successor_at_the_start_time(
         "valid_from": (await office.now() + 3 * DAY).isoformat(timespec="seconds"),
     }
     await office.chair(unit).post(f"{unit.path}/representatives", successor, expect=201)
-    listener = await new_database()
     await store_and_handle(listener, await office.published_events(*ROSTER_EVENTS))
     for span, expected in ((0 * DAY, (True, False)), (4 * DAY, (False, True))):
         async with listener.begin() as tx:

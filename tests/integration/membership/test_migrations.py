@@ -30,6 +30,7 @@ async def test_migrations_create_exactly_the_declared_tables(service: Service) -
     assert await migration_steps(url, service.tables) == ("    pass", "    pass")
 
 
+@pytest.mark.slow
 async def test_migrations_can_be_reverted_and_run_again(service: Service) -> None:
     url = service.settings.database_url.get_secret_value()
     await asyncio.to_thread(downgrade, url, service.migrations, "base")

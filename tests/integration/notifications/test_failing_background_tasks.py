@@ -24,7 +24,7 @@ from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import RunningApp, running
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.own_database, pytest.mark.slow]
 
 WORKER = ALL_PARTS - {Part.API}
 END_ALL = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = :name"

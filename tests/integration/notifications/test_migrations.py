@@ -25,6 +25,7 @@ async def test_the_migrations_create_exactly_the_declared_tables(service: Servic
     assert missing.strip() == "pass", f"the migrations lack:\n{missing}"
 
 
+@pytest.mark.slow
 async def test_the_migrations_can_be_reverted_and_run_again(
     service: Service, postgres: TestPostgres
 ) -> None:

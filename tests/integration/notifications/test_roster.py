@@ -2,11 +2,12 @@
 
 import json
 import random
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import AsyncIterator, Sequence
 from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import select, text
@@ -29,6 +30,7 @@ from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.support.event_pipeline import consume_events
+from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.register import SECTORS, FakeRegister, tampered
 from tests.support.suite import ISSUER
 
@@ -123,12 +125,11 @@ async def _emptied(database: Database) -> Database:
     return database
 
 
-@pytest.fixture
-async def two_databases(
-    new_database: Callable[[], Awaitable[Database]],
-) -> tuple[Database, Database]:
+@pytest_asyncio.fixture(loop_scope="session")
+async def two_databases(postgres: TestPostgres) -> AsyncIterator[tuple[Database, Database]]:
     """Two databases, one for changes in order and one for changes in the order of delivery."""
-    return await new_database(), await new_database()
+    async with shared_tables(postgres) as first, shared_tables(postgres) as second:
+        yield first, second
 
 
 @settings(max_examples=25, suppress_health_check=list(HealthCheck))

@@ -5,6 +5,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+import pytest_asyncio
 
 from services.notifications.notices.wording import TEMPLATES
 from shared.db.roster_changes import apply_register_changes
@@ -14,6 +15,7 @@ from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service
 from tests.integration.notifications.conftest import TO_ALL, a_circular
 from tests.support.eventually import eventually
+from tests.support.openapi_checks import document_of
 from tests.support.register import FakeRegister
 from tests.support.suite import ISSUER, RunningApp, running
 
@@ -23,7 +25,7 @@ class Running:
         self.app, self.bus, self.register = app, bus, register
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def running_service(service: Service) -> AsyncIterator[Running]:
     """The service with its API, relay, consumer, timers and workers."""
     bus = MemoryBus()
@@ -95,7 +97,7 @@ FOR_THE_LOG = (
 
 async def test_every_operation_is_documented(running_service: Running) -> None:
     """Every operation has a summary, a description, tags, its access rule and an example of each body."""
-    document: dict[str, Any] = running_service.app.app.openapi()
+    document = document_of(running_service.app.app)
     operations = [
         operation
         for path, methods in document["paths"].items()

@@ -12,8 +12,6 @@ from tests.support.containers import Machine
 from tests.support.containers.compose_file import ComposeError, interpolate, parse_env_file
 from tests.support.eventually import eventually
 
-pytestmark = pytest.mark.slow
-
 FILE = """\
 x-container: &container
   image: nginx:1
@@ -63,6 +61,7 @@ def folder(machine: Machine, tmp_path: Path) -> Iterator[Path]:
     machine.run("docker compose down --volumes", folder=tmp_path, check=True)
 
 
+@pytest.mark.deploy
 def test_only_containers_that_have_changed_are_replaced(machine: Machine, folder: Path) -> None:
     def up() -> dict[str, str]:
         machine.run("docker compose up --detach --wait", folder=folder, check=True)
@@ -79,6 +78,7 @@ def test_only_containers_that_have_changed_are_replaced(machine: Machine, folder
     assert "OTHER=changed" in shown.splitlines()
 
 
+@pytest.mark.deploy
 def test_failed_job_prevents_dependent_containers_from_starting(
     machine: Machine, folder: Path
 ) -> None:
@@ -89,6 +89,7 @@ def test_failed_job_prevents_dependent_containers_from_starting(
     assert machine.run("docker compose ps", folder=folder).stdout == ""
 
 
+@pytest.mark.deploy
 def test_container_has_its_own_user_file_system_and_network(machine: Machine, folder: Path) -> None:
     def inside(name: str, command: str) -> str:
         line = f"docker compose exec {name} sh -c '{command}' 2>&1"
@@ -105,6 +106,7 @@ def test_container_has_its_own_user_file_system_and_network(machine: Machine, fo
     assert "Connection refused" in inside("second", 'bash -c "echo >/dev/tcp/203.0.113.1/9"')
 
 
+@pytest.mark.deploy
 def test_volumes_stay_until_they_are_removed(machine: Machine, folder: Path) -> None:
     def run(command: str) -> str:
         line = f"docker compose run --rm --user 0 --volume {folder}:/here second sh -c '{command}'"
@@ -118,6 +120,7 @@ def test_volumes_stay_until_they_are_removed(machine: Machine, folder: Path) -> 
     assert run("cat /kept/file") == ""
 
 
+@pytest.mark.deploy
 def test_unsupported_options_and_keys_are_rejected(machine: Machine, folder: Path) -> None:
     assert machine.run("docker compose up --detach --force-recreate", folder=folder).returncode != 0
     (folder / "docker-compose.yml").write_text(FILE + "    x: 1\n")
@@ -157,6 +160,7 @@ E=
     }
 
 
+@pytest.mark.deploy
 async def test_child_processes_exit_when_the_test_process_is_killed() -> None:
     script = (
         "from tests.support.containers import Machine\n"

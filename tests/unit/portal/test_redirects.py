@@ -1,5 +1,6 @@
 """Addresses that people type or keep, and the pages they lead to."""
 
+from functools import cache
 from urllib.parse import urlsplit
 
 import httpx
@@ -16,14 +17,19 @@ from tests.support.postgres import ZONE
 NOT_FOUND = httpx.Response(404, json={"title": "None"}, headers={"Content-Type": "problem+json"})
 
 
-async def ask(url: str) -> httpx.Response:
-    """Open a page whose object does not exist, as its calls are all answered with 404."""
+@cache
+def portal() -> Starlette:
+    """Return a portal whose API calls are all answered with 404."""
     api = httpx.AsyncClient(
         transport=httpx.MockTransport(lambda _: NOT_FOUND), base_url="http://api.test"
     )
-    app = Starlette(routes=portal_routes(Site(api, "http://x", ZONE)))
+    return Starlette(routes=portal_routes(Site(api, "http://x", ZONE)))
+
+
+async def ask(url: str) -> httpx.Response:
+    """Open a page whose object does not exist."""
     async with httpx.AsyncClient(
-        transport=httpx.ASGITransport(app), base_url="http://hub:8000"
+        transport=httpx.ASGITransport(portal()), base_url="http://hub:8000"
     ) as visitor:
         return await visitor.get(url)
 

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-async def service(service):
+def service(service):
     return amendments(service.settings, SUITE.model_copy(update={"subject_claim": "email"}))
 
 

@@ -17,8 +17,6 @@ from tests.support.office import migrated_service
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
 
-pytestmark = pytest.mark.slow
-
 MEMBERS = 21
 FOR = {"art_1": 15, "art_2": 18, "art_3": 12}
 """The number of votes for each amendment. The first two reach a two-thirds majority."""
@@ -135,6 +133,7 @@ def rule_change_draft(key: str, value: Json) -> Json:
 
 
 @pytest.mark.parametrize(("key", "value", "of"), RULES, ids=lambda part: str(part)[:24])
+@pytest.mark.slow
 async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
     postgres: TestPostgres, key: str, value: Json, of: str
 ) -> None:

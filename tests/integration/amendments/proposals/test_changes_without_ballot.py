@@ -14,8 +14,6 @@ from services.amendments.proposals.schemas.records import EntryRecordOut
 from tests.integration.amendments.office import Json, Office, a_draft
 from tests.support.convention import convention_import_body
 
-pytestmark = pytest.mark.slow
-
 CONVENTION = "/v1/convention"
 
 
@@ -103,6 +101,7 @@ async def test_misprint_in_adopted_text_is_corrected_unless_a_member_objects(
     )
 
 
+@pytest.mark.slow
 async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     office: Office,
 ) -> None:
@@ -131,6 +130,7 @@ async def test_a_tenth_of_the_members_can_demand_a_ballot_on_a_meeting_result(
     assert (await office.open(contested))["needed"]["of"] == 23
 
 
+@pytest.mark.slow
 async def test_meeting_rule_change_needs_one_objection_and_objections_get_two_weeks(
     office: Office,
 ) -> None:
@@ -193,6 +193,7 @@ async def test_approval_is_rejected_if_the_draft_changed_after_submission(office
     assert not (await office.secretary.get("/v1/proposals"))["items"]
 
 
+@pytest.mark.slow
 async def test_interpretation_blocks_reimport_unless_it_sets_house_rules(office: Office) -> None:
     text = {"provision_id": "art_19", "text": {"zh": "三十五日。"}, "reasons": {"zh": "过短。"}}
     rule = {"key": "inspection.answer_term", "value": {"days": 35}}

@@ -8,6 +8,7 @@ from typing import Any
 
 import httpx
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from services.amendments.proposals.domain.vote import Choice
@@ -20,12 +21,10 @@ from tests.integration.amendments.office import Json, Office
 from tests.support.suite import ISSUER, RunningApp, running, status_and_code, token
 from tests.unit.amendments.ballots import verify_record
 
-pytestmark = pytest.mark.slow
-
 CHOICES = ("for", "against", "abstain")
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def replicas(office: Office, service: Service) -> AsyncIterator[list[RunningApp]]:
     """Three replicas of the API with the same database. Each has separate connections and group commits."""
     async with (
@@ -63,6 +62,7 @@ async def test_only_the_last_vote_counts_and_a_repeated_vote_is_not_stored(
     assert [called["choice"] for called in record["roll_call"] if called["choice"]] == ["against"]
 
 
+@pytest.mark.slow
 async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
     office: Office, replicas: list[RunningApp]
 ) -> None:
@@ -78,6 +78,7 @@ async def test_simultaneous_votes_at_several_replicas_form_one_hash_chain(
     assert all(a["choice"] != b["choice"] for a, b in pairwise(record["votes"]))
 
 
+@pytest.mark.slow
 async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
     office: Office, replicas: list[RunningApp]
 ) -> None:
@@ -118,6 +119,7 @@ async def test_vote_racing_with_the_close_is_either_rejected_or_recorded(
     assert {vote["leaf"] for vote in record["votes"]} == {receipt["leaf"] for receipt in receipts}
 
 
+@pytest.mark.slow
 async def test_a_cancelled_request_does_not_affect_other_votes_of_the_same_batch(
     office: Office,
 ) -> None:
@@ -153,6 +155,7 @@ async def test_a_mandate_must_be_valid_when_the_vote_is_cast(office: Office) -> 
     assert (decided["tally"]["consenting"], decided["tally"]["against"]) == (0, 1)
 
 
+@pytest.mark.slow
 async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
     """Responses, ETags, events and metrics are the same with and without votes."""
     units = await office.members(3)
@@ -179,6 +182,7 @@ async def test_votes_are_secret_until_the_ballot_closes(office: Office) -> None:
     assert "cast_vote" not in metrics
 
 
+@pytest.mark.slow
 async def test_vote_timestamps_do_not_decrease_when_the_clock_is_set_back(
     office: Office,
 ) -> None:

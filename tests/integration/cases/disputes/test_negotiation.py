@@ -3,7 +3,7 @@
 from datetime import date, timedelta
 from typing import Any
 
-import pytest
+import pytest_asyncio
 
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
@@ -40,7 +40,7 @@ class Dispute:
         return {**STATEMENT, "deadline": f"dispute.{rule}_term", "until": until.isoformat()}
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def dispute(office: CaseOffice) -> Dispute:
     filed = {"parties": [office.units[B]], "text": "未经许可使用数据。"}
     opened = await office.unit(A).post("/v1/disputes", filed, expect=201)

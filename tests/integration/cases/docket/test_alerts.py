@@ -17,8 +17,6 @@ from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
 from tests.support.violation_case import C, Case
 
-pytestmark = pytest.mark.slow
-
 ADDRESS = "li@association.example"
 
 
@@ -52,6 +50,7 @@ async def test_a_submission_in_a_suspended_case_is_a_task_until_an_officer_react
     assert await tasks(office.officer(1), rule) == []
 
 
+@pytest.mark.slow
 async def test_mandate_from_respondent_flags_a_conflict_but_keeps_the_officer(
     office: CaseOffice, pages: CasePages
 ) -> None:

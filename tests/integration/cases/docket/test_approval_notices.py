@@ -14,8 +14,6 @@ from tests.support.case_pages import CasePages
 from tests.support.staff import set_officer
 from tests.support.violation_case import COMPLETE_RESPONSE, C, Case
 
-pytestmark = pytest.mark.slow
-
 REASON = {"reason": "含第三人信息。"}
 
 
@@ -48,6 +46,7 @@ async def emails(office: CaseOffice) -> list[tuple[str, str, str]]:
     return [(e["email"], e["stage"], f"/v1/{e['kind']}/{e['matter_id']}") for e in events]
 
 
+@pytest.mark.slow
 async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     office: CaseOffice,
 ) -> None:
@@ -59,6 +58,7 @@ async def test_without_two_person_rule_one_officer_can_erase_a_filed_document(
     assert await notices(office) == []
 
 
+@pytest.mark.slow
 async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
     office: CaseOffice,
 ) -> None:
@@ -72,6 +72,7 @@ async def test_without_two_person_rule_any_officer_can_publish_a_result_text(
     assert await notices(office) == []
 
 
+@pytest.mark.slow
 async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -96,6 +97,7 @@ async def test_an_erasure_request_is_a_task_that_a_colleague_completes_on_the_pa
     assert await tasks(office, 5) == []
 
 
+@pytest.mark.slow
 async def test_author_is_notified_once_when_an_erasure_request_expires(office: CaseOffice) -> None:
     await set_officer(office, "officer 4", Role.CASE_OFFICER, account="li@association.example")
     case, path = await with_evidence(office)
@@ -119,6 +121,7 @@ async def test_erasure_request_is_hidden_from_a_recused_officer(office: CaseOffi
     assert len(await tasks(office, 3)) == 1
 
 
+@pytest.mark.slow
 async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: CaseOffice) -> None:
     await set_officer(office, "officer 2", Role.CASE_OFFICER, account="wu@association.example")
     case = await Case.open(office)

@@ -1,5 +1,6 @@
 """Each matter in a list is checked for conflicts of interest, so that check must not read all members' mandates."""
 
+import pytest
 from sqlalchemy import select, text
 
 from services.cases.docket.store.alerts import CONFLICTS
@@ -7,6 +8,8 @@ from services.cases.docket.tables import matters
 from tests.support.case_office import CaseOffice
 from tests.support.statements import sql_of
 from tests.support.violation_case import Case
+
+pytestmark = pytest.mark.own_database
 
 _MANY_MANDATES = """
     INSERT INTO roster_mandates (representative_id, member_id, period_id, subject, scopes, valid_from)

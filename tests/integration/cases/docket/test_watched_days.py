@@ -24,8 +24,6 @@ from tests.support.case_pages import CasePages
 from tests.support.staff import set_officer
 from tests.support.violation_case import STATEMENT, Case
 
-pytestmark = pytest.mark.slow
-
 A, B, C, D = range(4)
 
 
@@ -78,6 +76,7 @@ async def reminders(office: CaseOffice, due_on: date) -> list[set[str]]:
     return [{one["member_id"] for one in event["recipients"]} for event in of_day]
 
 
+@pytest.mark.slow
 async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins(
     office: CaseOffice,
 ) -> None:
@@ -96,6 +95,7 @@ async def test_settlement_terms_are_closed_separately_and_the_latest_review_wins
     assert (await a.post(f"{path}/review", payload("4.3"), expect=422))["code"] == "day_unknown"
 
 
+@pytest.mark.slow
 async def test_pages_and_calendar_show_each_settlement_term(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -127,6 +127,7 @@ async def test_units_are_reminded_of_open_watched_days_even_if_the_date_moves(
     assert (await reminders(office, second), await reminders(office, off)) == ([], [both] * 2)
 
 
+@pytest.mark.slow
 async def test_respondent_reports_completion_but_only_an_officer_closes_a_watched_day(
     office: CaseOffice,
 ) -> None:
@@ -145,6 +146,7 @@ async def test_respondent_reports_completion_but_only_an_officer_closes_a_watche
     assert await lines(case.unit) == []
 
 
+@pytest.mark.slow
 async def test_watched_days_are_visible_only_to_readers_of_their_docket_entry(
     office: CaseOffice,
 ) -> None:
@@ -209,6 +211,7 @@ async def test_settlement_terms_pass_to_the_successor_after_a_merger(office: Cas
     assert await lines(office.unit(D)) == ["pays"]
 
 
+@pytest.mark.slow
 async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_dispute(
     office: CaseOffice,
 ) -> None:
@@ -223,6 +226,7 @@ async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_disput
     assert await lines(mediator, "") == []
 
 
+@pytest.mark.slow
 async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages: CasePages) -> None:
     path, warning = (
         await dispute(office, B, text="2099-02-30 is a claim"),
@@ -233,6 +237,7 @@ async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages:
     assert (await pages.open(B, path)).count(warning) == 1
 
 
+@pytest.mark.slow
 async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:
     case, off = await Case.open(office), date(2026, 10, 1)
     observed = Entry("holidays.CN", Term(days=1), "22", "house")

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator
 
 import pytest
+import pytest_asyncio
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from pydantic import SecretStr
 
@@ -23,7 +24,7 @@ def authority_key() -> X25519PrivateKey:
     return X25519PrivateKey.generate()
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def app(postgres: TestPostgres, authority_key: X25519PrivateKey) -> AsyncIterator[RunningApp]:
     """The API without the background workers."""
     migrations = cases(suite=SUITE).migrations

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 import httpx
 import pytest
+import pytest_asyncio
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 from starlette.applications import Starlette
 
@@ -41,7 +42,7 @@ class Browser:
         return await self.send(await self.http.get(address), fields)
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def browser(app: RunningApp) -> AsyncIterator[Browser]:
     calls: list[httpx.Request] = []
 

@@ -26,8 +26,6 @@ from tests.support.oversight_requests import PATH
 from tests.support.portal_client import main_of
 from tests.support.suite import SUITE, RunningApp, running, status_and_code
 
-pytestmark = pytest.mark.slow
-
 URL = "https://gongyue.association.cn"
 
 
@@ -69,6 +67,7 @@ async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[R
             yield Restarted(api, pages, calls)
 
 
+@pytest.mark.slow
 async def test_reports_and_requests_for_the_encryption_key_are_rejected(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:
@@ -83,6 +82,7 @@ async def test_reports_and_requests_for_the_encryption_key_are_rejected(
     assert (await authority_of(app).get(PATH))["items"] == []
 
 
+@pytest.mark.slow
 async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
     app: RunningApp,
 ) -> None:
@@ -100,6 +100,7 @@ async def test_page_shows_a_hint_instead_of_the_form_without_calling_the_api(
         assert (refused.status_code, TEXT in refused.text) == (409, True)
 
 
+@pytest.mark.slow
 async def test_single_process_mode_also_shows_a_hint_instead_of_the_form() -> None:
     signer = Signer(None, issuer=SUITE.issuer, audience=SUITE.audience)
     service = in_production("", "postgresql+asyncpg://127.0.0.1/never_opened")
@@ -109,6 +110,7 @@ async def test_single_process_mode_also_shows_a_hint_instead_of_the_form() -> No
     assert ("authority directly" in page, "<form" in page) == (True, False)
 
 
+@pytest.mark.slow
 async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:
@@ -124,6 +126,7 @@ async def test_a_reporter_reads_the_answer_after_the_key_is_removed(
     assert ("伪造。" in page.text, "cannot be opened here" in page.text) == (False, True)
 
 
+@pytest.mark.slow
 async def test_form_is_shown_once_the_key_is_set(
     app: RunningApp, authority_key: X25519PrivateKey
 ) -> None:

@@ -15,8 +15,6 @@ from shared.kernel.actor import Role
 from shared.kernel.time_limits import morning_of
 from tests.support.case_office import CaseOffice
 
-pytestmark = pytest.mark.slow
-
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)
 _SENT_REMINDERS = select(announcement_counts.c.aggregate_id).where(
@@ -61,6 +59,7 @@ async def calendar_of(caller: Caller) -> str:
     return f"{AGENDA}/calendar/{secret}"
 
 
+@pytest.mark.slow
 async def test_officer_can_filter_and_sort_cases(office: CaseOffice) -> None:
     first = await a_case(office, A, "一")
     await office.advance_days(10)
@@ -87,6 +86,7 @@ async def test_officer_can_filter_and_sort_cases(office: CaseOffice) -> None:
     assert await titles(f"sort=last_day&limit=2&cursor={page['next_cursor']}") == ["二"]
 
 
+@pytest.mark.slow
 async def test_the_agenda_shows_neither_reporters_nor_hidden_cases(office: CaseOffice) -> None:
     report = {
         "respondent": office.units[B],
@@ -137,6 +137,7 @@ async def deadline_snapshot(
 
 
 @pytest.mark.parametrize("who", ["respondent", "third member", "recused officer"])
+@pytest.mark.slow
 async def test_lists_agenda_and_calendar_do_not_reveal_a_hidden_matter(
     office: CaseOffice, who: str
 ) -> None:
@@ -195,6 +196,7 @@ async def test_an_inspection_reminds_only_those_who_have_not_answered(office: Ca
     assert (await office.officer(1).get("/v1/inspections?overdue=true"))["items"] == []
 
 
+@pytest.mark.slow
 async def test_agenda_is_paginated(office: CaseOffice) -> None:
     """Items with the same deadline stay on the same page."""
     for day, place in enumerate((A, B, C, D)):
@@ -211,6 +213,7 @@ async def test_agenda_is_paginated(office: CaseOffice) -> None:
     assert found == [3, 1]
 
 
+@pytest.mark.slow
 async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -> None:
     dispute = {"parties": [office.units[D]], "text": TEXT}
     await office.unit(C).post("/v1/disputes", dispute, expect=201)
@@ -227,6 +230,7 @@ async def test_calendar_requires_a_secret_and_omits_titles(office: CaseOffice) -
     await office.app.as_("a registrar", Role.REGISTRAR).get(AGENDA, expect=404)
 
 
+@pytest.mark.slow
 async def test_officers_get_morning_reminders_except_for_hidden_matters(office: CaseOffice) -> None:
     async def told(days: int) -> list[str]:
         """Run the timer twice at 9:30, ``days`` days from now, and return the notified roles."""

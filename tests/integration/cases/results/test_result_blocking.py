@@ -11,8 +11,6 @@ from tests.support.case_pages import CasePages
 from tests.support.suite import ISSUER
 from tests.support.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
-pytestmark = pytest.mark.slow
-
 TEXT = "王某的手机号是13900001111。"
 WHY = {"reasons": "含个人信息。"}
 
@@ -26,6 +24,7 @@ async def published(office: CaseOffice) -> tuple[Case, Any]:
     return case, await case.publish(TEXT)
 
 
+@pytest.mark.slow
 async def test_two_officers_block_a_text_and_an_addendum_replaces_it(office: CaseOffice) -> None:
     case, result = await published(office)
     path, member = path_of(result), office.unit(0)
@@ -64,6 +63,7 @@ async def test_officer_with_a_conflict_of_interest_cannot_request_or_approve_a_b
         await office.officer(number).approve(waits, 403)
 
 
+@pytest.mark.slow
 async def test_block_can_be_requested_and_decided_on_the_pages(
     office: CaseOffice, pages: CasePages
 ) -> None:
@@ -88,6 +88,7 @@ async def test_block_can_be_requested_and_decided_on_the_pages(
     assert TEXT not in page
 
 
+@pytest.mark.slow
 async def test_unit_of_an_annulled_result_is_hidden_from_other_members(
     office: CaseOffice,
 ) -> None:

@@ -3,6 +3,7 @@
 from datetime import datetime
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.association import finding
 from shared.kernel.time_limits import civil_day
@@ -15,7 +16,7 @@ pytestmark = pytest.mark.slow
 LONG = "经查，该单位未经许可使用其他单位的数据，违反第十三条。" * 20
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def office_with_results(office: CaseOffice) -> CaseOffice:
     """An office with two published results: 1 (a circular, with a summary) and 2 (no breach)."""
     circular, clear = await Case.open(office), await Case.open(office)

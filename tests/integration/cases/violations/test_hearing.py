@@ -3,7 +3,7 @@
 from datetime import date, timedelta
 from typing import Any
 
-import pytest
+import pytest_asyncio
 
 from deploy.demo.association import CONDUCT
 from tests.support.case_office import CaseOffice
@@ -13,7 +13,7 @@ RESPONSE = "violation.response_term"
 REVIEW = {**STATEMENT, "outcome": "confirmed"}
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def case(office: CaseOffice) -> Case:
     """A case whose allegations were served today."""
     case = await Case.open(office)

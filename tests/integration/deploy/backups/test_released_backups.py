@@ -35,6 +35,8 @@ from tests.support.releases import RELEASED
 from tests.support.suite import SUITE
 from tests.support.world import Who, World, running_world
 
+pytestmark = pytest.mark.slow
+
 FILES = [ROOT / "tests" / "released" / f"{commit}.zip" for commit in RELEASED]
 COPY_HEADER_BYTES = 19
 CHANGED = {"outgoing_events": {11}, "log_state": {1, 2, 3, 4}}

@@ -37,7 +37,7 @@ COPY, FILL, START, CHECK = re.findall(r"```sh\n(.*?)```", MANUAL, re.DOTALL)[0].
 (SAVE_KEYS,) = re.findall(r"^.* issuer tar --create .*$", MANUAL, re.MULTILINE)
 (RESTORE,) = re.findall(r"```sh\n([^`]* gongyue restore [^`]*)```", MANUAL)
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.deploy, pytest.mark.timeout(900)]
 """The timeout is long because the first test starts all 14 containers, possibly on a busy machine."""
 
 

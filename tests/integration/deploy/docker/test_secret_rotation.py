@@ -28,9 +28,6 @@ NOTIFICATIONS_MAIL_FROM=office@association.cn
 CASES_AUTHORITY_KEY=5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f5f
 """
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
-"""The timeout is long because all 14 containers are started, possibly on a busy machine."""
-
 Run = Callable[[str], CompletedProcess[str]]
 
 
@@ -82,6 +79,8 @@ def test_the_manual_has_a_row_for_every_secret(tmp_path: Path) -> None:
     ] == []
 
 
+@pytest.mark.deploy
+@pytest.mark.timeout(900)  # starts all 14 containers
 def test_secrets_can_be_rotated_after_a_partial_failure(
     run: Run, checkout: Path, tmp_path: Path
 ) -> None:
@@ -125,6 +124,7 @@ def check_replaced(
         assert old == ("" if name.endswith("PASSWORD") else before[name])
 
 
+@pytest.mark.deploy
 def test_new_secrets_accepts_only_generated_secrets(run: Run, checkout: Path) -> None:
     before = (checkout / ".env").read_bytes()
     for name in ("GONGYUE_OFFICERS", "'.*PASSWORD'", "CASES_AUTHORITY_KEY"):
@@ -133,6 +133,7 @@ def test_new_secrets_accepts_only_generated_secrets(run: Run, checkout: Path) ->
     assert (checkout / ".env").read_bytes() == before
 
 
+@pytest.mark.deploy
 def test_passwords_of_external_servers_are_not_rotated(tmp_path: Path) -> None:
     shutil.copytree(ROOT / "deploy" / "docker", tmp_path / "deploy" / "docker")
     shutil.copy(ROOT / "docker-compose.yml", tmp_path)

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import Caller, path_of
 from services.membership.officers.usecases import sync_officers_from_settings
@@ -20,14 +21,14 @@ INVITATIONS = "/v1/member-access/invitations"
 
 
 @pytest.fixture
-async def service(service):
+def service(service):
     """The membership service with sign-in by e-mail. Its accounts keep the issuer of the test tokens."""
     officers = f"{FIRST} registrar, {SECOND} registrar"
     by_mail = {"issuer": OWN_ISSUER, "former_issuer": ISSUER, "officers": officers}
     return membership(service.settings, ALONE.model_copy(update=by_mail))
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def office(office):
     async with office.database.begin() as tx:
         named = {address: frozenset({Role.REGISTRAR}) for address in (FIRST, SECOND)}

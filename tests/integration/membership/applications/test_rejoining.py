@@ -19,9 +19,8 @@ from tests.integration.membership.office import DAY, Office, deciders, facts, pa
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
 
-pytestmark = pytest.mark.slow
 
-
+@pytest.mark.slow
 async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office) -> None:
     unit = await office.member()
     await office.withdraw(unit)
@@ -42,6 +41,7 @@ async def test_returning_unit_gets_a_new_period_on_its_old_record(office: Office
     assert first.data["period_id"] != second.data["period_id"]
 
 
+@pytest.mark.slow
 async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office: Office) -> None:
     """A unit schedules a name change, leaves before it takes effect, and rejoins under its old name with a new
     address.
@@ -65,6 +65,7 @@ async def test_changes_scheduled_in_an_earlier_membership_have_no_effect(office:
         assert "新字号" not in str(await office.public.get(path)), path
 
 
+@pytest.mark.slow
 async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
     office: Office,
 ) -> None:
@@ -81,6 +82,7 @@ async def test_scheduled_change_takes_effect_if_the_cancellation_is_annulled(
     assert event.data["legal_name_zh"] == "新字号公司"
 
 
+@pytest.mark.slow
 async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplication(
     office: Office,
 ) -> None:
@@ -113,6 +115,7 @@ async def test_officer_who_decided_the_cancellation_cannot_handle_the_reapplicat
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
+@pytest.mark.slow
 async def test_last_contact_address_is_notified_before_rejoining_is_approved(
     office: Office,
 ) -> None:
@@ -130,6 +133,7 @@ async def test_last_contact_address_is_notified_before_rejoining_is_approved(
     assert not published["is_decided"]
 
 
+@pytest.mark.slow
 async def test_import_readmits_a_former_member_only_if_two_person_approval_is_off(
     office: Office,
 ) -> None:
@@ -169,6 +173,7 @@ async def test_founding_does_not_give_a_third_party_control_of_a_former_member(
     assert made["id"] in str(published[-1])
 
 
+@pytest.mark.slow
 async def test_application_is_closed_if_a_correction_gives_its_identifier_to_a_member(
     office: Office,
 ) -> None:
@@ -181,6 +186,7 @@ async def test_application_is_closed_if_a_correction_gives_its_identifier_to_a_m
     assert (await office.registrar.get(path_of(approved)))["status"] == "closed"
 
 
+@pytest.mark.slow
 async def test_old_mandates_stay_ended_after_a_return(office: Office) -> None:
     unit = await office.member()
     chair = office.chair(unit)
@@ -207,6 +213,7 @@ async def test_old_mandates_stay_ended_after_a_return(office: Office) -> None:
     ]
 
 
+@pytest.mark.slow
 async def test_claim_code_of_the_earlier_membership_does_not_work_after_a_return(
     office: Office,
 ) -> None:
@@ -223,6 +230,7 @@ async def test_claim_code_of_the_earlier_membership_does_not_work_after_a_return
     assert [r["status"] for r in shown["items"]] == ["ended", "valid"]
 
 
+@pytest.mark.slow
 async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(office: Office) -> None:
     unit = await office.member(office.unit("旧名有限公司"))
     joined_on = await office.today()
@@ -236,6 +244,7 @@ async def test_register_of_a_past_day_keeps_the_name_from_before_the_return(offi
     assert [m["legal_name_zh"] for m in then] == ["旧名有限公司"]
 
 
+@pytest.mark.slow
 async def test_movements_of_one_day_each_show_the_name_at_that_time(
     office: Office,
 ) -> None:

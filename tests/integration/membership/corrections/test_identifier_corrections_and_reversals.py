@@ -13,8 +13,6 @@ from shared.db.migrations import downgrade, upgrade
 from shared.kernel.actor import Role
 from tests.integration.membership.office import Json, Office, Unit
 
-pytestmark = pytest.mark.slow
-
 EVIDENCE = {"evidence": "来函〔2026〕第 9 号"}
 
 
@@ -31,6 +29,7 @@ async def apply_correction(office: Office, unit: Unit, **right: object) -> Json:
     return done
 
 
+@pytest.mark.slow
 async def test_registrars_cannot_reverse_an_expulsion_or_a_superseded_termination(
     office: Office,
 ) -> None:
@@ -70,6 +69,7 @@ async def test_two_units_exchange_their_identifiers_by_one_correction(office: Of
     assert notified == {unit.member_id, other.member_id}
 
 
+@pytest.mark.slow
 async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_registrars(
     office: Office,
 ) -> None:
@@ -96,6 +96,7 @@ async def test_former_identifier_is_searchable_and_its_reuse_is_flagged_to_regis
     assert (await imported(unit.identifier))["status"] == "done"
 
 
+@pytest.mark.slow
 async def test_migration_backfills_former_identifiers_from_earlier_corrections(
     office: Office,
 ) -> None:

@@ -8,8 +8,6 @@ from tests.integration.membership.mandates.test_claim_codes import second_regist
 from tests.integration.membership.office import DAY, Json, Office, Unit
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 
-pytestmark = pytest.mark.slow
-
 STILL_HERE = {"reasons": "我单位仍在经营。"}
 
 
@@ -29,6 +27,7 @@ async def notices(office: Office) -> list[Json]:
     return [event.data for event in await office.published_events(MemberEndingNotified)]
 
 
+@pytest.mark.slow
 async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
@@ -43,6 +42,7 @@ async def test_one_registrar_alone_cannot_end_a_membership(office: Office) -> No
     assert (seen["evidence"], seen["entered_by"]) == ("2026-118", None)
 
 
+@pytest.mark.slow
 async def test_confirmed_termination_takes_effect_after_the_objection_period(
     office: Office,
 ) -> None:
@@ -59,6 +59,7 @@ async def test_confirmed_termination_takes_effect_after_the_objection_period(
     await office.chair(unit).post(f"{ending}/objection", STILL_HERE, expect=404)
 
 
+@pytest.mark.slow
 async def test_late_confirmation_restarts_the_objection_period(office: Office) -> None:
     unit = await office.member()
     ending = await record_ending(office, unit)
@@ -73,6 +74,7 @@ async def test_late_confirmation_restarts_the_objection_period(office: Office) -
     assert await status_of(office, unit) == "ceased"
 
 
+@pytest.mark.slow
 async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
     office: Office,
 ) -> None:
@@ -97,6 +99,7 @@ async def test_objection_stops_an_ending_until_a_registrar_decides_with_reasons(
 
 
 @pytest.mark.parametrize("four_eyes", [True, False])
+@pytest.mark.slow
 async def test_termination_resubmitted_after_an_objection_still_requires_reasons(
     office: Office, four_eyes: bool
 ) -> None:
@@ -170,6 +173,7 @@ async def test_two_registrars_can_reverse_a_mistaken_termination(office: Office)
     )
 
 
+@pytest.mark.slow
 async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office) -> None:
     unit, second = await office.member(), second_registrar(office)
     path = "/v1/endings?awaits_registrar=true"
@@ -196,6 +200,7 @@ async def test_the_list_can_be_limited_to_what_awaits_a_registrar(office: Office
     assert not await is_listed()
 
 
+@pytest.mark.slow
 async def test_objection_period_applies_even_if_the_rulebook_allows_one_registrar(
     office: Office,
 ) -> None:

@@ -15,8 +15,6 @@ from tests.integration.membership.office import DAY, Office
 from tests.integration.membership.test_event_handlers import in_force
 from tests.support.postgres import ZONE
 
-pytestmark = pytest.mark.slow
-
 
 async def advance_until_deadline_is_holiday(office: Office, days: int, **terms: int) -> date:
     """Enable China's holidays and advance the clock until a period of ``days`` days would end on a non-working day.
@@ -48,6 +46,7 @@ async def test_a_unit_can_object_on_the_tenth_day(office: Office) -> None:
     await office.chair(unit).post(f"{ending}/objection", STILL_HERE)
 
 
+@pytest.mark.slow
 async def test_objection_deadline_on_a_holiday_moves_to_the_next_working_day(
     office: Office,
 ) -> None:
@@ -58,6 +57,7 @@ async def test_objection_deadline_on_a_holiday_moves_to_the_next_working_day(
     assert confirmed["effective_on"] == f"{last + DAY}"
 
 
+@pytest.mark.slow
 async def test_withdrawal_takes_effect_after_the_full_notice_period(office: Office) -> None:
     unit, by_letter = await office.member(), await office.member()
     last = await advance_until_deadline_is_holiday(office, 30, withdrawal__notice_term=30)

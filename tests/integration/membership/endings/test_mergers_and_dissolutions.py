@@ -4,6 +4,7 @@ import asyncio
 from datetime import timedelta
 
 import pytest
+import pytest_asyncio
 
 from deploy.demo.caller import if_match
 from shared.contracts.base import RegisterChange
@@ -24,10 +25,8 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, cancell
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.postgres import ZONE, TestPostgres
 
-pytestmark = pytest.mark.slow
 
-
-@pytest.fixture(autouse=True)
+@pytest_asyncio.fixture(loop_scope="session", autouse=True)
 async def house_rules(office: Office) -> None:
     await one_registrar_decides(office, ending__objection_term=0)
 
@@ -62,6 +61,7 @@ async def settled(office: Office, unit: Unit) -> list[tuple[str, str]]:
     return [(ending["kind"], ending["outcome"]) for ending in record]
 
 
+@pytest.mark.slow
 async def test_merger_ends_the_membership_and_names_the_successor(office: Office) -> None:
     """A merger increments the register version once."""
     unit, successor = await unit_and_successor(office)
@@ -105,6 +105,7 @@ async def test_only_the_registrar_and_the_successor_see_the_merger(
     assert not [text for text in everything if "merge" in text or "2026-118" in text]
 
 
+@pytest.mark.slow
 async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=3)
@@ -117,6 +118,7 @@ async def test_registrar_sees_the_evidence_and_the_unit_does_not(office: Office)
         assert announced["evidence"] == evidence
 
 
+@pytest.mark.slow
 async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor)
@@ -129,6 +131,7 @@ async def test_mandates_of_a_merged_unit_end_and_it_may_apply_again(office: Offi
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 
+@pytest.mark.slow
 async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     day = await office.today() + 3 * DAY
@@ -144,6 +147,7 @@ async def test_merger_on_a_later_day_takes_effect_at_the_start_of_that_day(offic
 
 
 @pytest.mark.parametrize("act", ["merger", "dissolution"])
+@pytest.mark.slow
 async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, act: str) -> None:
     unit, successor = await unit_and_successor(office)
     body: Json = {"effective_on": str(await office.today() + 3 * DAY)}
@@ -160,6 +164,7 @@ async def test_pending_merger_or_dissolution_can_be_retracted(office: Office, ac
     assert none["code"] == f"no_{act}_pending"
 
 
+@pytest.mark.slow
 async def test_dissolution_ends_the_membership_today_and_records_the_actual_date(
     office: Office,
 ) -> None:
@@ -179,6 +184,7 @@ async def test_dissolution_ends_the_membership_today_and_records_the_actual_date
     assert (public["status"], public["details"]) == ("ceased", None)
 
 
+@pytest.mark.slow
 async def test_movements_and_bulletin_show_every_ending_as_ceased(
     office: Office,
 ) -> None:
@@ -214,6 +220,7 @@ async def test_impossible_mergers_and_dissolutions_are_refused(office: Office) -
     assert await endings(office) == [(former_or_unknown.member_id, "withdrawn")]
 
 
+@pytest.mark.slow
 async def test_merger_and_dissolution_need_the_current_version_of_the_member(
     office: Office,
 ) -> None:
@@ -231,6 +238,7 @@ async def test_merger_and_dissolution_need_the_current_version_of_the_member(
     assert len(await endings(office)) == 1
 
 
+@pytest.mark.slow
 async def test_only_the_registrar_can_enter_a_merger_or_dissolution(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     callers = [office.app.as_("someone", role) for role in sorted(TOKEN_ROLES - {Role.REGISTRAR})]
@@ -240,6 +248,7 @@ async def test_only_the_registrar_can_enter_a_merger_or_dissolution(office: Offi
     assert await endings(office) == []
 
 
+@pytest.mark.slow
 async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=5)
@@ -252,6 +261,7 @@ async def test_pending_merger_lapses_if_its_successor_withdraws(office: Office) 
     assert (await office.public.get(unit.path))["status"] == "member"
 
 
+@pytest.mark.slow
 async def test_pending_merger_lapses_if_its_successor_is_cancelled(office: Office) -> None:
     unit, successor = await unit_and_successor(office)
     await merge(office, unit, successor, days=5)
@@ -263,6 +273,7 @@ async def test_pending_merger_lapses_if_its_successor_is_cancelled(office: Offic
 
 @pytest.mark.parametrize("swapped", [False, True])
 @pytest.mark.parametrize("late", [timedelta(0), 2 * DAY])
+@pytest.mark.slow
 async def test_merger_lapses_if_its_successor_leaves_on_the_same_day(
     office: Office, swapped: bool, late: timedelta
 ) -> None:
@@ -277,6 +288,7 @@ async def test_merger_lapses_if_its_successor_leaves_on_the_same_day(
     assert await settled(office, unit) == [("merged", "lapsed")]
 
 
+@pytest.mark.slow
 async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_successor(
     office: Office,
 ) -> None:
@@ -291,6 +303,7 @@ async def test_late_timer_applies_a_merger_before_a_later_withdrawal_of_its_succ
     ]
 
 
+@pytest.mark.slow
 async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     office: Office,
 ) -> None:
@@ -314,6 +327,7 @@ async def test_successor_of_a_pending_merger_can_end_only_after_that_merger(
     assert taken["member_id"] == second.member_id
 
 
+@pytest.mark.slow
 async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: Office) -> None:
     pairs = [(await office.member(), await office.member()) for _ in range(5)]
 
@@ -335,6 +349,7 @@ async def test_only_one_of_a_concurrent_merger_and_withdrawal_succeeds(office: O
         assert statuses == ((200, 409) if won else (409, 200))
 
 
+@pytest.mark.slow
 async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
     office: Office,
 ) -> None:
@@ -354,6 +369,7 @@ async def test_cancellation_is_moot_if_a_concurrent_merger_gets_the_lock_first(
     assert moot.data["ended_by"] == "merged"
 
 
+@pytest.mark.slow
 async def test_roster_of_another_service_drops_the_merged_unit(
     office: Office, postgres: TestPostgres
 ) -> None:
@@ -376,6 +392,7 @@ async def test_roster_of_another_service_drops_the_merged_unit(
     await listener.close()
 
 
+@pytest.mark.slow
 async def test_unit_that_splits_off_from_a_member_has_to_apply(office: Office) -> None:
     parent = await office.member()
     spun_off = office.unit(f"{parent.name}分立公司")

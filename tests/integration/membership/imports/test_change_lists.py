@@ -13,8 +13,6 @@ from tests.integration.membership.imports.test_imports import report
 from tests.integration.membership.office import Json, Office, Unit, particulars_of
 from tests.support.data import read_data_file
 
-pytestmark = pytest.mark.slow
-
 Rows = list[dict[str, str]]
 
 
@@ -51,6 +49,7 @@ async def members(office: Office) -> list[Unit]:
     ]
 
 
+@pytest.mark.slow
 async def test_many_members_change_at_once_after_a_dry_run(office: Office) -> None:
     first, second, third = await members(office)
     rows = await export_members(office)
@@ -99,6 +98,7 @@ async def test_invalid_row_rejects_the_whole_bulk_update(office: Office) -> None
     assert await office.published_events(MemberRecordChanged) == []
 
 
+@pytest.mark.slow
 async def test_bulk_update_does_not_overwrite_changes_made_since_the_export(office: Office) -> None:
     """The file still has the unit's old address. Only the registrar can know which address is right."""
     first, second, _ = await members(office)
@@ -136,6 +136,7 @@ async def test_a_workbook_can_name_members_by_their_identifier(office: Office) -
 
 
 @pytest.mark.slow
+@pytest.mark.slow
 async def test_reimporting_an_unedited_export_changes_nothing(office: Office) -> None:
     """Round-trip 1,200 units as Excel and as CSV. No identifier is converted to a number."""
     file = read_data_file("roll.csv")
@@ -149,6 +150,7 @@ async def test_reimporting_an_unedited_export_changes_nothing(office: Office) ->
         assert await rows_of(office, job) == []
 
 
+@pytest.mark.slow
 async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -> None:
     await members(office)
     rows = await export_members(office)
@@ -157,6 +159,7 @@ async def test_the_same_value_in_another_spelling_is_no_change(office: Office) -
     assert (job["status"], await rows_of(office, job)) == ("done", [])
 
 
+@pytest.mark.slow
 async def test_export_of_another_association_can_be_imported(office: Office) -> None:
     """The members are created as new. A row of a former member is rejected, not silently imported."""
     unit, former = office.unit(), office.unit()

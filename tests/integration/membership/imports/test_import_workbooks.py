@@ -15,8 +15,6 @@ from tests.support.data import read_data_file
 from tests.support.openapi_checks import document_of
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
-pytestmark = pytest.mark.slow
-
 
 def as_workbook(text: str) -> bytes:
     """Convert CSV to a workbook of text cells. The row number of a record is the line on which it starts."""
@@ -39,6 +37,7 @@ async def import_workbook(office: Office, data: bytes, *, dry_run: bool = False)
     return await office.import_file(data, dry_run=dry_run, media_type=XLSX)
 
 
+@pytest.mark.slow
 async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Office) -> None:
     """Only the report of a row that is too short differs: it lists the missing cells."""
     expected = json.loads(read_data_file("roll-messy.expected.json"))
@@ -54,6 +53,7 @@ async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Of
     assert refused == lines
 
 
+@pytest.mark.slow
 @pytest.mark.slow
 async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     office: Office,
@@ -72,6 +72,7 @@ async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     ]
 
 
+@pytest.mark.slow
 async def test_identifier_stored_as_a_number_is_refused(office: Office) -> None:
     """Spreadsheets drop the last digits of long numbers."""
     unit = office.unit()
@@ -93,6 +94,7 @@ async def test_identifier_stored_as_a_number_is_refused(office: Office) -> None:
         (workbook(), "no rows"),
     ],
 )
+@pytest.mark.slow
 async def test_unreadable_file_is_refused_and_does_not_block_later_imports(
     office: Office, data: bytes, why: str
 ) -> None:
@@ -103,6 +105,7 @@ async def test_unreadable_file_is_refused_and_does_not_block_later_imports(
     assert after["status"] == "done"
 
 
+@pytest.mark.slow
 async def test_csv_has_the_same_row_limit_as_a_workbook(office: Office) -> None:
     """The report has a single entry for the whole file."""
     lines = b"a\n" * 100_000
@@ -111,6 +114,7 @@ async def test_csv_has_the_same_row_limit_as_a_workbook(office: Office) -> None:
     assert await report(office, job) == {1: ["more than 100000 rows"]}
 
 
+@pytest.mark.slow
 async def test_workbook_uploaded_as_csv_is_refused(office: Office) -> None:
     job = await office.import_file(workbook(COLUMNS))
     assert job["status"] == "refused"
@@ -150,6 +154,7 @@ async def status_of(office: Office, job: Json) -> str:
     return status
 
 
+@pytest.mark.slow
 async def test_both_media_types_are_documented_with_an_example(office: Office) -> None:
     operation = document_of(office.app.app)["paths"]["/v1/imports"]["post"]
     content = operation["requestBody"]["content"]

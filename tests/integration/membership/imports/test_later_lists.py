@@ -15,8 +15,6 @@ from tests.integration.membership.imports.test_change_lists import (
 from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import DAY, Office, Unit
 
-pytestmark = pytest.mark.slow
-
 NEWER = "the register may have a newer one"
 
 
@@ -25,6 +23,7 @@ async def update_as_unit(office: Office, unit: Unit, **change: str) -> None:
     await office.chair(unit).request("PATCH", unit.path, change, headers=headers, expect=200)
 
 
+@pytest.mark.slow
 async def test_bulk_update_skips_and_reports_units_that_changed_or_left(
     office: Office,
 ) -> None:
@@ -63,6 +62,7 @@ async def test_registrars_are_notified_when_an_address_set_by_the_unit_is_not_re
     assert event.data == {"import_id": job["id"], "skipped_count": 1}
 
 
+@pytest.mark.slow
 async def test_former_member_is_reported_even_if_its_row_changes_nothing(office: Office) -> None:
     await members(office)
     gone = await office.member()
@@ -156,6 +156,7 @@ async def test_import_with_joins_today_is_announced_and_leaves_history_unchanged
     assert await edition(office, 1) == published
 
 
+@pytest.mark.slow
 async def test_members_of_a_second_import_appear_in_one_bulletin_with_their_join_date(
     office: Office,
 ) -> None:

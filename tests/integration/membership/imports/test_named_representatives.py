@@ -17,11 +17,9 @@ from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 from tests.integration.membership.test_event_handlers import one_registrar_decides
 from tests.support.suite import ISSUER
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
-async def service(service: Service) -> Service:
+def service(service: Service) -> Service:
     """The membership service, configured to identify users by e-mail address."""
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 
@@ -96,6 +94,7 @@ async def test_imported_representatives_can_act_after_approval(office: Office) -
     assert codes.text.count("\n") == 2, "only the unit without an address needs a code"
 
 
+@pytest.mark.slow
 async def test_corrected_list_replaces_addresses_only_before_approval(office: Office) -> None:
     one, other = office.unit(), office.unit()
     await office.import_file(
@@ -117,6 +116,7 @@ async def test_corrected_list_replaces_addresses_only_before_approval(office: Of
     assert (await office.public.get("/v1/register"))["members_count"] == 2
 
 
+@pytest.mark.slow
 async def test_a_list_with_addresses_changes_nothing_else_about_members(office: Office) -> None:
     unit = office.unit()
     await office.import_file(list_with_representatives({unit: "zhang@unit.example"}))
@@ -128,6 +128,7 @@ async def test_a_list_with_addresses_changes_nothing_else_about_members(office: 
     assert (await batches(office))[0]["addresses"] == 1
 
 
+@pytest.mark.slow
 async def test_approval_response_lists_skipped_appointments_with_reasons(office: Office) -> None:
     """Neither registrar can be appointed as a representative by their own batch."""
     units = [office.unit() for _ in range(5)]
@@ -161,6 +162,7 @@ async def test_approval_response_lists_skipped_appointments_with_reasons(office:
     assert await second.get(f"/v1/claim-codes/{batch['id']}") == released
 
 
+@pytest.mark.slow
 async def test_addresses_expire_like_claim_codes(office: Office) -> None:
     await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     await office.advance(30 * DAY)
@@ -168,6 +170,7 @@ async def test_addresses_expire_like_claim_codes(office: Office) -> None:
     assert await mandate_count(office, "zhang@unit.example") == 0
 
 
+@pytest.mark.slow
 async def test_import_appoints_representatives_at_once_if_one_registrar_is_enough(
     office: Office,
 ) -> None:
@@ -176,12 +179,14 @@ async def test_import_appoints_representatives_at_once_if_one_registrar_is_enoug
     assert (await mandate_count(office, "zhang@unit.example"), await batches(office)) == (1, [])
 
 
+@pytest.mark.slow
 async def test_members_with_a_pending_representative_get_no_claim_code(office: Office) -> None:
     job = await office.import_file(list_with_representatives({office.unit(): "zhang@unit.example"}))
     path = f"/v1/imports/{job['id']}/claim-codes"
     assert facts(await office.registrar.post(path, expect=409)) == ("all_represented",)
 
 
+@pytest.mark.slow
 async def test_a_dry_run_shows_the_addresses(office: Office) -> None:
     job = await office.import_file(
         list_with_representatives({office.unit(): "zhang@unit.example"}), dry_run=True
@@ -204,6 +209,7 @@ async def test_the_address_of_a_former_legal_representative_is_not_appointed(
     assert await mandate_count(office, "zhang@unit.example") == 0
 
 
+@pytest.mark.slow
 async def test_reimport_reports_columns_that_conflict_with_an_existing_member(
     office: Office,
 ) -> None:

@@ -69,7 +69,6 @@ async def test_a_namesake_on_another_sheet_is_confirmed_with_an_answer(office: O
     assert done["sheets"] == ["填表说明", "理事单位", "会员单位", "草稿"]
 
 
-@pytest.mark.slow
 async def test_invalid_rows_are_quoted_and_can_be_left_out(office: Office):
     unit = office.unit()
     file = workbook(KEYS, ("乙公司", "9111"), (unit.name, unit.identifier))
@@ -150,7 +149,6 @@ async def test_a_cell_matches_its_stored_or_its_displayed_value(office: Office, 
     assert (job["status"], job["warnings"], await report(office, job)) == ("done", [], {})
 
 
-@pytest.mark.slow
 async def test_a_list_with_odd_cells_changes_nothing_when_it_is_imported_again(office: Office):
     assert (await upload(office, "odd-cells.xlsx"))["rows_written"] == 5
     job = await upload(office, "odd-cells.xlsx", "&ask=true", has_changes=True)

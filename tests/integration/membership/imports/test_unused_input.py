@@ -8,8 +8,6 @@ from tests.integration.membership.imports.test_change_lists import export_member
 from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import Office
 
-pytestmark = pytest.mark.slow
-
 CORRECT = "a list cannot change this: correct the entry of the member"
 
 
@@ -32,6 +30,7 @@ async def test_bulk_update_rejects_changes_to_identifier_and_membership_dates(
 
 
 @pytest.mark.parametrize("day", ["2014/3/9", "3/9/2014", "09.03.14"])
+@pytest.mark.slow
 async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(office: Office, day: str) -> None:
     await office.import_file(member_list_csv(office.unit(), acceded_on="2014-03-09"))
     (row,) = await export_members(office)
@@ -39,6 +38,7 @@ async def test_date_reformatted_by_a_spreadsheet_is_not_a_change(office: Office,
     assert job["status"] == "done"
 
 
+@pytest.mark.slow
 async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(office: Office) -> None:
     header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [
@@ -60,6 +60,7 @@ async def test_total_and_note_rows_are_skipped_and_reported_with_their_text(offi
     ]
 
 
+@pytest.mark.slow
 async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: Office) -> None:
     header, row = member_list_csv(office.unit()).decode().splitlines()
     lines = [header, row, "注册会计师协会,,,,,,", f"注：,,{office.unit().identifier},,,,"]
@@ -67,6 +68,7 @@ async def test_row_that_might_be_a_unit_is_not_skipped_as_a_note(office: Office)
     assert (job["rows_refused"], job["left_out"]) == (2, [])
 
 
+@pytest.mark.slow
 async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office: Office) -> None:
     unit = await office.member()
     path = f"{unit.path}/certificates"
@@ -77,6 +79,7 @@ async def test_route_without_a_body_rejects_or_reports_unexpected_fields(office:
     assert "Gongyue-Ignored" not in (await office.chair(unit).request("POST", path, {})).headers
 
 
+@pytest.mark.slow
 async def test_identifier_search_ignores_pasted_separators_and_invisible_characters(
     office: Office,
 ) -> None:

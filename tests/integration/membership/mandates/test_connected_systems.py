@@ -20,8 +20,6 @@ from shared.contracts.membership import RepresentativeAppointed
 from tests.integration.membership.office import Office, Unit
 from tests.support.suite import SUITE, issuer
 
-pytestmark = pytest.mark.slow
-
 MAIL = NotificationsSettings(
     smtp_url=SecretStr("smtp://127.0.0.1:1"), mail_from="office@association.example"
 )
@@ -69,6 +67,7 @@ def disconnect_values(page: httpx.Response) -> list[str]:
     return re.findall(r'name="end" value="([^"]+)"', page.text)
 
 
+@pytest.mark.slow
 async def test_system_credential_works_until_the_system_is_disconnected(
     office: Office, provider: Starlette, tmp_path: Path
 ) -> None:
@@ -137,6 +136,7 @@ async def test_legal_representative_changes_a_systems_read_access_without_new_cr
     assert [one.get("reads_all") for one in given] == [None, True, None]
 
 
+@pytest.mark.slow
 async def test_a_form_that_is_sent_twice_connects_one_system(
     office: Office, provider: Starlette
 ) -> None:
@@ -160,6 +160,7 @@ async def test_a_form_that_is_sent_twice_connects_one_system(
         assert await count_systems(office) == 2
 
 
+@pytest.mark.slow
 async def test_connecting_a_system_requires_permission_to_appoint_representatives(
     office: Office, provider: Starlette
 ) -> None:
@@ -188,6 +189,7 @@ async def test_connecting_a_system_requires_permission_to_appoint_representative
     assert await count_systems(office) == 0
 
 
+@pytest.mark.slow
 async def test_rejected_appointment_shows_an_error_and_issues_no_credential(
     office: Office, provider: Starlette
 ) -> None:
@@ -205,6 +207,7 @@ async def test_rejected_appointment_shows_an_error_and_issues_no_credential(
         assert answer.status_code == 401
 
 
+@pytest.mark.slow
 async def test_token_endpoint_returns_503_while_the_api_is_down(tmp_path: Path) -> None:
     def network(_: httpx.Request) -> httpx.Response:
         raise httpx.ConnectError("no gateway")

@@ -5,8 +5,6 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from tests.integration.membership.office import DAY, Json, Office, Unit, facts
 
-pytestmark = pytest.mark.slow
-
 
 async def invite(office: Office, unit: Unit, by: Caller | None = None, **changes: object) -> Json:
     """Invite a representative as the unit's chair or as ``by``. Returns the invitation."""
@@ -25,6 +23,7 @@ async def accept(office: Office, invitation: Json, sub: str = "li.min", expect: 
     return answer
 
 
+@pytest.mark.slow
 async def test_an_invited_person_gets_the_mandate_and_finds_it_in_its_list(office: Office) -> None:
     """Neither side needs to know an internal id: the person signs in and enters the code."""
     unit = await office.member()
@@ -50,6 +49,7 @@ async def test_open_invitations_are_listed_and_can_be_withdrawn(office: Office) 
     assert (await accept(office, invitation, expect=409))["reason"] == "superseded"
 
 
+@pytest.mark.slow
 async def test_a_new_claim_code_does_not_end_invitations(office: Office) -> None:
     """Invitations are internal to the member, so registrars do not see them."""
     unit = await office.member()
@@ -59,6 +59,7 @@ async def test_a_new_claim_code_does_not_end_invitations(office: Office) -> None
     await accept(office, invitation)
 
 
+@pytest.mark.slow
 async def test_an_invitation_ends_with_the_mandate_of_the_inviter(office: Office) -> None:
     unit = await office.member()
     deputy = await accept(office, await invite(office, unit, scopes=["all"]), "deputy")
@@ -76,6 +77,7 @@ async def test_an_invitation_ends_with_the_mandate_of_the_inviter(office: Office
         ({"kind": "legal_representative", "scopes": ["all"]}, 403, "not_the_legal_representative"),
     ],
 )
+@pytest.mark.slow
 async def test_invitation_for_an_invalid_mandate_is_rejected(
     office: Office, changes: Json, status: int, code: str
 ) -> None:
@@ -86,6 +88,7 @@ async def test_invitation_for_an_invalid_mandate_is_rejected(
     assert (await deputy.post(f"{unit.path}/invitations", body, expect=status))["code"] == code
 
 
+@pytest.mark.slow
 async def test_an_invitation_expires(office: Office) -> None:
     unit = await office.member()
     invitation = await invite(office, unit)
@@ -94,6 +97,7 @@ async def test_an_invitation_expires(office: Office) -> None:
     assert (await office.chair(unit).get(f"{unit.path}/invitations"))["items"] == []
 
 
+@pytest.mark.slow
 async def test_representative_of_several_members_can_act_for_each(office: Office) -> None:
     """Routes that have the member in their path work without selecting a member."""
     first, second = await office.member(), await office.member()

@@ -12,7 +12,7 @@ from tests.integration.membership.office import Office, particulars_of
 
 
 @pytest.fixture
-async def service(service: Service) -> Service:
+def service(service: Service) -> Service:
     """The membership service, configured to identify users by e-mail address."""
     return membership(service.settings, ALONE.model_copy(update={"subject_claim": "email"}))
 

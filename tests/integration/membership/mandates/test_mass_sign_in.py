@@ -10,6 +10,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+import pytest_asyncio
 from pydantic import SecretStr
 
 from deploy.demo.member_list import invented_member_list
@@ -116,7 +117,7 @@ def behind_a_load_balancer(configuration: str) -> str:
     return configuration.replace("set_real_ip_from 10.0.0.0/8;", "set_real_ip_from 127.0.0.0/8;")
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def sign_in_site(office: Office, tmp_path: Path) -> AsyncIterator[SignInSite]:
     key = tmp_path / "issuer.json"
     key.write_text(json.dumps(issuer._jwk))

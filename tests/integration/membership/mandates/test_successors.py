@@ -12,8 +12,6 @@ from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.mandates.test_claim_codes import claim, issue_code_batch
 from tests.integration.membership.office import DAY, Office, facts
 
-pytestmark = pytest.mark.slow
-
 SUCCESSOR = {"legal_representative": "王强", "subject": {"sub": "wang"}}
 CHANGED = ("claim_code_not_valid", "representative_changed")
 
@@ -39,6 +37,7 @@ async def test_naming_a_successor_after_approval_requires_another_review(
     assert (held["name"], held["subject"]["sub"]) == ("王强", "wang")
 
 
+@pytest.mark.slow
 async def test_the_registrar_who_approved_cannot_be_the_successor(office: Office) -> None:
     unit = office.unit()
     path, body = (
@@ -64,6 +63,7 @@ async def record_successor(office: Office, member_id: str, days: int = 0) -> Non
     await office.registrar.request("PATCH", path, body, headers=headers, expect=200)
 
 
+@pytest.mark.slow
 async def test_claim_code_of_the_former_legal_representative_is_rejected(office: Office) -> None:
     old = await imported_member_code(office)
     await record_successor(office, old["member_id"], days=2)
@@ -75,6 +75,7 @@ async def test_claim_code_of_the_former_legal_representative_is_rejected(office:
     await claim(office, new["code"], "wang")
 
 
+@pytest.mark.slow
 async def test_migration_backfills_the_addressees_of_unused_claim_codes(
     office: Office, service: Service
 ) -> None:

@@ -13,12 +13,11 @@ from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office, an_application, facts
 from tests.support.html_form import HtmlForm
 
-pytestmark = pytest.mark.slow
-
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
 CONFIRMED = {"name_confirmed": True}
 
 
+@pytest.mark.slow
 async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
     office: Office,
 ) -> None:
@@ -32,12 +31,14 @@ async def test_application_with_a_duplicate_name_is_approved_only_if_confirmed(
     assert again.status_code == 200, "a form sends the name with every change"
 
 
+@pytest.mark.slow
 async def test_a_reason_in_an_approval_is_ignored(office: Office) -> None:
     application = await office.apply(office.unit())
     approved = await office.handle(application, "approval", {"reason": "材料齐全。"})
     assert approved["status"] == "approved"
 
 
+@pytest.mark.slow
 async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
     office: Office,
 ) -> None:
@@ -54,6 +55,7 @@ async def test_page_shows_the_confirmation_checkbox_only_after_a_name_conflict(
         assert (await registrar.post(**HtmlForm(asked).request(CONFIRMED))).status_code == 303
 
 
+@pytest.mark.slow
 async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_member(
     office: Office,
 ) -> None:
@@ -62,6 +64,7 @@ async def test_name_is_reserved_by_an_approved_applicant_but_not_by_a_former_mem
     await office.handle(await office.apply(office.unit(NAME)), "approval", expect=409)
 
 
+@pytest.mark.slow
 async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_registrars(
     office: Office,
 ) -> None:
@@ -82,6 +85,7 @@ async def test_rename_to_a_duplicate_name_needs_confirmation_and_notifies_regist
 
 
 @pytest.mark.parametrize("english", ["Huaxing Ltd.", "N/A"])
+@pytest.mark.slow
 async def test_different_companies_can_have_the_same_english_name(
     office: Office, english: str
 ) -> None:
@@ -98,6 +102,7 @@ async def test_different_companies_can_have_the_same_english_name(
     assert (await change(office, await office.member(), legal_name_en=english)).status_code == 200
 
 
+@pytest.mark.slow
 async def test_only_registrars_learn_of_a_name_that_another_unit_plans(office: Office) -> None:
     planning, unit, third = [await office.member() for _ in range(3)]
     later = f"{await office.today() + 30 * DAY}"
@@ -133,6 +138,7 @@ async def test_import_needs_confirmation_for_the_name_of_a_member_or_an_earlier_
     assert (job["status"], job["left_out"]) == ("done", [])
 
 
+@pytest.mark.slow
 async def test_bulk_update_checks_only_changed_names_for_duplicates(office: Office) -> None:
     await office.member(office.unit(NAME))
     await office.member()
@@ -146,6 +152,7 @@ async def test_bulk_update_checks_only_changed_names_for_duplicates(office: Offi
     assert again["status"] == "done"
 
 
+@pytest.mark.slow
 async def test_registrars_are_notified_of_changes_that_a_member_makes_itself(
     office: Office,
 ) -> None:

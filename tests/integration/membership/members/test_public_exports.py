@@ -8,7 +8,7 @@ from functools import partial
 
 import httpx
 import openpyxl
-import pytest
+import pytest_asyncio
 from starlette.applications import Starlette
 
 from deploy.demo.caller import if_match
@@ -39,7 +39,7 @@ class Threads(ThreadPoolExecutor):
         return super().submit(*args, **options)
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def threads():
     executor = Threads()
     asyncio.get_running_loop().set_default_executor(executor)

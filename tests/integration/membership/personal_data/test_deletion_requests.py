@@ -2,13 +2,9 @@
 
 import asyncio
 
-import pytest
-
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.integration.membership.office import Office
-
-pytestmark = pytest.mark.slow
 
 REQUESTS = "/v1/deletion-requests"
 

@@ -6,6 +6,8 @@ from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.integration.notifications.conftest import Office, to_members, to_sector
 from tests.support.statements import rows_read
 
+pytestmark = pytest.mark.own_database
+
 SLIP = "是否参加：参加/不参加\n每人\n姓名"
 ATTENDS = {"是否参加": "参加"}
 MANY = 1_000

@@ -20,8 +20,6 @@ from tests.integration.notifications.delivery.owners import (
 from tests.support.eventually import eventually
 from tests.support.webhook_receiver import Reply
 
-pytestmark = pytest.mark.slow
-
 DISABLED = "notifications.endpoint.disabled.v1"
 FAILING_SINCE = """
 UPDATE webhook_queues SET failing_since = clock_timestamp() - CAST(:since AS interval) RETURNING endpoint_id
@@ -32,6 +30,7 @@ AFTER_A_WEEKEND = (
 )
 
 
+@pytest.mark.slow
 async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -48,6 +47,7 @@ async def test_a_webhook_is_sent_again_with_the_same_id(office: Office) -> None:
         await owners.of(other).post(path, expect=404)
 
 
+@pytest.mark.slow
 async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled(
     office: Office,
 ) -> None:
@@ -85,6 +85,7 @@ async def test_recovery_delivers_webhooks_missed_while_the_endpoint_was_disabled
 
 
 @pytest.mark.parametrize("days", [-30, 30])
+@pytest.mark.slow
 async def test_recovery_starts_at_the_given_time_of_a_test_clock(office: Office, days: int) -> None:
     """Message ids encode the system time, and the test clock can be behind it or ahead of it."""
     await office.execute("UPDATE test_clock SET advance = :advance", advance=timedelta(days=days))
@@ -103,6 +104,7 @@ async def test_recovery_starts_at_the_given_time_of_a_test_clock(office: Office,
 
 
 @pytest.mark.parametrize("way", ["recovery", "redelivery", "new address"])
+@pytest.mark.slow
 async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
     office: Office, way: str
 ) -> None:
@@ -132,6 +134,7 @@ async def test_recovery_redelivery_and_url_change_skip_the_retry_backoff(
         assert len((await owner.get(path_of(waiting)))["attempts"]) == 2
 
 
+@pytest.mark.slow
 async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office, lambda _: Reply(500)) as owners:
@@ -144,6 +147,7 @@ async def test_redelivery_does_not_skip_the_backoff_of_an_ownership_check(office
         assert len(owners.checks()) == 1
 
 
+@pytest.mark.slow
 async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -> None:
     unit, other = await office.add_member(), await office.add_member()
     circulars = [await office.issue() for _ in range(3)]
@@ -157,6 +161,7 @@ async def test_events_can_be_read_in_order_without_an_endpoint(office: Office) -
     assert {item["id"] for item in theirs}.isdisjoint(item["id"] for item in page["items"])
 
 
+@pytest.mark.slow
 async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office: Office) -> None:
     """The cause may be Gongyue's own network. Failing endpoints are disabled once another receiver responds."""
     units = [await office.add_member() for _ in range(2)]
@@ -183,6 +188,7 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office
         assert await statuses() == {"disabled"}
 
 
+@pytest.mark.slow
 async def test_an_endpoint_is_disabled_after_five_days_of_failures(office: Office) -> None:
     """A single success resets the period. Disabling publishes an event, which notifies the owner."""
     unit = await office.add_member()

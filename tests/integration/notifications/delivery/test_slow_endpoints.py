@@ -11,8 +11,6 @@ from tests.integration.notifications.delivery.conftest import delivering, member
 from tests.support.eventually import eventually
 from tests.support.webhook_receiver import Received, Receiver, Reply, running_receiver
 
-pytestmark = pytest.mark.slow
-
 HANGS = Reply(after=None)
 LATE = Reply(after=14)
 BROKEN = Reply(500)
@@ -79,6 +77,7 @@ async def issue_and_wait(
         pytest.param(5, [HANGS], id="20 % hanging"),
     ],
 )
+@pytest.mark.slow
 async def test_hanging_endpoints_do_not_delay_healthy_ones(
     office: Office, share: int, bad: list[Reply]
 ) -> None:
@@ -95,6 +94,7 @@ async def test_hanging_endpoints_do_not_delay_healthy_ones(
 
 
 @pytest.mark.soak
+@pytest.mark.slow
 async def test_without_a_slow_lane_hanging_endpoints_delay_healthy_ones(office: Office) -> None:
     """Negative control: hanging requests occupy all slots until their deadline."""
     systems = MixedReceivers()
@@ -126,6 +126,7 @@ async def test_a_slot_freed_by_a_hanging_endpoint_is_reused_immediately(
 
 @pytest.mark.soak
 @pytest.mark.timeout(1800)
+@pytest.mark.slow
 async def test_slow_endpoints_do_not_delay_healthy_ones_among_ten_thousand(office: Office) -> None:
     systems = MixedReceivers()
     async with running_receiver(systems) as receiver, delivering(office):

@@ -18,8 +18,6 @@ from tests.integration.notifications.delivery.owners import (
 from tests.support.suite import status_and_code
 from tests.support.webhook_receiver import Received, Reply, echo_challenge
 
-pytestmark = pytest.mark.slow
-
 HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"
 CHECKED = "SELECT count(*) FROM webhook_messages WHERE type LIKE '%verification%'"
@@ -36,6 +34,7 @@ def echoing(request: Received) -> Reply:
 
 
 @pytest.mark.parametrize("behave", [echo_challenge, confirming_as_json])
+@pytest.mark.slow
 async def test_returning_the_challenge_activates_the_endpoint(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
@@ -52,6 +51,7 @@ async def test_returning_the_challenge_activates_the_endpoint(
 
 
 @pytest.mark.parametrize("behave", [silent, echoing])
+@pytest.mark.slow
 async def test_an_unconfirmed_check_fails_after_three_attempts(
     office: Office, behave: Callable[[Received], Reply]
 ) -> None:
@@ -74,6 +74,7 @@ async def test_an_unconfirmed_check_fails_after_three_attempts(
         )
 
 
+@pytest.mark.slow
 async def test_an_endpoint_never_gets_messages_from_before_its_verification(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
@@ -92,6 +93,7 @@ async def test_an_endpoint_never_gets_messages_from_before_its_verification(offi
         assert owners.received_types() == [CIRCULAR]
 
 
+@pytest.mark.slow
 async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
@@ -108,6 +110,7 @@ async def test_enabling_repeats_a_failed_check_with_a_new_challenge(office: Offi
         assert len(challenges) == 2
 
 
+@pytest.mark.slow
 async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -132,6 +135,7 @@ async def test_pending_deliveries_go_to_a_new_url_after_its_check(office: Office
         assert (old.webhook_id, old.body) == (new.webhook_id, new.body)
 
 
+@pytest.mark.slow
 async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(office: Office) -> None:
     """This applies to notices and to changes of the unit itself."""
     unit = await office.add_member()
@@ -155,6 +159,7 @@ async def test_events_during_the_check_of_a_new_url_are_delivered_after_it(offic
         )
 
 
+@pytest.mark.slow
 async def test_an_equivalent_url_is_not_checked_again(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -193,6 +198,7 @@ async def test_a_sixth_check_within_an_hour_is_refused_even_after_a_deletion(
         await owners.of(unit).post(f"{path}/enabling")
 
 
+@pytest.mark.slow
 async def test_twenty_concurrent_requests_start_only_five_checks(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:
@@ -204,6 +210,7 @@ async def test_twenty_concurrent_requests_start_only_five_checks(office: Office)
         assert await office.scalar(CHECKED) == 5
 
 
+@pytest.mark.slow
 async def test_the_api_does_not_show_the_challenge(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office, silent) as owners:

@@ -22,8 +22,6 @@ from tests.support.eventually import eventually
 from tests.support.suite import status_and_code
 from tests.support.webhook_receiver import Received, Reply
 
-pytestmark = pytest.mark.slow
-
 ROTATIONS = 5
 DELIVERIES_A_MINUTE = 500
 BETWEEN_ROTATIONS = 8
@@ -81,6 +79,7 @@ async def end_overlaps(office: Office) -> None:
         await tx.run(text(END_OVERLAPS))
 
 
+@pytest.mark.slow
 async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -99,6 +98,7 @@ async def test_after_a_rotation_both_secrets_verify_each_webhook(office: Office)
             assert len(request.headers["webhook-signature"].split(" ")) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.slow
 async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office: Office) -> None:
     """A receiver may switch to a new secret as late as the next rotation."""
@@ -127,6 +127,7 @@ async def test_rotations_during_deliveries_leave_no_webhook_unverifiable(office:
             )
 
 
+@pytest.mark.slow
 async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -141,6 +142,7 @@ async def test_a_replaced_secret_stops_signing_after_a_day(office: Office) -> No
             assert not verifies(made["secret"], request)
 
 
+@pytest.mark.slow
 async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -154,6 +156,7 @@ async def test_a_compromised_secret_stops_signing_at_once(office: Office) -> Non
             assert not verifies(made["secret"], request)
 
 
+@pytest.mark.slow
 async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -165,6 +168,7 @@ async def test_at_most_two_former_secrets_still_sign(office: Office) -> None:
         assert await office.scalar("SELECT count(*) FROM webhook_secrets") == 3
 
 
+@pytest.mark.slow
 async def test_repeating_an_idempotency_key_rotates_the_secret_again(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -182,6 +186,7 @@ async def test_repeating_an_idempotency_key_rotates_the_secret_again(office: Off
         assert status_and_code(stale) == (412, "outdated")
 
 
+@pytest.mark.slow
 async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Office) -> None:
     """This restores the endpoint if the deployment has lost its encryption keys."""
     unit = await office.add_member()
@@ -195,6 +200,7 @@ async def test_a_rotation_replaces_a_secret_that_cannot_be_decrypted(office: Off
             assert verifies(rotated["secret"], request)
 
 
+@pytest.mark.slow
 async def test_a_secret_that_cannot_be_decrypted_does_not_delay_other_endpoints(
     office: Office,
 ) -> None:
@@ -231,6 +237,7 @@ async def tables_with_plaintext(office: Office, secret: str) -> list[str]:
     return found
 
 
+@pytest.mark.slow
 async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
@@ -245,6 +252,7 @@ async def test_no_table_contains_a_plaintext_secret(office: Office) -> None:
     ("kept", "as_text"),
     [("webhook_secrets SET sealed", False), ("webhook_endpoints SET description", True)],
 )
+@pytest.mark.slow
 async def test_the_search_finds_plaintext_secrets(
     office: Office, kept: str, *, as_text: bool
 ) -> None:

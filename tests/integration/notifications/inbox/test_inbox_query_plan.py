@@ -2,6 +2,7 @@
 
 from typing import Any
 
+import pytest
 from sqlalchemy import text
 
 from services.notifications.inbox import store
@@ -11,6 +12,8 @@ from tests.integration.notifications.conftest import Office
 from tests.support.postgres import raw_connection
 from tests.support.statements import recorded_statements
 from tests.support.suite import ISSUER
+
+pytestmark = pytest.mark.own_database
 
 LONG = 20_000
 

@@ -4,6 +4,7 @@ from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
 
 import pytest
+import pytest_asyncio
 from pydantic import SecretStr
 
 from services.notifications.service import notifications
@@ -20,12 +21,10 @@ from tests.support.mailbox import Mailbox, mailbox
 from tests.support.notice_events import example_event
 from tests.support.suite import SUITE
 
-pytestmark = pytest.mark.slow
-
 ADDRESS = "liaison@unit.example"
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
@@ -57,6 +56,7 @@ async def deliver_application_event(
     return made
 
 
+@pytest.mark.slow
 async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
     office: Office, mail_server: Mailbox
 ) -> None:
@@ -70,6 +70,7 @@ async def test_an_applicant_gets_one_email_with_a_link_to_the_application(
     assert f"{SUITE.public_url}/zh/applications/{event.data['application_id']}" in text
 
 
+@pytest.mark.slow
 async def test_an_email_has_the_name_and_signature_of_the_association(
     office: Office, mail_server: Mailbox
 ) -> None:
@@ -81,6 +82,7 @@ async def test_an_email_has_the_name_and_signature_of_the_association(
     assert all("Telephone: 123" in part.get_content() for part in email.iter_parts())
 
 
+@pytest.mark.slow
 async def test_a_rejected_email_is_retried(office: Office, mail_server: Mailbox) -> None:
     mail_server.refusals[ADDRESS] = "452 4.2.2 Mailbox full"
     await deliver_application_event(office, stage="approved")
@@ -125,6 +127,7 @@ async def test_registrars_are_notified_if_an_applicants_address_does_not_exist(
     assert await office.run_timer("send_letters") == 0
 
 
+@pytest.mark.slow
 async def test_registrars_are_notified_if_an_email_is_rejected_for_three_days(
     office: Office, mail_server: Mailbox
 ) -> None:
@@ -139,6 +142,7 @@ async def test_registrars_are_notified_if_an_email_is_rejected_for_three_days(
 
 
 @pytest.mark.parametrize("answer", ["550 5.1.1 Unknown", "550 User not found"])
+@pytest.mark.slow
 async def test_registrars_are_notified_once_if_an_email_bounces(
     office: Office, mail_server: Mailbox, answer: str
 ) -> None:
@@ -158,6 +162,7 @@ async def unreachable_applications(office: Office) -> list[str]:
     return list(found or [])
 
 
+@pytest.mark.slow
 async def test_old_emails_are_deleted(office: Office) -> None:
     await deliver_application_event(office, stage="approved")
     await office.run_timer("send_letters")
@@ -167,6 +172,7 @@ async def test_old_emails_are_deleted(office: Office) -> None:
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
+@pytest.mark.slow
 async def test_an_old_event_sends_no_email(office: Office) -> None:
     """After an upgrade, the previous release's events are handled again, and their e-mail records may already be
     deleted.
@@ -177,6 +183,7 @@ async def test_an_old_event_sends_no_email(office: Office) -> None:
     assert await office.scalar("SELECT count(*) FROM letters") == 0
 
 
+@pytest.mark.slow
 async def test_members_get_no_notice_of_an_application(office: Office) -> None:
     unit = await office.add_member()
     await deliver_application_event(office, stage="refused")

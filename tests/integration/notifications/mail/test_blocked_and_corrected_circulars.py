@@ -5,6 +5,7 @@ from email.message import EmailMessage
 from typing import Any
 
 import pytest
+import pytest_asyncio
 from pydantic import SecretStr
 
 from services.notifications.service import notifications
@@ -25,12 +26,10 @@ from tests.support.notice_events import example_event
 from tests.support.register import SECTORS
 from tests.support.suite import ISSUER, SUITE
 
-pytestmark = pytest.mark.slow
-
 WRONG = "The day was wrong."
 
 
-@pytest.fixture
+@pytest_asyncio.fixture(loop_scope="session")
 async def mail_server() -> AsyncIterator[Mailbox]:
     async with mailbox() as box:
         yield box
@@ -69,6 +68,7 @@ async def correct(office: Office, wrong: dict[str, Any]) -> None:
     await handle_own_events(office)
 
 
+@pytest.mark.slow
 async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(office: Office) -> None:
     async with mailing(office) as (owners, box):
         await set_contact_address(owners, "a@unit.example")
@@ -84,6 +84,7 @@ async def test_a_retried_email_omits_text_that_was_blocked_in_the_meantime(offic
         assert "工资表" not in text_of(email)
 
 
+@pytest.mark.slow
 async def test_a_correction_reaches_recipients_that_changed_sector_or_left(
     office: Office, mail_server: Mailbox
 ) -> None:

@@ -22,8 +22,6 @@ from tests.integration.notifications.mail.test_contact_emails import (
 )
 from tests.support.postgres import ZONE
 
-pytestmark = pytest.mark.slow
-
 NOT_FOUND = "550 Mailbox not found or access denied"
 """The reply of qq.com for an unknown recipient."""
 
@@ -94,6 +92,7 @@ async def system_day(office: Office) -> str:
     return str(civil_day(await office.scalar("SELECT clock_timestamp()"), ZONE))
 
 
+@pytest.mark.slow
 async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: Office) -> None:
     async with mailing(office) as (owners, box):
         box.refusals[DEAD] = "550 5.1.1 No such mailbox"
@@ -114,6 +113,7 @@ async def test_registrars_are_notified_immediately_on_smtp_status_5_1_1(office: 
         assert len(await unreachable_events(office)) == 2, "it was enabled, but is dead still"
 
 
+@pytest.mark.slow
 async def test_registrars_are_notified_if_an_address_is_not_found_on_two_days(
     office: Office,
 ) -> None:
@@ -155,6 +155,7 @@ async def test_a_provider_rejecting_all_recipients_alerts_the_operator_not_regis
         assert await mail_refused(office) == 2
 
 
+@pytest.mark.slow
 async def test_registrars_are_notified_if_an_address_bounces_on_two_days(
     office: Office,
 ) -> None:
@@ -169,6 +170,7 @@ async def test_registrars_are_notified_if_an_address_bounces_on_two_days(
         assert (len(await unreachable_events(office)), len(box.to(DEAD))) == (2, 8)
 
 
+@pytest.mark.slow
 async def test_an_invalid_replacement_address_is_reported_separately(office: Office) -> None:
     async with mailing(office) as (owners, box):
         box.refusals = dict.fromkeys((DEAD, "new@unit.example"), "550 5.1.1 No such mailbox")

@@ -10,12 +10,11 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
 from tests.support.notice_events import example_event
 
-pytestmark = pytest.mark.slow
-
 MUTED = "/v1/inbox/muted"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}
 
 
+@pytest.mark.slow
 async def test_an_unsubscription_does_not_carry_over_to_a_new_contact_address(
     office: Office,
 ) -> None:
@@ -54,6 +53,7 @@ async def test_a_units_muted_categories_last_as_long_as_its_membership(office: O
         assert await office.scalar(query) == 0
 
 
+@pytest.mark.slow
 async def test_text_and_html_parts_state_the_acknowledgement_deadline(office: Office) -> None:
     async with mailing(office) as (owners, box):
         unit = await set_contact_address(owners, "a@unit.example")

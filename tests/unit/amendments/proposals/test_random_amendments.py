@@ -140,6 +140,7 @@ def proposed(wish: IntendedChange) -> Amendment:
 @pytest.mark.parametrize(
     "seeds", [range(150), pytest.param(range(150, 5000), marks=pytest.mark.soak)]
 )
+@pytest.mark.slow
 def test_text_in_force_matches_adopted_amendments_unless_conflict_was_reported(
     seeds: range,
 ) -> None:

@@ -216,6 +216,7 @@ LONG = "".join(random.Random(1).choices("abcdefghij", k=100_000)) * 12
     ],
     ids=["long text", "long attribute", "long comment", "many texts"],
 )
+@pytest.mark.slow
 def test_oversized_shared_strings_are_refused(xml: str) -> None:
     strings = f'<sst xmlns="{NAMESPACE}">{xml}</sst>'.encode()
     assert rejection_reason(with_shared_strings(workbook(GOOD), strings)) == TOO_LARGE
@@ -282,6 +283,7 @@ def test_xml_entities_are_refused(sheet: bool) -> None:
     ],
     ids=["compression ratio", "total size", "another part", "number of parts"],
 )
+@pytest.mark.slow
 def test_a_zip_bomb_is_refused_before_it_is_unpacked(
     parts: dict[str, bytes],
 ) -> None:

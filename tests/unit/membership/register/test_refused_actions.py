@@ -5,7 +5,7 @@ from copy import deepcopy
 from datetime import date, timedelta
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.membership.applications.domain import paper
@@ -138,6 +138,7 @@ def test_an_action_follows_the_lifecycle_or_changes_nothing(
 
 @pytest.mark.parametrize("status", list(S))
 @pytest.mark.parametrize("action", list(A))
+@settings(max_examples=10)  # the status alone decides
 @given(PEOPLE, st.data())
 def test_a_disallowed_action_raises_an_error_that_lists_the_allowed_actions(
     status: ApplicationStatus, action: ApplicationAction, by: Subject, data: st.DataObject

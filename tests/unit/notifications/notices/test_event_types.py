@@ -67,7 +67,8 @@ def test_ownership_check_matches_its_schema() -> None:
 def test_schema_requires_every_data_field_except_later_additions(event_type: EventType) -> None:
     sent = message.test_event("whm_1", "whe_1", event_type.type, event_type.example, NOW)
     body = json.loads(sent.body(HOST, MEMBER))
+    schema = validator(event_type)
     for name in list(body["data"]):
         lacking = {**body, "data": {k: v for k, v in body["data"].items() if k != name}}
         is_optional = name in ("last_day", "edition", "link")
-        assert validator(event_type).is_valid(lacking) == is_optional, name
+        assert schema.is_valid(lacking) == is_optional, name

@@ -24,8 +24,6 @@ from tests.integration.notifications.delivery.outbound.targets import (
 )
 from tests.support.hostile_receivers import SCRIPTS, MockReceivers, running_receivers
 
-pytestmark = pytest.mark.slow
-
 SECONDS = 0.5
 """The deadline of attempts that must time out."""
 
@@ -81,6 +79,7 @@ def sender() -> Sender:
 
 
 @pytest.mark.parametrize(("behaviour", "expected"), OUTCOMES.items())
+@pytest.mark.slow
 async def test_each_behaviour_of_a_receiver_has_its_outcome(
     behaviour: str, expected: tuple[AttemptOutcome, int | None], receivers: MockReceivers
 ) -> None:
@@ -92,6 +91,7 @@ async def test_each_behaviour_of_a_receiver_has_its_outcome(
 
 
 @pytest.mark.parametrize("behaviour", [name for name in SCRIPTS if name.startswith("endless")])
+@pytest.mark.slow
 async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
     behaviour: str, receivers: MockReceivers
 ) -> None:
@@ -101,6 +101,7 @@ async def test_endless_responses_hit_the_size_limit_long_before_the_deadline(
     assert (answer.outcome, answer.status) == OUTCOMES[behaviour]
 
 
+@pytest.mark.slow
 async def test_a_request_has_exactly_the_expected_headers(
     receivers: MockReceivers, sender: Sender
 ) -> None:
@@ -119,6 +120,7 @@ async def test_a_request_has_exactly_the_expected_headers(
     }
 
 
+@pytest.mark.slow
 async def test_a_connection_is_reused_for_the_next_request(
     receivers: MockReceivers, sender: Sender
 ) -> None:
@@ -159,6 +161,7 @@ async def test_1xx_responses_and_their_headers_are_ignored(
     assert answer == AttemptResponse(AttemptOutcome.DELIVERED, 200, shown=False)
 
 
+@pytest.mark.slow
 async def test_retry_after_is_returned_and_cut_at_64_characters(
     receivers: MockReceivers, sender: Sender
 ) -> None:
@@ -176,6 +179,7 @@ async def test_a_header_with_a_line_break_or_non_ascii_character_is_not_sent(
     assert receivers.connections == 0
 
 
+@pytest.mark.slow
 async def test_the_next_address_is_tried_if_one_is_unreachable(receivers: MockReceivers) -> None:
     lookup = fake_dns({"two.example.com": ["127.0.0.9", "127.0.0.1"]})
     sender = Sender(Resolver(allowed=LOOPBACK, lookup=lookup))
@@ -183,11 +187,13 @@ async def test_the_next_address_is_tried_if_one_is_unreachable(receivers: MockRe
     assert answer.outcome is AttemptOutcome.DELIVERED
 
 
+@pytest.mark.slow
 async def test_a_closed_port_is_unreachable(sender: Sender) -> None:
     answer = await post(sender, f"http://127.0.0.1:{CLOSED_PORT}/")
     assert answer == AttemptResponse(AttemptOutcome.UNREACHABLE)
 
 
+@pytest.mark.slow
 async def test_an_address_that_never_connects_leaves_time_for_the_next_one(
     receivers: MockReceivers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -222,5 +228,6 @@ async def test_cancelling_a_request_closes_its_connection(
     assert receivers.connections == 2
 
 
+@pytest.mark.slow
 def test_the_deadline_of_an_attempt_is_twenty_seconds() -> None:
     assert Sender(Resolver()).deadline_seconds == ATTEMPT_TIMEOUT.total_seconds() == 20
