@@ -17,6 +17,7 @@ from shared.http.archives import DocumentDeleted
 from shared.kernel.actor import Role
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.integration.notifications.conftest import Office, to_members
+from tests.support.eventually import eventually
 from tests.support.suite import token
 
 SLIP = "每人\n照片：文件"
@@ -92,16 +93,18 @@ async def test_the_archive_of_a_blocked_circular_is_empty(office: Office) -> Non
 async def test_the_archive_is_sent_in_chunks_without_holding_a_connection(office: Office) -> None:
     unit, form = await office.add_member(), await ReplyForm.issue(office, SLIP)
     await attach(form, unit, ("回执.pdf", LARGE))
-    pool, sizes, connections = office.database.engine.pool, [], set()
+    pool, sizes = office.database.engine.pool, []
     assert isinstance(pool, QueuePool)
+
+    async def is_pool_unused() -> bool:
+        return pool.checkedout() == 0
 
     async def measure(piece: bytes) -> None:
         sizes.append(len(piece))
-        connections.add(pool.checkedout())
+        await eventually(is_pool_unused, within=5)  # a background task may have a connection
 
     assert list(contents(await download_slowly(form, measure)).values()) == [LARGE]
     assert max(sizes) < CHUNK_BYTES + 1024
-    assert connections == {0}
 
 
 async def test_a_file_that_is_deleted_before_its_turn_is_left_out(office: Office) -> None:
