@@ -30,7 +30,12 @@ _MORE_MEMBERS = """
 
 async def copy_replies_to_many_members(office: Office) -> None:
     await office.execute(_MORE_MEMBERS, count=MANY)
-    await office.execute("ANALYZE roster_periods, roster_particulars, notice_readings, replies")
+    # Otherwise autovacuum changes the plans during the test.
+    async with office.database.engine.connect() as db:
+        await db.execution_options(isolation_level="AUTOCOMMIT")
+        await db.exec_driver_sql(
+            "VACUUM ANALYZE roster_periods, roster_particulars, notice_readings, replies"
+        )
 
 
 async def test_one_members_reply_and_circulars_are_read_without_the_other_members(office: Office):
