@@ -1,4 +1,4 @@
-"""The commands `gongyue backup`, `gongyue restore` and `gongyue repeat-deletions`."""
+"""The commands that back up and restore the databases and the sign-in keys."""
 
 import asyncio
 import signal
@@ -171,6 +171,44 @@ def repeat_deletions(
     listed = _read_list(file)
     with _services(data) as services:
         _repeat(services, listed, file)
+
+
+SignInKey = Annotated[Path, typer.Option(help="File with the sign-in service's signing key.")]
+KEY_IN_CONTAINER = Path("/data/keys/issuer.json")
+
+
+@commands.command()
+def backup_sign_in(key_file: SignInKey = KEY_IN_CONTAINER) -> None:
+    """Write the sign-in keys and the officers' authenticator apps to standard output, as a tar file.
+
+    With this file, anyone can sign in as any user. Store it apart from the backups.
+    """
+    from deploy.backups.sign_in import pack
+
+    if sys.stdout.isatty():
+        sys.exit("Redirect the output to a file: gongyue backup-sign-in >sign-in.tar")
+    if not key_file.is_file():
+        sys.exit(f"Nothing was saved: {key_file} does not exist.")
+    sys.stdout.buffer.write(pack(key_file.parent))
+
+
+@commands.command()
+def restore_sign_in(
+    key_file: SignInKey = KEY_IN_CONTAINER,
+    replace: Annotated[
+        bool, typer.Option("--replace", help="Replace existing keys and authenticator apps.")
+    ] = False,
+) -> None:
+    """Restore the file of `gongyue backup-sign-in` from standard input. Start or restart the sign-in service afterwards."""
+    from deploy.backups.sign_in import restore_folder
+
+    if sys.stdin.isatty():
+        sys.exit("Give the file as input: gongyue restore-sign-in <sign-in.tar")
+    try:
+        restore_folder(sys.stdin.buffer.read(), key_file, replace=replace)
+    except ValueError as error:
+        sys.exit(f"Nothing was done: {error}.")
+    console.print("[green]✓[/] The sign-in keys are restored.")
 
 
 def _read_list(file: Path) -> "list[Deletion]":

@@ -6,7 +6,6 @@ its backups.
 
 import hashlib
 import re
-import tarfile
 import time
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager
@@ -18,6 +17,7 @@ from zoneinfo import ZoneInfo
 
 from deploy.backups.backup_file import MIN_BACKUPS_RETAINED
 from deploy.backups.deletion_list import LIST, add, lines_in
+from deploy.backups.sign_in import pack
 from deploy.files import format_env
 from deploy.small import deletions, settings
 from deploy.small.sftp_folder import SftpFolder
@@ -55,8 +55,7 @@ def make() -> Path:
         add(DELETIONS, lines_in(folder / LIST))
         with ZipFile(draft, "a") as archive:
             archive.writestr(SETTINGS, format_env(settings.portable(present)))
-            with archive.open(SIGN_IN, "w") as entry, tarfile.open(fileobj=entry, mode="w|") as tar:
-                tar.add(KEYS, KEYS.name)
+            archive.writestr(SIGN_IN, pack(KEYS))
         return draft.rename(BACKUPS / draft.name)
 
 

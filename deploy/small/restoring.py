@@ -5,9 +5,8 @@ import shutil
 import tarfile
 from collections.abc import Mapping
 from functools import partial
-from io import BytesIO
 from itertools import product
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 from tempfile import TemporaryDirectory
 from zipfile import BadZipFile
 
@@ -15,6 +14,7 @@ from rich.filesize import decimal
 
 from deploy.backups.backup_file import REVISIONS, BackupFile
 from deploy.backups.deletion_list import LIST
+from deploy.backups.sign_in import unpack
 from deploy.files import parse_env
 from deploy.small import answers, backups, deletions, releases, settings
 from deploy.small.prompts import ask
@@ -277,17 +277,10 @@ def _key_files(keys: bytes) -> dict[Path, bytes]:
     """Return the contents of the key files in a ``sign-in.tar`` archive, by destination path on this server."""
     if not keys:
         return {}
-    files = {}
     try:
-        with tarfile.open(fileobj=BytesIO(keys)) as tar:
-            for entry in tar:
-                parts = PurePosixPath(entry.name).parts
-                is_key = entry.isfile() and parts[0] == KEYS.name and ".." not in parts
-                if is_key and (content := tar.extractfile(entry)):
-                    files[KEYS.joinpath(*parts[1:])] = content.read()
+        return {KEYS / name: content for name, content in unpack(keys).items()}
     except tarfile.TarError as error:
         raise Stop("sign-in.tar 已损坏。", "sign-in.tar is damaged.") from error
-    return files
 
 
 def _write_keys(files: Mapping[Path, bytes]) -> None:
