@@ -147,6 +147,21 @@ def make_settings(
 
 
 @commands.command()
+def make_secrets(
+    folder: Annotated[Path, typer.Argument(help="Directory with your settings.env.")],
+    release: Annotated[str, typer.Option(help="Name of the Helm release.")] = "gongyue",
+) -> None:
+    """Print the Kubernetes Secrets for the Helm chart, with complete production settings for each component.
+
+    Missing passwords and keys are generated into secrets.env. Existing ones are never replaced. Pipe the output to
+    "kubectl apply --filename -".
+    """
+    from deploy.kubernetes_secrets import secrets_manifest
+
+    typer.echo(secrets_manifest(folder, release))
+
+
+@commands.command()
 def check(
     management: Annotated[
         str | None,

@@ -1,16 +1,16 @@
 """Implements ``gongyue make-settings``: writes the environment files that the systemd units read."""
 
 import json
-import sys
 from pathlib import Path
 
-from deploy.files import format_env, parse_env, write_atomically
+from deploy.files import format_env, write_atomically
 from deploy.gateway.settings import COMPONENTS, ROLES
-from deploy.production_settings import by_component, completed, secrets_for
+from deploy.production_settings import by_component, completed
+from deploy.settings_folder import GIVEN, build_from
 from services.signin.signer import JWKS_PATH
 from shared.settings import SERVICE_NAMES
 
-GIVEN, SECRETS, GENERATED = "settings.env", "secrets.env", "generated"
+GENERATED = "generated"
 FIRST_PORT = 8002
 
 _ON_ONE_MACHINE = {
@@ -28,16 +28,7 @@ _HEADER = f"# Written by `gongyue make-settings`. Do not edit; change ../{GIVEN}
 
 def write_settings(folder: Path) -> list[str]:
     """Write a file for each component, and return their names. On invalid settings, exit and write nothing."""
-    try:
-        if not (folder / GIVEN).is_file():
-            raise ValueError("the file does not exist. See docs/operations/without-containers.md")
-        given = {name: value for name, value in _read(folder / GIVEN).items() if value}
-        keys = secrets_for({**_read(folder / SECRETS), **given})
-        files = _files({**_ON_ONE_MACHINE, **given, **keys})
-    except (ValueError, OSError) as error:
-        sys.exit(f"Nothing was written. In {folder / GIVEN}:\n{error}")
-    note = "# Generated passwords and keys. Back up this file: stored data depends on the keys.\n"
-    write_atomically(folder / SECRETS, note + format_env(keys), 0o600)
+    files = build_from(folder, _files, "docs/operations/without-containers.md")
     (folder / GENERATED).mkdir(mode=0o700, exist_ok=True)
     for name, settings in files.items():
         write_atomically(folder / GENERATED / f"{name}.env", _HEADER + format_env(settings), 0o600)
@@ -46,11 +37,8 @@ def write_settings(folder: Path) -> list[str]:
     return [f"{GENERATED}/{name}.env" for name in files]
 
 
-def _read(file: Path) -> dict[str, str]:
-    return parse_env(file.read_text(encoding="utf-8-sig")) if file.exists() else {}
-
-
 def _files(given: dict[str, str]) -> dict[str, dict[str, str]]:
+    given = {**_ON_ONE_MACHINE, **given}
     peers = json.loads(_ON_ONE_MACHINE["GONGYUE_PEERS"])
     try:
         peers |= json.loads(given["GONGYUE_PEERS"])
