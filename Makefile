@@ -19,7 +19,7 @@ step = @printf '%s\n' '── $(1)'
 
 .PHONY: help
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # Container images often disable the bytecode cache, which makes each process that a test starts recompile everything.
 unexport PYTHONDONTWRITEBYTECODE
@@ -116,6 +116,10 @@ test-dates: rabbitmq-if-possible ## run `make test` at four other start times, w
 .PHONY: proof
 proof: $(INSTALLED) ## start docker-compose.yml, run the demonstration and inject failures (needs Docker)
 	@$(PYTHON) -m tests.e2e.compose.prove $(compose)
+
+.PHONY: proof-kubernetes
+proof-kubernetes: $(INSTALLED) ## test the Helm chart: `make proof-kubernetes context=kind-kind load='kind load docker-image'`
+	@$(PYTHON) -m tests.e2e.kubernetes.prove --context '$(context)' --load '$(load)'
 
 .PHONY: bench
 bench: rabbitmq ## run the benchmarks; select some with `make bench only=relay`

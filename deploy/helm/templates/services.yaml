@@ -1,0 +1,12 @@
+{{- if include "gongyue.hasData" (dict "root" $) }}
+{{- range $name, $service := .Values.services }}
+{{- range $role, $parts := dict "api" "api" "worker" "relay,consumer,timers,workers" }}
+{{- $process := get $service $role }}
+---
+{{ include "gongyue.server" (dict
+  "root" $ "name" (printf "%s-%s" $name $role) "stage" "services"
+  "image" $name "tag" $service.tag "args" (list "--parts" $parts) "secrets" (list $name)
+  "replicas" $process.replicas "resources" $process.resources "ready" "/readyz") }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,90 @@
+# Gongyue's own settings are in the Secrets that `gongyue make-secrets` prints. See docs/operations/kubernetes.md.
+
+image:
+  # Where the images gongyue-suite, gongyue-membership and so on are, as in registry.example/association.
+  registry: ""
+  # The default for each `tag` below. If empty, the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# A service's tag also applies to its migration.
+services:
+  membership:
+    tag: ""
+    api: {replicas: 2, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+    worker: {replicas: 1, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+  cases:
+    tag: ""
+    api: {replicas: 2, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+    worker: {replicas: 1, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+  amendments:
+    tag: ""
+    api: {replicas: 2, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+    worker: {replicas: 1, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+  notifications:
+    tag: ""
+    api: {replicas: 2, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+    worker: {replicas: 1, resources: {requests: {cpu: 50m, memory: 128Mi}}}
+
+# The web pages and the API reference.
+hub:
+  tag: ""
+  replicas: 2
+  resources: {requests: {cpu: 50m, memory: 256Mi}}
+
+gateway:
+  # The release whose routes the gateway knows. It also applies to the broker's topology.
+  tag: ""
+  image: nginx:1.30.8-trixie
+  replicas: 2
+  resources: {requests: {cpu: 20m, memory: 32Mi}}
+  # The addresses whose X-Forwarded-For is believed. They must include those of the Ingress controller.
+  trustedProxies: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16]
+
+signIn:
+  # Set this to false if GONGYUE_ISSUER names your own OpenID Connect provider.
+  builtIn: true
+  tag: ""
+  resources: {requests: {cpu: 20m, memory: 128Mi}}
+  volume: {size: 1Gi, storageClass: ""}
+
+ingress:
+  enabled: false
+  className: ""
+  host: ""
+  tlsSecret: ""
+  # Switch the controller's access log off, here or in its own settings. The log would expose complainants.
+  annotations: {}
+
+backup:
+  # A cron schedule, such as "30 2 * * *". If empty, there is no CronJob.
+  schedule: ""
+  timeZone: Asia/Shanghai
+  keepDays: 30
+  volume: {size: 20Gi, storageClass: ""}
+
+restore:
+  # Starts no service until `file` has been restored.
+  enabled: false
+  # The name of a backup on the backup volume.
+  file: ""
+
+monitoring:
+  # Adds a PodMonitor and the alert rules, for the Prometheus operator.
+  enabled: false
+  labels: {}
+
+# For the migrations, the topology, backups, the restore and the pod for commands.
+jobs:
+  resources: {requests: {cpu: 50m, memory: 128Mi}}
+
+# Environment variables for all of Gongyue's containers. They take precedence over the Secrets.
+env: {}
+
+# A ConfigMap whose key ca.crt has additional CA certificates, for your sign-in provider or mail server.
+caConfigMap: ""
+
+clusterDomain: cluster.local
+nodeSelector: {}
+tolerations: []
