@@ -1,0 +1,42 @@
+name: Tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container: debian:12  # the tests install Debian's packages, as root
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates git make procps python3-venv
+      - uses: actions/checkout@v5
+        with: {fetch-depth: 0}  # the tests run earlier releases
+      - uses: mamba-org/setup-micromamba@v2
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
+      - run: git config --global --add safe.directory "$PWD" && .ci/run
+
+  deploy:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with: {fetch-depth: 0}
+      - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring debootstrap systemd-container
+      - run: sudo git config --system --add safe.directory '*' && sudo --preserve-env=CI make test-deploy
+
+  proof:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - run: make proof
