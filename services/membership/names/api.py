@@ -4,7 +4,7 @@ from datetime import date, datetime
 from typing import Annotated, Any, Literal
 
 from fastapi import APIRouter, Depends, Query
-from pydantic import AwareDatetime, Field
+from pydantic import Field
 
 from services.membership.members.api import CurrentContext
 from services.membership.members.domain.declared_names import NameStatus, name_status
@@ -17,7 +17,7 @@ from shared.http.declarations import declares
 from shared.http.dependencies import id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
-from shared.http.strict import CLEANED
+from shared.http.strict import CLEANED, Moment
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, response_example
 from shared.kernel.errors import NotFound
 from shared.kernel.pending import OfficerIsConcerned
@@ -113,7 +113,7 @@ async def reject_name(name_id: NameId, ctx: CurrentContext) -> DeclaredNameOut:
 @public_router.get("/{member_id}/name-status", summary="Check the member's name on a document")
 async def read_name_status(
     member_id: MemberId,
-    issued_at: Annotated[AwareDatetime, Query(description="When the document was issued.")],
+    issued_at: Annotated[Moment, Query(description="When the document was issued.")],
     ctx: CurrentContext,
     legal_name_zh: Annotated[
         str, CLEANED, Query(description="The Chinese name on the document.")
