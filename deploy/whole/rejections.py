@@ -7,8 +7,9 @@ from starlette.datastructures import Headers
 from starlette.responses import HTMLResponse, JSONResponse, Response
 from starlette.types import Scope
 
-from shared.http.problems import MEDIA_TYPE
+from shared.http.problems import MEDIA_TYPE, BodyTooLarge, BodyTooSlow, Unavailable
 from shared.http.server.framing import MAX_DRAIN_BYTES
+from shared.kernel.errors import NotFound, Refusal, TooOften
 from shared.kernel.headers import prefers
 
 _MEGABYTES = MAX_DRAIN_BYTES // 1024**2
@@ -44,6 +45,14 @@ _GO_BACK = (
     "Nothing was sent. Go back, and choose a smaller file.",
 )
 _HEADERS = {408: {"Connection": "close"}, 429: {"Retry-After": "1"}, 503: {"Retry-After": "5"}}
+_ERRORS: dict[int, type[Refusal]] = {
+    404: NotFound,
+    408: BodyTooSlow,
+    413: BodyTooLarge,
+    429: TooOften,
+    503: Unavailable,
+}
+_CORS = {"Access-Control-Allow-Origin": "*", "Access-Control-Expose-Headers": "Retry-After"}
 _PAGE = """\
 <!doctype html><html lang="zh-CN"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>{zh} {en}</title><main><h1>{zh}<br><span lang="en">{en}</span></h1>{more}</main></html>
@@ -56,7 +65,8 @@ def rejection_response(scope: Scope, status: int) -> Response:
     headers = {"Cache-Control": "no-store", **_HEADERS.get(status, {})}
     if not prefers(Headers(scope=scope).get("accept"), "text/html"):
         problem = {"type": "about:blank", "title": phrase, "status": status}
-        return JSONResponse(problem, status, headers, MEDIA_TYPE)
+        problem |= {"code": _ERRORS[status].code, "detail": f"{zh} {en}"}
+        return JSONResponse(problem, status, headers | _CORS, MEDIA_TYPE)
     more = ""
     if scope["method"] == "POST" and status != 404:
         more = '<p>{}<br><span lang="en">{}</span></p>'.format(

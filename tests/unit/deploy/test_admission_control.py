@@ -97,7 +97,9 @@ async def test_oversized_body_gets_413_with_or_without_content_length() -> None:
     text = await http.post(
         "/", content=stalling(1), headers={"Content-Length": f"{MAX_DRAIN_BYTES}1"}
     )
-    assert text.json() == {"type": "about:blank", "title": "Content Too Large", "status": 413}
+    released = {"type": "about:blank", "title": "Content Too Large", "status": 413}
+    assert text.json().items() >= {**released, "code": "body_too_large"}.items()
+    assert text.headers["access-control-allow-origin"] == "*"
     unsaid = await http.post("/", content=endless(), headers=PERSON)
     assert (unsaid.status_code, recording_app.got) == (413, [])
     assert "choose a smaller file" in unsaid.text

@@ -12,7 +12,11 @@ from starlette.routing import Route
 
 from deploy.gateway.configuration import nginx_conf
 from deploy.gateway.settings import GatewaySettings
+from shared.http.docs.openapi import PROBLEM_SCHEMA
+from shared.http.problems import Unavailable
+from shared.kernel.errors import TooOften
 from tests.integration.deploy.gateway.test_cache import gateway, one_request_per_second
+from tests.support.gateway import running_gateway
 from tests.support.ports import free_port
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -88,6 +92,20 @@ async def test_rate_limit_error_is_html_for_browsers_and_json_otherwise() -> Non
     assert "请求过多" in page.text
     assert "Please try again in a minute" in page.text
     assert (problem.status_code, problem.json()["status"]) == (429, 429)
+
+
+async def test_a_frontend_on_another_origin_can_read_the_gateway_s_own_errors() -> None:
+    async with gateway(APP, change=strict_limit_behind_proxy) as http:
+        await http.get("/")
+        limited = await http.get("/")
+    async with running_gateway(free_port()) as port, httpx.AsyncClient(trust_env=False) as http:
+        down = await http.get(f"http://127.0.0.1:{port}/v1/members")
+    for error, status, kind in ((limited, 429, TooOften), (down, 502, Unavailable)):
+        assert error.json().keys() >= {*PROBLEM_SCHEMA["required"]}
+        assert (error.status_code, error.json()["code"]) == (status, kind.code)
+        assert int(error.headers["retry-after"]) > 0
+        assert error.headers["access-control-allow-origin"] == "*"
+        assert "Retry-After" in error.headers["access-control-expose-headers"]
 
 
 async def test_with_an_internal_port_no_header_exempts_a_request_to_the_public_one() -> None:
