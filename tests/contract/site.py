@@ -67,6 +67,8 @@ PAGES = [
     "/docs",
     "/docs/membership",
     "/docs/cases",
+    "/docs/reference/staff",
+    "/docs/walkthroughs",
     "/docs/events",
     "/docs/webhooks",
     "/docs/proofs",

@@ -11,11 +11,11 @@ from tests.support.browser import chromium
 pytestmark = pytest.mark.slow
 
 PAGES = ("", "/webhooks", "/events", "/problems", "/problems/not_found", "/notifications")
-PAGES += ("/proofs", "/changes")
+PAGES += ("/proofs", "/changes", "/walkthroughs")
 
 
 async def test_axe_finds_no_problem_on_the_documentation_pages() -> None:
-    """On the API reference page, the content rendered by Swagger UI is excluded."""
+    """On the API reference page, the content rendered by Scalar is excluded."""
     async with listening(create_hub(services())) as server, chromium() as browser:
         page = await browser.new_page()
         found = []

@@ -1,8 +1,6 @@
 """HTML, accessibility and caching of the documentation pages."""
 
 import re
-import subprocess
-import sys
 from itertools import pairwise
 
 import httpx
@@ -103,15 +101,14 @@ async def test_assets_are_cached_for_ever_only_if_the_url_contains_their_hash(
         assert (await host.get(address)).headers["cache-control"] == "no-cache"
 
 
-def test_fastapi_offline_is_not_imported() -> None:
-    program = (
-        "import sys; from shared.http.docs.site import docs_routes, _asset_bytes;"
-        "assert _asset_bytes('swagger-ui.css'); print('fastapi_offline' in sys.modules)"
-    )
-    answer = subprocess.run(
-        [sys.executable, "-c", program], capture_output=True, text=True, check=True
-    )
-    assert answer.stdout.strip() == "False"
+async def test_the_script_of_the_reference_is_compressed_for_clients_that_accept_it(
+    host: httpx.AsyncClient,
+) -> None:
+    script = "/docs/assets/scalar.js"
+    small, plain = await host.get(script), await host.get(script, headers={"Accept-Encoding": ""})
+    assert small.content == plain.content
+    assert int(small.headers["content-length"]) < int(plain.headers["content-length"]) / 3
+    assert small.headers["vary"] == "Accept-Encoding"
 
 
 async def test_text_colours_have_enough_contrast(host: httpx.AsyncClient) -> None:

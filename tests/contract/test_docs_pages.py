@@ -8,7 +8,8 @@ import pytest
 
 from shared.build_id import build_id
 from shared.contracts.catalog import CATALOG, published_examples
-from shared.http.docs.site import NO_SUCH_PAGE, describe_type
+from shared.http.docs.assets import NO_SUCH_PAGE
+from shared.http.docs.site import describe_type
 from shared.http.problems import status_of
 from shared.kernel.errors import Conflict, Refusal
 from tests.contract.site import HOSTILE, MEMBERSHIP, REFUSALS, Page, host_of, page_at, service_app
@@ -74,6 +75,8 @@ async def test_errors_with_the_same_code_share_one_page() -> None:
         "/docs/problems/%3Cscript%3E9137",
         "/docs/service9137",
         "/openapi/service9137.json",
+        "/openapi/for/audience9137.json",
+        "/docs/reference/audience9137",
         "/docs/assets/redoc.standalone.js",
         "/docs/assets/..%2fdocs.py",
         "/docs/assets/hub.html",

@@ -19,7 +19,7 @@ from shared.http.docs.merged_openapi import merge_documents
 from shared.http.problems import MEDIA_TYPE
 from shared.kernel.errors import errors_in
 from tests.support.declared_responses import declaration_mismatch
-from tests.support.openapi_checks import openapi_documents
+from tests.support.openapi_checks import merged_document, openapi_documents
 
 Documents = dict[str, Schema]
 
@@ -65,8 +65,8 @@ def documents() -> Documents:
 
 
 @pytest.fixture(scope="module")
-def document(documents: Documents) -> Schema:
-    return merge_documents(documents, "Gongyue")
+def document() -> Schema:
+    return merged_document()
 
 
 def operations_of(*documents: Schema) -> list[Schema]:
@@ -102,6 +102,40 @@ def test_same_named_schemas_are_prefixed_if_their_nested_schemas_differ() -> Non
     schemas = both["components"]["schemas"]
     assert referenced_schemas(both["paths"]["/b"], schemas) == {"TwoPage", "TwoItem"}
     assert schemas["TwoItem"] == {"type": "integer"}
+
+
+@pytest.mark.parametrize(
+    ("newcomer", "names"),
+    [
+        ({"type": "integer"}, {"MemberOut", "CasesMemberOut"}),
+        ({"type": "string", "description": "The same, in other words."}, {"MemberOut"}),
+    ],
+)
+def test_a_released_schema_keeps_its_name_in_a_later_clash(
+    newcomer: Schema, names: set[str]
+) -> None:
+    def service(path: str, schema: Schema) -> Schema:
+        content = {"application/json": {"schema": {"$ref": f"{SCHEMAS}MemberOut"}}}
+        read = {"responses": {"200": {"description": "", "content": content}}}
+        return {
+            "info": {},
+            "paths": {path: {"get": read}},
+            "components": {"schemas": {"MemberOut": schema}},
+        }
+
+    both = {"cases": service("/b", newcomer), "membership": service("/a", {"type": "string"})}
+    schemas = merge_documents(both, "")["components"]["schemas"]
+    assert (schemas.keys(), schemas["MemberOut"]["type"]) == (names, "string")
+
+
+def test_request_schemas_state_their_defaults_only_in_words(document: Schema) -> None:
+    schemas = document["components"]["schemas"]
+    bodies = [one.get("requestBody", {}) for one in operations_of(document)]
+    named = [schemas[name] for name in referenced_schemas(bodies, schemas)]
+    assert not [one for one in objects_in(bodies + named) if "default" in one]
+    assert schemas["MakeOffer"]["properties"]["settles"]["description"].endswith(
+        'Default: `"all"`.'
+    )
 
 
 def test_limits_fit_32_bits(document: Schema) -> None:

@@ -27,7 +27,7 @@ from tests.contract.freeze import SCHEMAS
 from tests.released.header_rows import as_file, header_rows
 from tests.released.surface import FOLDER, RELEASES, surface
 from tests.support.example import remove_postgres_files, running
-from tests.support.openapi_checks import openapi_documents
+from tests.support.openapi_checks import merged_document, openapi_documents
 from tests.support.portal_routes import all_addresses
 from tests.support.postgres import ZONE
 from tests.support.releases import RELEASED
@@ -122,10 +122,14 @@ def main():
     for service in SERVICES:
         document = json.dumps(openapi_documents()[service], ensure_ascii=False, sort_keys=True)
         (folder / f"openapi-{service}.json").write_text(f"{document}\n", encoding="utf-8")
+    merged = json.dumps(merged_document(), ensure_ascii=False, sort_keys=True)
+    (folder / "openapi.json").write_text(f"{merged}\n", encoding="utf-8")
     write_yaml(folder / "interface.yaml", interface(metrics), is_compact=True)
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
     (column_order.FOLDER / f"{VERSION}.txt").write_text(as_file(header_rows()), encoding="utf-8")
-    sys.stdout.write(f"Add {commit} to tests/support/releases.py and docs/reference/releases.md.\n")
+    sys.stdout.write(
+        f"Add {commit} to tests/support/releases.py and docs/reference/releases.md, and run make docs.\n"
+    )
 
 
 if __name__ == "__main__":

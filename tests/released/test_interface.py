@@ -20,10 +20,11 @@ from shared.kernel.addresses import EMAIL_REGEX
 from shared.service import Service
 from tests.contract.freeze import SCHEMAS
 from tests.released.documents import breaks
+from tests.released.names import MERGED, names_in
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
 from tests.released.test_new_errors import CODE
-from tests.support.openapi_checks import openapi_documents
+from tests.support.openapi_checks import merged_document, openapi_documents
 from tests.support.releases import NEWEST
 
 KNOWN = {
@@ -191,3 +192,9 @@ def test_event_envelope_and_exchange_are_backward_compatible(commit: str) -> Non
     released, today = RELEASES[commit]["envelope"], Envelope.model_json_schema(mode="serialization")
     assert_compatible(Comparison(released, today, gets=True).breaks(released, today, "envelope"))
     assert RELEASES[commit]["exchange"] == EVENTS_EXCHANGE
+
+
+@pytest.mark.parametrize("commit", MERGED)
+def test_generated_clients_keep_their_names(commit: str) -> None:
+    released = json.loads(MERGED[commit].read_bytes())
+    assert sorted(set(names_in(released)) - set(names_in(merged_document()))) == []

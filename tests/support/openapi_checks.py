@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from starlette.routing import compile_path
 
 from deploy.service_definitions import services
+from shared.http.docs.merged_openapi import merge_documents
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 
@@ -63,6 +64,12 @@ def _default_apps() -> dict[str, FastAPI]:
 def openapi_documents() -> dict[str, dict[str, Any]]:
     """Return the OpenAPI document of each service with default settings. The result is cached, so do not modify it."""
     return {name: app.openapi() for name, app in _default_apps().items()}
+
+
+@cache
+def merged_document() -> dict[str, Any]:
+    """Return ``/openapi.json``. The result is cached, so do not modify it."""
+    return merge_documents(openapi_documents(), "Gongyue")
 
 
 def document_of(app: FastAPI) -> dict[str, Any]:

@@ -76,6 +76,14 @@ async def take(page: Page, url: str, language: str, shot: Screenshot, file: Path
     )
 
 
+async def take_reference(page: Page, url: str) -> None:
+    await page.set_viewport_size({"width": DESKTOP, "height": 800})
+    await page.goto(f"{url}/docs/reference#tag/settle-a-dispute/make_offer")
+    await page.get_by_role("heading", name="Make a settlement offer").wait_for()
+    await page.wait_for_timeout(2000)  # Scalar scrolls to the operation while it renders the others
+    await page.screenshot(path=FOLDER / "reference.png")
+
+
 async def _edge(page: Page, selector: str, side: str) -> float:
     element = page.locator(selector).first
     return float(await element.evaluate(f"node => node.getBoundingClientRect().{side}"))
@@ -86,6 +94,7 @@ async def take_pictures(suite: EmbeddedSuite, keys: Path) -> None:
     async with serving(suite), chromium() as browser:
         await fill_example(suite, Console(quiet=True), keys)
         page = await browser.new_page(bypass_csp=True)
+        await take_reference(page, suite.url)
         for language, suffix in SUFFIXES.items():
             for name, shot in README_SCREENSHOTS.items():
                 await take(page, suite.url, language, shot, FOLDER / f"{name}{suffix}")

@@ -111,6 +111,12 @@ class FollowUp(Body):
 class AnswerOversightReport(Body):
     """The supervising authority's answer to an oversight report, encrypted with `gongyue oversight answer`."""
 
+    model_config = request_example(
+        {
+            "sealed": "5apcH3FOfjZmMj9xo8nKc4p4MOTVVetoerGTWuc3d3tM0p219/c8X/4D1p1FMF0vDx2hJTDZe6ZAOja59mSG"
+        }
+    )
+
     sealed: Base64
 
 

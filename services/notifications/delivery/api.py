@@ -454,6 +454,7 @@ async def read_delivery(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -
 
 
 _SENT_AT = "2026-03-10T04:00:00Z"
+_DIGITS = MEMBER_ID.partition("_")[2]
 _HEADERS: list[dict[str, Any]] = [
     {
         "name": name,
@@ -470,10 +471,23 @@ _HEADERS: list[dict[str, Any]] = [
 ]
 
 
+def _realistic(value: Any) -> Any:
+    """Replace the zeros and the year 2000, which mark the data of test events."""
+    if not isinstance(value, str):
+        return value
+    return (
+        value.replace("0" * len(_DIGITS), _DIGITS)
+        .replace("2000-01-", "2026-03-")
+        .replace("2000", "2026")
+    )
+
+
 def _webhook(event_type: EventType) -> dict[str, Any]:
     schema = {name: part for name, part in event_type.schema.items() if name != "$schema"}
     host = "https://gongyue.example"
-    data = {**with_absolute_link(event_type.example, host), "url": f"{host}/v1/inbox/ntc_1"}
+    sample = with_absolute_link(event_type.example, host)
+    data = {name: _realistic(value) for name, value in sample.items()}
+    data["url"] = f"{host}/v1/inbox/ntc_{_DIGITS}"
     example = {"type": event_type.type, "timestamp": _SENT_AT, "data": data, "member_id": MEMBER_ID}
     return {
         "post": {

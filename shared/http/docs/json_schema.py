@@ -1,5 +1,6 @@
 """Helpers for traversing and transforming the JSON schemas in an OpenAPI document."""
 
+import json
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
@@ -39,6 +40,12 @@ def objects_in(part: Any) -> list[Schema]:
     return found
 
 
+def schemas_of(document: Schema) -> dict[str, Schema]:
+    """Return the named schemas of an OpenAPI document."""
+    schemas: dict[str, Schema] = document.get("components", {}).get("schemas", {})
+    return schemas
+
+
 def ref_name(schema: Schema) -> str:
     """Return the schema name that the ``$ref`` of ``schema`` points to, or an empty string if it has no ``$ref``."""
     return str(schema.get("$ref", "")).removeprefix(SCHEMAS)
@@ -51,6 +58,14 @@ def referenced_schemas(part: Any, schemas: Mapping[str, Schema]) -> set[str]:
         names |= new
         part = [schemas[name] for name in new]
     return names
+
+
+def without_default(schema: Schema) -> Schema:
+    """Move a schema's default into its description. TypeScript generators make a field with a default required."""
+    if "default" in schema and (default := schema.pop("default")) is not None:
+        sentence = f"Default: `{json.dumps(default, ensure_ascii=False)}`."
+        schema["description"] = f"{schema.get('description', '')} {sentence}".lstrip()
+    return schema
 
 
 def with_nulls(example: Any, schema: Schema, schemas: Mapping[str, Schema]) -> Any:

@@ -6,30 +6,38 @@ support.
 """
 
 from collections.abc import Mapping
-from functools import partial
 
+from shared.http.docs.descriptions import describe_fields, describe_operations
+from shared.http.docs.examples import add_examples
 from shared.http.docs.json_schema import (
     NULL,
     SCHEMAS,
     Schema,
     ref_name,
     referenced_schemas,
+    schemas_of,
     transform_objects,
+    without_default,
 )
+from shared.http.docs.schema_names import with_unique_names
+from shared.http.docs.tags import tag_fields
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
-DESCRIPTION = """The API of all services in one document, for generating clients. See `/docs` for how to get an access token.
+DESCRIPTION = """The [quick start](/docs) shows how to get an access token and generate a client, and the \
+[walkthroughs](/docs/walkthroughs) follow a dispute, a case, a vote and a circular.
+
 Later releases may add fields, enum values and error codes. Response schemas therefore allow unknown fields, and list the current enum values in \
 `x-extensible-enum`. For Go, run openapi-generator with `-p disallowAdditionalPropertiesIfNotPresent=false`."""
+LICENSE = {"name": "Apache-2.0", "identifier": "Apache-2.0"}
 
 
 def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
     """Merge the services' OpenAPI ``documents``, keyed by service name, into one document."""
-    parts = _with_unique_names(
+    parts = with_unique_names(
         {name: _simplify_for_generators(one) for name, one in documents.items()}
     )
-    schemas = {name: one for part in parts for name, one in _schemas(part).items()}
+    schemas = {name: one for part in parts for name, one in schemas_of(part).items()}
     paths = {path: item for part in parts for path, item in part["paths"].items()}
     webhooks = {type_: item for part in parts for type_, item in part.get("webhooks", {}).items()}
     operations = [operation for item in paths.values() for operation in item.values()]
@@ -37,48 +45,27 @@ def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
         _use_single_response_type(operation)
     for type_, item in webhooks.items():
         item["post"]["operationId"] = f"receive_{type_.replace('.', '_')}"
-    for name in referenced_schemas([operation["responses"] for operation in operations], schemas):
-        schemas[name] = transform_objects(schemas[name], _make_extensible)
-    tags = dict.fromkeys(tag for operation in operations for tag in operation.get("tags", ()))
     used = {name: schemas[name] for name in sorted(referenced_schemas(paths, schemas))}
+    describe_fields(used)
+    describe_operations(dict(zip(documents, parts, strict=True)))
+    examples = add_examples(operations, used, parts[0].get("servers", [{}])[0].get("url", ""))
+    of_responses = referenced_schemas([operation["responses"] for operation in operations], used)
+    for name, schema in used.items():
+        used[name] = transform_objects(
+            schema, _make_extensible if name in of_responses else without_default
+        )
     return parts[0] | {
-        "info": parts[0]["info"] | {"title": title, "description": DESCRIPTION},
-        "tags": [{"name": tag} for tag in tags],
+        "info": parts[0]["info"] | {"title": title, "description": DESCRIPTION, "license": LICENSE},
+        **tag_fields(paths),
         "paths": paths,
         "webhooks": transform_objects(webhooks, _make_extensible),
-        "components": parts[0].get("components", {}) | {"schemas": used},
+        "components": parts[0].get("components", {}) | {"schemas": used, "examples": examples},
     }
-
-
-def _schemas(document: Schema) -> dict[str, Schema]:
-    schemas: dict[str, Schema] = document.get("components", {}).get("schemas", {})
-    return schemas
-
-
-def _with_unique_names(documents: Mapping[str, Schema]) -> list[Schema]:
-    """Prefix schema names that clash between services with the service name, as in ``CasesReceiptOut``."""
-    named = [pair for document in documents.values() for pair in _schemas(document).items()]
-    last = dict(named)
-    clashing = {name for name, schema in named if schema != last[name]}
-    if not clashing:
-        return [*documents.values()]
-    renamed = {}
-    for service, document in documents.items():
-        names = {name: f"{service.title()}{name}" for name in clashing}
-        renamed[service] = transform_objects(document, partial(_rename_ref, names))
-        schemas = {names.get(name, name): one for name, one in _schemas(renamed[service]).items()}
-        renamed[service]["components"]["schemas"] = schemas
-    return _with_unique_names(renamed)  # schemas that refer to renamed ones may now clash too
-
-
-def _rename_ref(names: Mapping[str, str], schema: Schema) -> Schema:
-    name = ref_name(schema)
-    return schema | {"$ref": SCHEMAS + names[name]} if name in names else schema
 
 
 def _simplify_for_generators(document: Schema) -> Schema:
     """Return a copy of an OpenAPI document without the constructs that make generated clients fail to compile."""
-    enums = {name: schema for name, schema in _schemas(document).items() if "enum" in schema}
+    enums = {name: schema for name, schema in schemas_of(document).items() if "enum" in schema}
 
     def plain(schema: Schema) -> Schema:
         # Inline named enums: in Go, all their values would become constants in one package.
@@ -122,7 +109,8 @@ def _make_extensible(schema: Schema) -> Schema:
     if schema.get("additionalProperties") is False:
         del schema["additionalProperties"]
     if "enum" in schema:
-        values = schema["x-extensible-enum"] = schema.pop("enum")
+        schema["x-extensible-enum"] = schema.pop("enum")
+    if values := schema.get("x-extensible-enum"):
         known = ", ".join(f"`{value}`" for value in values)
         schema["description"] = f"{schema.get('description', '')} Known values: {known}.".lstrip()
         schema.setdefault("type", "string")

@@ -6,6 +6,7 @@ from typing import Any
 from fastapi import FastAPI
 
 from shared.build_id import build_id
+from shared.http.docs.audiences import audiences_of
 from shared.http.docs.json_schema import with_nulls
 from shared.http.problems import (
     MEDIA_TYPE,
@@ -134,6 +135,7 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     schemas.pop("HTTPValidationError", None)
     schemas.pop("ValidationError", None)
     schemas["Problem"] = PROBLEM_SCHEMA
+    schemas |= app.state.service.api().schemas()
     for schema in schemas.values():
         if "examples" in schema:
             schema["examples"] = [with_nulls(one, schema, schemas) for one in schema["examples"]]
@@ -167,6 +169,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
             errors |= {KeyMalformed, KeyUsedDifferently, StillRunning}
             operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
         _describe_errors(operation, errors)
+        operation["x-audiences"] = audiences_of(route.allowed, method, operation["operationId"])
         operation["security"] = [{}] if route.allowed.public else []
         if not ignores_token:  # a public route may return more to authenticated callers
             operation["security"].append({"token": []})

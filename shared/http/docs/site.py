@@ -1,10 +1,8 @@
-"""The documentation site: quick start, API reference for each service, events, errors, proofs and API changes.
+"""The documentation site: quick start, walkthroughs, API reference, events, errors, proofs and API changes.
 
 The pages need no token and load nothing from other hosts. They cover all services that run in the process.
 """
 
-import hashlib
-import importlib.util
 import inspect
 import json
 import re
@@ -13,19 +11,27 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from http import HTTPStatus
 from importlib import resources
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from fastapi import FastAPI
+from markupsafe import Markup
 from starlette.requests import Request
-from starlette.responses import PlainTextResponse, Response
+from starlette.responses import Response
 from starlette.routing import BaseRoute, Route
 
 from shared.build_id import build_id
 from shared.contracts.asyncapi import asyncapi, event_description
 from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
+from shared.http.docs.assets import (
+    RECEIVERS,
+    asset_bytes,
+    asset_url,
+    cacheable_response,
+    no_such_page,
+    serve_asset,
+)
+from shared.http.docs.audiences import TITLES, Audience, for_audience, part_of
 from shared.http.docs.merged_openapi import merge_documents
-from shared.http.etags import add_etag, conditional_response
 from shared.http.problems import status_of
 from shared.kernel.errors import Refusal
 from shared.kernel.text import Text
@@ -33,28 +39,11 @@ from shared.kernel.text import Text
 if TYPE_CHECKING:
     from jinja2 import Environment
 
-CONTENT_SECURITY_POLICY = (
-    "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'"
-)
-CACHE_REVALIDATE = "no-cache"
-CACHE_FOREVER = "public, max-age=31536000, immutable"
-NO_SUCH_PAGE = "没有此页。There is no such page.\n"
-
-_MEDIA_TYPES = {
-    ".css": "text/css",
-    ".js": "text/javascript",
-    ".png": "image/png",
-    ".py": "text/x-python",
-    ".mjs": "text/javascript",
-}
-RECEIVERS = ("receiver.py", "receiver.mjs")
-"""File names of the example webhook receivers that readers can copy."""
-
-_OWN_ASSETS = ("style.css", "reference.js", *RECEIVERS)
-_WHEEL_ASSETS = ("swagger-ui.css", "swagger-ui-bundle.js", "favicon.png")
+ALL = "all"
 _FORMATS = {"date": "day", "date-time": "instant"}
 _TYPES = {"string": "text", "boolean": "true or false"}
 _HEX = re.compile(r"\^([a-z]+_)?\[0-9a-f\]\{(\d+)\}\$")
+_CHINESE = re.compile("[\u3000-\u9fff\uff00-\uffef]+")
 _CODE = re.compile(r"``(.+?)``")
 
 
@@ -96,15 +85,19 @@ def docs_routes(
     pages = _Pages(apps, hub_title, own_errors)
     return [
         Route("/docs", pages.hub, name="docs"),
+        Route("/docs/walkthroughs", pages.walkthroughs, name="docs_walkthroughs"),
+        Route("/docs/reference", pages.audience_reference, name="docs_first_reference"),
+        Route("/docs/reference/{audience}", pages.audience_reference, name="docs_audience"),
         Route("/docs/events", pages.events, name="docs_events"),
         Route("/docs/webhooks", pages.webhooks, name="docs_webhooks"),
         Route("/docs/proofs", pages.proofs, name="docs_proofs"),
         Route("/docs/changes", pages.changes, name="docs_changes"),
         Route("/docs/problems", pages.problems, name="docs_problems"),
         Route("/docs/problems/{code}", pages.problem, name="docs_problem"),
-        Route("/docs/assets/{name}", _asset, name="docs_asset"),
+        Route("/docs/assets/{name}", serve_asset, name="docs_asset"),
         Route("/docs/{service}", pages.reference, name="docs_reference"),
         Route("/openapi.json", pages.joined_document, name="openapi_joined"),
+        Route("/openapi/for/{part}.json", pages.partial_document, name="openapi_part"),
         Route("/openapi/{service}.json", pages.openapi_document, name="openapi"),
         Route("/asyncapi.json", pages.asyncapi_document, name="asyncapi"),
     ]
@@ -121,6 +114,7 @@ class _Pages:
         self._version = apps[0].version
         self._url = apps[0].state.public_url
         self._hub_title = hub_title
+        self._parts: dict[str, bytes] = {}
 
     @cached_property
     def _templates(self) -> "Environment":
@@ -134,10 +128,15 @@ class _Pages:
             lstrip_blocks=True,
         )
         apps = self._apps.values()
-        templates.filters |= {"paragraphs": paragraphs, "asset": _asset_url}
+        templates.filters |= {
+            "paragraphs": paragraphs,
+            "asset": asset_url,
+            "mark_chinese": _mark_chinese,
+        }
         templates.globals |= {
             "hub_title": self._hub_title,
             "url": self._url,
+            "audiences": TITLES,
             "services": [app.state.service for app in apps],
             "has_webhooks": any(app.state.service.api().webhooks for app in apps),
         }
@@ -159,8 +158,19 @@ class _Pages:
     async def reference(self, request: Request) -> Response:
         app = self._apps.get(request.path_params["service"])
         if app is None:
-            return _no_such_page()
-        return self._page(request, "reference.html", service=app.state.service)
+            return no_such_page()
+        service = app.state.service
+        return self._page(request, "reference.html", part=service.name, title=service.title)
+
+    async def audience_reference(self, request: Request) -> Response:
+        part = request.path_params.get("audience", Audience.MEMBERS)
+        title = {**TITLES, ALL: "All operations"}.get(part)
+        if title is None:
+            return no_such_page()
+        return self._page(request, "reference.html", part=part, title=title)
+
+    async def walkthroughs(self, request: Request) -> Response:
+        return self._page(request, "walkthroughs.html")
 
     async def events(self, request: Request) -> Response:
         by_publisher: dict[str, list[EventPage]] = {}
@@ -177,7 +187,7 @@ class _Pages:
                 for app in self._apps.values()
                 for type, path in app.state.service.api().webhooks.items()
             ],
-            receivers={name: _asset_bytes(name).decode() for name in RECEIVERS},
+            receivers={name: asset_bytes(name).decode() for name in RECEIVERS},
         )
 
     async def proofs(self, request: Request) -> Response:
@@ -197,17 +207,38 @@ class _Pages:
         code = request.path_params["code"]
         found = [problem for problem in self._problems() if problem.code == code]
         if not found:
-            return _no_such_page()
+            return no_such_page()
         return self._page(request, "problem.html", problems=found)
 
     async def openapi_document(self, request: Request) -> Response:
         app = self._apps.get(request.path_params["service"])
         if app is None:
-            return _no_such_page()
-        return _cacheable_response(request, _json(app.openapi()), "application/json")
+            return no_such_page()
+        return cacheable_response(request, _json(app.openapi()), "application/json")
 
-    async def joined_document(self, request: Request) -> Response:
-        return _cacheable_response(request, self._joined, "application/json")
+    def joined_document(self, request: Request) -> Response:
+        """Serve the merged document. Like ``partial_document``, this runs in a thread, as its first call is slow."""
+        return cacheable_response(request, self._joined, "application/json")
+
+    def partial_document(self, request: Request) -> Response:
+        """Serve the part of the merged document for one audience or one service."""
+        name = request.path_params["part"]
+        if name not in (*Audience, *self._apps):
+            return no_such_page()
+        if name not in self._parts:
+            self._parts[name] = _json(self._part(json.loads(self._joined), name))
+        return cacheable_response(request, self._parts[name], "application/json")
+
+    def _part(self, merged: dict[str, Any], name: str) -> dict[str, Any]:
+        if name not in self._apps:
+            return for_audience(merged, Audience(name))
+        service = self._apps[name].state.service
+        return part_of(
+            merged,
+            service.title,
+            lambda operation: operation["x-service"] == name,
+            has_webhooks=bool(service.api().webhooks),
+        )
 
     @cached_property
     def _joined(self) -> bytes:
@@ -215,7 +246,7 @@ class _Pages:
         return _json(merge_documents(documents, self._hub_title))
 
     async def asyncapi_document(self, request: Request) -> Response:
-        return _cacheable_response(request, self._asyncapi, "application/json")
+        return cacheable_response(request, self._asyncapi, "application/json")
 
     @cached_property
     def _asyncapi(self) -> bytes:
@@ -225,7 +256,7 @@ class _Pages:
 
     def _page(self, request: Request, template: str, **context: object) -> Response:
         page = self._templates.get_template(template).render(path=request.url.path, **context)
-        return _cacheable_response(request, page.encode(), "text/html")
+        return cacheable_response(request, page.encode(), "text/html")
 
     def _problems(self) -> list[ProblemPage]:
         """Return the documentation of all errors, sorted by status and code.
@@ -254,6 +285,11 @@ class _Pages:
 def paragraphs(text: str) -> list[list[str]]:
     """Split a docstring into paragraphs, and each paragraph into alternating plain text and inline code."""
     return [_CODE.split(paragraph) for paragraph in text.split("\n\n")]
+
+
+def _mark_chinese(html: Markup) -> Markup:
+    """Mark the Chinese words in escaped text with their language, for screen readers and font selection."""
+    return Markup(_CHINESE.sub(r'<span lang="zh-CN">\g<0></span>', str(html)))  # noqa: S704 - already escaped
 
 
 @cache
@@ -328,59 +364,5 @@ def _resolved(part: Mapping[str, Any], definitions: Mapping[str, Any]) -> Mappin
     return resolved
 
 
-async def _asset(request: Request) -> Response:
-    name = request.path_params["name"]
-    if name not in (*_OWN_ASSETS, *_WHEEL_ASSETS):
-        return _no_such_page()
-    is_versioned = request.query_params.get("v") == _digest(_asset_bytes(name))
-    return _cacheable_response(
-        request,
-        _asset_bytes(name),
-        _MEDIA_TYPES[Path(name).suffix],
-        cache_control=CACHE_FOREVER if is_versioned else CACHE_REVALIDATE,
-    )
-
-
-def _asset_url(name: str) -> str:
-    """Return the URL of a static asset. It includes a content hash, so that browsers can cache the asset forever."""
-    return f"/docs/assets/{name}?v={_digest(_asset_bytes(name))}"
-
-
-@cache
-def _asset_bytes(name: str) -> bytes:
-    if name in _OWN_ASSETS:
-        return (resources.files("shared.http.docs") / "pages" / name).read_bytes()
-    return (_swagger_ui_directory() / name).read_bytes()
-
-
-def _swagger_ui_directory() -> Path:
-    """Return the directory of the Swagger UI files in the ``fastapi_offline`` package, without importing it."""
-    spec = importlib.util.find_spec("fastapi_offline")
-    if spec is None or spec.origin is None:
-        raise ModuleNotFoundError("fastapi_offline is missing. It contains Swagger UI")
-    return Path(spec.origin).parent / "static"
-
-
-def _cacheable_response(
-    request: Request, body: bytes, media_type: str, *, cache_control: str = CACHE_REVALIDATE
-) -> Response:
-    headers = {
-        "Cache-Control": cache_control,
-        "Content-Security-Policy": CONTENT_SECURITY_POLICY,
-        "Access-Control-Allow-Origin": "*",
-    }
-    response = Response(body, media_type=media_type, headers=headers)
-    add_etag(response)
-    return conditional_response(request, response)
-
-
-def _no_such_page() -> Response:
-    return PlainTextResponse(NO_SUCH_PAGE, status_code=404)
-
-
 def _json(document: Mapping[str, Any]) -> bytes:
     return json.dumps(document, ensure_ascii=False).encode()
-
-
-def _digest(body: bytes) -> str:
-    return hashlib.sha256(body).hexdigest()[:16]

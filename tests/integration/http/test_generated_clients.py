@@ -1,5 +1,6 @@
 """Clients generated from ``/openapi.json`` compile, read a list, cast a vote and parse an error response."""
 
+import ast
 import asyncio
 import html
 import json
@@ -13,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from tests.integration.http.sockets import listening
+from tests.released.names import MERGED
 from tests.support.downloads import CACHE, lock_folder
 from tests.support.node import FOLDER, node_with
 from tests.support.proposal_requests import proposal_with_open_ballot
@@ -54,6 +56,14 @@ def build_python_client(folder: Path) -> Command:
 
     The generator has its own virtual environment, so the client cannot rely on this project's packages.
     """
+    own = generate_python(folder)
+    run(folder, own / "bin/python", "-m", "compileall", "-q", "gongyue")
+    shutil.copy(PROGRAMS / "client.py.txt", folder / "client.py")
+    return [own / "bin/python", "client.py"]
+
+
+def generate_python(folder: Path) -> Path:
+    """Generate the package ``gongyue`` in ``folder``, and return the generator's virtual environment."""
     own = CACHE / PYTHON_GENERATOR.replace("==", "-")
     with lock_folder(CACHE / "python"):
         if not (own / "bin/openapi-python-client").exists():
@@ -65,9 +75,7 @@ def build_python_client(folder: Path) -> Command:
     (folder / "config.json").write_text(json.dumps(settings))
     generator, *options = docs_example(folder, "generate-python").split()
     run(folder, own / "bin" / generator, *options, "--fail-on-warning")
-    run(folder, own / "bin/python", "-m", "compileall", "-q", "gongyue")
-    shutil.copy(PROGRAMS / "client.py.txt", folder / "client.py")
-    return [own / "bin/python", "client.py"]
+    return own
 
 
 @pytest.mark.parametrize("generate", [build_typescript_client, build_python_client])
@@ -82,3 +90,36 @@ async def test_a_generated_client_works(
         arguments = f"http://127.0.0.1:{api.port}", str(world.bearer(Who.OTHER)), ballot["id"]
         printed = await asyncio.to_thread(run, tmp_path, *program, *arguments)
     assert printed.split() == ["member", "for", "edition_unknown"]
+    if generate is build_python_client:
+        for commit, file in MERGED.items():
+            (old := tmp_path / commit).mkdir()
+            shutil.copy(file, old)
+            shutil.copy(tmp_path / "docs.html", old)
+            await asyncio.to_thread(generate_python, old)
+            (names, required), (names_now, required_now) = map(python_interface, (old, tmp_path))
+            assert names - names_now == set()
+            assert {one for one in required_now - required if one[:2] in names} == set()
+
+
+def python_interface(folder: Path) -> tuple[set[tuple[str, ...]], set[tuple[str, ...]]]:
+    """Return the classes, functions, fields and parameters of a generated client, and the required parameters."""
+    names, required = set(), set()
+    for file in (folder / "gongyue").rglob("*.py"):
+        module = str(file.relative_to(folder))
+        for node in ast.parse(file.read_bytes()).body:
+            if isinstance(node, ast.ClassDef):
+                members = [
+                    one.target if isinstance(one, ast.AnnAssign) else one.targets[0]
+                    for one in node.body
+                    if isinstance(one, ast.AnnAssign | ast.Assign)
+                ]
+                names |= {(module, node.name), *((module, node.name, one.id) for one in members)}
+            elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+                arguments = node.args
+                names |= {
+                    (module, node.name),
+                    *((module, node.name, a.arg) for a in arguments.args + arguments.kwonlyargs),
+                }
+                pairs = zip(arguments.kwonlyargs, arguments.kw_defaults, strict=True)
+                required |= {(module, node.name, a.arg) for a, default in pairs if default is None}
+    return names, required

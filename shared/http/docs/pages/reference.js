@@ -1,30 +1,27 @@
 "use strict";
 
 const reference = document.getElementById("reference");
-const dark = window.matchMedia("(prefers-color-scheme: dark)");
+const slug = (text) => text.toLowerCase().replaceAll(" ", "-");
 
-// The content security policy allows requests only to this host, which also serves the API.
-function toThisHost(request) {
-  const { pathname, search } = new URL(request.url, window.location.href);
-  request.url = window.location.origin + pathname + search;
-  return request;
-}
+// Links of the form #/tag/operation_id were valid in release 0.3.0.
+const [, tag, operation] = decodeURI(window.location.hash).match(/^#\/([^/]+)(\/\w+)?$/) ?? [];
+if (tag) history.replaceState(null, "", `#tag/${slug(tag)}${operation ?? ""}`);
 
-function followColorScheme() {
-  document.documentElement.classList.toggle("dark-mode", dark.matches);
-}
-
-followColorScheme();
-dark.addEventListener("change", followColorScheme);
-
-window.SwaggerUIBundle({
+window.Scalar.createApiReference(reference, {
   url: reference.dataset.document,
-  domNode: reference,
-  deepLinking: true,
-  defaultModelsExpandDepth: 0,
-  displayRequestDuration: true,
-  persistAuthorization: true,
-  requestInterceptor: toThisHost,
-  showExtensions: true,
-  validatorUrl: null,
+  // The content security policy allows requests only to this host, which also serves the API.
+  servers: [{ url: window.location.origin }],
+  proxyUrl: "",
+  persistAuth: false,
+  withDefaultFonts: false,
+  telemetry: false,
+  agent: { disabled: true },
+  mcp: { disabled: true },
+  showDeveloperTools: "never",
+  hideClientButton: true,
+  hideDarkModeToggle: true,
+  documentDownloadType: "direct",
+  showOperationId: true,
+  generateTagSlug: ({ name }) => slug(name),
+  generateOperationSlug: ({ operationId }) => operationId,
 });

@@ -17,6 +17,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
+from jsonschema import Draft202012Validator
 from pydantic import SecretStr
 from sqlalchemy import text
 
@@ -25,10 +26,14 @@ from deploy.backups.archive import restore
 from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
+from services.cases.docket.domain.lifecycle import procedure_of
+from services.cases.docket.store.acts import action_in
+from shared.http.docs.json_schema import ref_name, schemas_of
 from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
+from tests.support.openapi_checks import merged_document
 from tests.support.postgres import TestPostgres, raw_connection
 from tests.support.proposal_requests import proposal_body
 from tests.support.releases import RELEASED
@@ -131,6 +136,26 @@ async def test_no_value_of_a_released_backup_is_lost(file: Path, postgres: TestP
     """If a migration moves or converts a table's rows, add a separate comparison for that table here."""
     for service in await asyncio.to_thread(restored_services, postgres, file):
         assert await tables_with_lost_data(file, service) == [], service.name
+
+
+@each_file
+async def test_the_docket_entries_fit_the_published_schemas(
+    file: Path, postgres: TestPostgres
+) -> None:
+    _, cases, *_ = await asyncio.to_thread(restored_services, postgres, file)
+    async with raw_connection(cases.settings.database_url.get_secret_value()) as db:
+        entries = await db.fetch("SELECT matter_id, action, details::text FROM docket_entries")
+    schemas = schemas_of(merged_document())
+    named = schemas["EntryOut"]["properties"]["details"]["x-details"]
+    validator, seen = Draft202012Validator(merged_document()), set()
+    for matter_id, stored, written in entries:
+        details = json.loads(written or "{}")
+        own = named.get(procedure_of(matter_id).name, {}).get(action_in(stored, details))
+        parts = [schemas[ref_name(one)] for one in (own, named["*"]["*"]) if one]
+        seen.add(ref_name(own or {}))
+        validator.evolve(schema={"allOf": parts}).validate(details)
+        assert details.keys() <= {field for part in parts for field in part["properties"]}
+    assert {"OfferDetails", "FindingsDetails", "DecisionDetails"} <= seen
 
 
 @pytest.mark.parametrize("planted", BREAKS)

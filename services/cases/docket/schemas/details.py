@@ -1,0 +1,50 @@
+"""The JSON schemas of a docket entry's ``details``, generated from the payload classes for the API reference."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from pydantic import TypeAdapter
+
+from services.cases.docket.domain.acts import INPUT_TYPES
+from shared.http.docs.json_schema import SCHEMAS, Schema, transform_objects, without_default
+
+
+@dataclass(frozen=True)
+class Common:
+    """Fields that the details of any entry can have, in addition to those of its action.
+
+    ``document_number`` is the office's own number for the document that the entry issues. A ``reminder`` with
+    ``watched_day`` reports on a dated commitment: ``words`` is its text, and ``is_done`` says whether it was met.
+    ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows.
+    """
+
+    document_number: str | None = None
+    watched_day: str | None = None
+    words: str | None = None
+    is_done: bool | None = None
+    settlements: Sequence[str] = ()
+    broken_terms: Sequence[str] = ()
+
+
+def _reference(kind: type) -> dict[str, str]:
+    return {"$ref": f"{SCHEMAS}{kind.__name__}Details"}
+
+
+def add_details_references(schema: Schema) -> None:
+    """Add ``x-details`` to the schema of ``details``: the schema for each kind of matter and action."""
+    found: dict[str, Any] = {"*": {"*": _reference(Common)}}
+    for (procedure, action), kind in INPUT_TYPES.items():
+        found.setdefault(procedure.name, {})[action.value] = _reference(kind)
+    schema["x-details"] = found
+
+
+def details_schemas() -> dict[str, Schema]:
+    """Return the schemas by name. All end in ``Details``, because request bodies have the classes' own names."""
+    kinds: list[type] = [Common, *dict.fromkeys(INPUT_TYPES.values())]
+    _, definitions = TypeAdapter.json_schemas(
+        [(kind, "validation", TypeAdapter(kind)) for kind in kinds],
+        ref_template=f"{SCHEMAS}{{model}}Details",
+    )
+    named = definitions["$defs"].items()
+    return {f"{name}Details": transform_objects(one, without_default) for name, one in named}

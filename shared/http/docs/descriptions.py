@@ -1,0 +1,70 @@
+"""Adds the descriptions that only the merged document has: who may call an operation, and the field glossary."""
+
+import tomllib
+from collections import Counter
+from collections.abc import Mapping
+from functools import cache
+from importlib import resources
+
+from shared.http.docs.json_schema import Schema
+
+EVERY_SCHEMA = "*"
+_PLAINER = {
+    "role ": "an officer with the role ",
+    "every signed-in": "any signed-in",
+    "with scope all": "with full permissions",
+    "with scope": "with the scope",
+    "for what is its own, one of a unit that has left": "a former member's representative, for its own records",
+    "for what concerns it, one": "for the items that concern it, a representative",
+    "a system with reads_all": "a member's system with read access (`reads_all`)",
+}
+"""Replacements for the words of ``x-access``, which is released and cannot change."""
+
+
+@cache
+def field_glossary() -> dict[str, dict[str, str]]:
+    """Return the descriptions in ``fields.toml``, by schema and field."""
+    text = resources.files(__package__).joinpath("fields.toml").read_text("utf-8")
+    glossary: dict[str, dict[str, str]] = {}
+    for names, fields in tomllib.loads(text).items():
+        for name in names.split():
+            glossary.setdefault(name, {}).update(fields)
+    return glossary
+
+
+def describe_fields(schemas: Mapping[str, Schema]) -> None:
+    """Describe the fields that have no description in their model."""
+    for name, schema in schemas.items():
+        known = field_glossary()[EVERY_SCHEMA] | field_glossary().get(name, {})
+        for field, part in schema.get("properties", {}).items():
+            if field in known:
+                part.setdefault("description", known[field])
+
+
+def describe_operations(documents: Mapping[str, Schema]) -> None:
+    """Say who may call each operation, and name the service in summaries that several services have."""
+    operations = [
+        (service, operation)
+        for service, document in documents.items()
+        for item in document["paths"].values()
+        for operation in item.values()
+    ]
+    summaries = Counter(operation.get("summary") for _, operation in operations)
+    for service, operation in operations:
+        operation["x-service"] = service
+        if "summary" in operation and summaries[operation["summary"]] > 1:
+            operation["summary"] += f" ({service} service)"
+        if callers := operation.get("x-access"):
+            operation["description"] = (
+                f"{operation.get('description', '')}\n\n**Who may call it:** {_plain(callers)}."
+            )
+
+
+def _plain(access: str) -> str:
+    callers = access.split(", or ")
+    roles = [f"`{one.removeprefix('role ')}`" for one in callers if one.startswith("role ")]
+    others = [one for one in callers if not one.startswith("role ")]
+    text = "; or ".join([f"role {' or '.join(roles)}", *others] if roles else others)
+    for old, new in _PLAINER.items():
+        text = text.replace(old, new)
+    return text

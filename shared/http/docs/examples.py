@@ -1,0 +1,62 @@
+"""Gives each response of the merged document an example.
+
+A model's own example comes first. ``examples.json`` has shortened responses of the example association for the other
+schemas, by schema name, and for responses that are not JSON, by operation id. A page gets its item's example.
+"""
+
+import json
+import re
+from collections.abc import Iterable, Mapping
+from functools import cache
+from importlib import resources
+from typing import Any
+
+from shared.http.docs.json_schema import Schema, ref_name
+from shared.http.problems import MEDIA_TYPE
+
+_FIRST_ERROR = re.compile(r"- `(\w+)`: (.*)")
+_ANY_ERROR = (503, "unavailable", "Temporarily unavailable")
+
+
+@cache
+def recorded_examples() -> dict[str, Any]:
+    """Return the content of ``examples.json``."""
+    examples: dict[str, Any] = json.loads(
+        resources.files(__package__).joinpath("examples.json").read_bytes()
+    )
+    return examples
+
+
+def add_examples(operations: Iterable[Schema], schemas: Mapping[str, Schema], url: str) -> Schema:
+    """Add the examples to ``operations`` and ``schemas``. Return those of the errors, for the document's components."""
+    for name in recorded_examples().keys() & schemas.keys():
+        schemas[name].setdefault("examples", [recorded_examples()[name]])
+    errors: Schema = {}
+    for operation in operations:
+        for status, response in operation["responses"].items():
+            for media_type, media in response.get("content", {}).items():
+                if media_type == MEDIA_TYPE:
+                    problem = _problem(status, response["description"], url)
+                    errors[problem["code"]] = {"summary": problem["title"], "value": problem}
+                    media["examples"] = {
+                        problem["code"]: {"$ref": f"#/components/examples/{problem['code']}"}
+                    }
+                elif name := ref_name(media.get("schema", {})):
+                    _add_to_page(schemas[name], schemas)
+                elif example := recorded_examples().get(operation.get("operationId", "")):
+                    media.setdefault("example", example)
+    return dict(sorted(errors.items()))
+
+
+def _problem(status: str, description: str, url: str) -> Schema:
+    first = _FIRST_ERROR.match(description)
+    number, code, title = (int(status), *first.groups()) if first else _ANY_ERROR
+    return {"type": f"{url}/docs/problems/{code}", "title": title, "status": number, "code": code}
+
+
+def _add_to_page(schema: Schema, schemas: Mapping[str, Schema]) -> None:
+    item = ref_name(schema.get("properties", {}).get("items", {}).get("items", {}))
+    is_page = {*schema.get("required", ())} <= {"items", "next_cursor"}
+    if item and is_page and (examples := schemas[item].get("examples")):
+        last = {"next_cursor": None} if "next_cursor" in schema["properties"] else {}
+        schema.setdefault("examples", [{"items": examples[:1], **last}])

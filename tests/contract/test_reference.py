@@ -1,0 +1,121 @@
+"""What the API reference needs from the merged document: audiences, tags, descriptions and examples."""
+
+from collections import Counter
+
+import pytest
+from jsonschema import Draft202012Validator
+
+from shared.http.docs.audiences import SIGNED_IN_AUDIENCES, Audience, for_audience
+from shared.http.docs.descriptions import EVERY_SCHEMA, field_glossary
+from shared.http.docs.examples import recorded_examples
+from shared.http.docs.json_schema import objects_in, ref_name, schemas_of
+from tests.support.openapi_checks import merged_document
+
+
+def operations(document=None):
+    paths = (document or merged_document())["paths"]
+    return {one["operationId"]: one for item in paths.values() for one in item.values()}
+
+
+@pytest.fixture(scope="module")
+def views():
+    return {audience: for_audience(merged_document(), audience) for audience in Audience}
+
+
+def test_each_operation_for_every_signed_in_caller_is_assigned_explicitly():
+    open_to_all = {id for id, one in operations().items() if "every signed-in" in one["x-access"]}
+    assert open_to_all == SIGNED_IN_AUDIENCES.keys()
+
+
+def test_each_operation_is_in_a_view_and_each_view_has_the_public_ones(views):
+    public = {id for id, one in operations().items() if one["x-access"] == "everyone"}
+    assert operations(views["public"]).keys() == public
+    assert all(public <= operations(view).keys() for view in views.values())
+    assert {id for view in views.values() for id in operations(view)} == operations().keys()
+
+
+@pytest.mark.parametrize(
+    ("operation", "audiences"),
+    [
+        ("cast_vote", "members"),
+        ("sign_instrument", "members"),
+        ("acknowledge_notice", "members systems"),
+        ("register_endpoint", "members systems"),
+        ("list_disputes", "members systems staff"),
+        ("import_members", "staff"),
+        ("retry_poison_message_of_cases", "operators"),
+    ],
+)
+def test_an_operation_is_in_the_views_of_its_callers(views, operation, audiences):
+    assert [name for name in views if operation in operations(views[name])] == audiences.split()
+
+
+def test_a_view_has_exactly_the_components_and_tags_that_it_needs(views):
+    for name, view in views.items():
+        assert {ref_name(one) for one in objects_in(view)} - {""} == schemas_of(view).keys()
+        tags = {tag for one in operations(view).values() for tag in one["tags"]}
+        assert {tag["name"] for tag in view["tags"]} == tags
+        assert bool(view["webhooks"]) == (name in ("members", "systems"))
+    assert len(schemas_of(views["systems"])) < len(schemas_of(merged_document())) / 2
+
+
+def test_each_tag_has_its_own_display_name_a_description_and_a_group():
+    tags, groups = merged_document()["tags"], merged_document()["x-tagGroups"]
+    assert [tag["name"] for tag in tags] == [name for group in groups for name in group["tags"]]
+    assert len({tag["x-displayName"] for tag in tags if tag["description"]}) == len(tags)
+
+
+def test_summaries_are_unique_and_each_operation_says_who_may_call_it():
+    assert Counter(one["summary"] for one in operations().values()).most_common(1)[0][1] == 1
+    assert all("**Who may call it:** " in one["description"] for one in operations().values())
+    assert operations()["cast_vote"]["description"].endswith(
+        "a representative with the scope vote."
+    )
+
+
+def test_each_response_with_a_body_has_a_valid_example():
+    document, missing = merged_document(), []
+    validator = Draft202012Validator(document)
+    for id, operation in operations().items():
+        for status, response in operation["responses"].items():
+            for media in response.get("content", {}).values():
+                schema = schemas_of(document).get(ref_name(media["schema"]), media["schema"])
+                if "example" in media:
+                    validator.evolve(schema=schema).validate(media["example"])
+                elif "examples" not in media and "examples" not in schema:
+                    missing.append(f"{id} {status}")
+    assert missing == []
+
+
+def test_an_error_example_has_the_status_of_its_response():
+    examples = merged_document()["components"]["examples"]
+    for operation in operations().values():
+        for status, response in operation["responses"].items():
+            for code in (
+                response.get("content", {}).get("application/problem+json", {}).get("examples", ())
+            ):
+                assert status in ("default", str(examples[code]["value"]["status"]))
+
+
+def test_the_glossary_and_the_examples_name_only_what_exists():
+    schemas = schemas_of(merged_document())
+    fields = {name: set(schema.get("properties", ())) for name, schema in schemas.items()}
+    fields[EVERY_SCHEMA] = set().union(*fields.values())
+    glossary = field_glossary().items()
+    assert [
+        (name, field) for name, own in glossary for field in own if field not in fields[name]
+    ] == []
+    assert recorded_examples().keys() <= schemas.keys() | operations().keys()
+
+
+def test_free_form_fields_keep_their_types_and_list_their_values():
+    schemas = schemas_of(merged_document())
+    status, entry = schemas["MatterOut"]["properties"]["status"], schemas["EntryOut"]["properties"]
+    assert (status["type"], entry["action"]["type"], entry["details"]["type"]) == (
+        "string",
+        "string",
+        "object",
+    )
+    assert {"mediation", "hearing", "closed"} <= set(status["x-extensible-enum"])
+    assert "offer" in entry["action"]["x-extensible-enum"]
+    assert ref_name(entry["details"]["x-details"]["dispute"]["offer"]) == "OfferDetails"
