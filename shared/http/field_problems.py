@@ -61,6 +61,10 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "character_out_of_range": Text(
         "不得含有不可见的控制字符", "This contains an invisible control character"
     ),
+    "character_at": Text(
+        "不得含有不可见的控制字符（第{line}行第{column}个字符）",
+        "This contains an invisible control character, in line {line} at position {column}",
+    ),
     "too_many_marks": Text("组合符号过多", "This has too many combining marks in a row"),
     "number_out_of_range": Text("数值超出范围", "This number is out of range"),
     "too_many_items": Text("项数过多", "This has too many items"),
@@ -75,6 +79,8 @@ def validation_message(code: str, limits: Mapping[str, Any], language: Language)
     """Return the localized message for a validation error ``code``, with its placeholders filled from ``limits``."""
     if code == "literal_error" and limits.get("expected") == "True":
         code = "not_ticked"
+    if code == "character_out_of_range" and "line" in limits:
+        code = "character_at"
     if limits.get("pattern") == EMAIL_PATTERN:
         code = "not_an_email"
     return _MESSAGES.get(code, _OTHER).in_language(language).format_map(limits)

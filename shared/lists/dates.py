@@ -63,6 +63,15 @@ def parse_cell_date(text: str) -> date | None:
     return possible.pop() if len(third) == 4 and len(possible) == 1 else None
 
 
+def both_readings(text: str) -> tuple[date, date] | None:
+    """Return the dates with the day first and with the month first, if both are possible, as for 09.03.2015."""
+    if (match := _PARTS.fullmatch(_plain(text))) is None or len(match[3]) != 4:
+        return None
+    first, second, year = match.groups()
+    day_first, month_first = _date_or_none(year, second, first), _date_or_none(year, first, second)
+    return (day_first, month_first) if day_first and month_first else None
+
+
 def could_match_date(text: str, day: date) -> bool:
     """Check whether ``text`` could represent the date ``day``, allowing ambiguous formats.
 

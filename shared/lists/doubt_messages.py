@@ -64,6 +64,10 @@ MESSAGES = {
         "只有年份或年月，没有具体日期。未填日期的单位按 {} 加入。",
         "The date has no day. Members without a date join on {}.",
     ),
+    "ambiguous_date": Text(
+        "无法确定是“日在前”还是“月在前”。未填日期的单位按 {} 加入。",
+        "It is unclear whether the day or the month comes first. Members without a date join on {}.",
+    ),
     "not a date": Text(
         "无法作为加入日期，改用 {}。原文另存一栏。",
         "This is not a possible joining date, so {} is used. The text is saved in a separate column.",

@@ -20,7 +20,7 @@ from shared.lists.former_members import (
 from shared.lists.row_kinds import KEY_COLUMNS
 from shared.lists.table import Table
 
-Choice = Literal["include", "leave_out", "first_day"]
+Choice = Literal["include", "leave_out", "first_day", "day_first", "month_first"]
 
 _EITHER: tuple[Choice, ...] = ("include", "leave_out")
 CHOICES: Mapping[str, tuple[Choice, ...]] = {
@@ -35,6 +35,7 @@ CHOICES: Mapping[str, tuple[Choice, ...]] = {
     "namesake": _EITHER,
     "crossed_out_cell": _EITHER,
     "month_only": ("first_day", *_EITHER),
+    "ambiguous_date": ("day_first", "month_first", *_EITHER),
     "odd_cell": _EITHER,
     "invalid": ("leave_out",),
     "no_date": (),
@@ -93,6 +94,8 @@ class Answers:
     def to(self, doubt: Doubt) -> Doubt:
         """Return ``doubt`` with its answer. An answer for its id takes precedence over one for its kind."""
         choice = self.choices.get(doubt.id) or self.choices.get(doubt.kind)
+        if choice is None and doubt.kind == "ambiguous_date":  # 0.3.0 reports these as odd cells
+            choice = self.choices.get(f"odd_cell:{doubt.place}") or self.choices.get("odd_cell")
         return replace(doubt, answer=choice) if choice in CHOICES[doubt.kind] else doubt
 
 

@@ -20,6 +20,7 @@ TOO_LARGE = "larger than a member list can be"
 TOO_LARGE_FOR_FORMAT = "too large in this format: save it as .xlsx or CSV"
 BUSY = "the server was busy: try again"
 NO_WORKBOOK = "not an XLSX workbook"
+STRICT = "a workbook in Strict Open XML: save it as an ordinary XLSX workbook"
 DAMAGED = "a damaged workbook, or not a workbook"
 PROTECTED = "a protected workbook: save it without a password"
 

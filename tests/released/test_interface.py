@@ -49,6 +49,9 @@ ACCEPTS_MORE = f"pattern was ^(ch|art|anx)_{_NUMBER}$|^(art|anx)_{_NUMBER}_{_NUM
 _RELEASED_ADDRESS = "contact_email: pattern was ^[A-Za-z0-9_][A-Za-z0-9_%+'-]*("
 """Addresses such as ``r&d@unit.example`` are accepted too."""
 
+_MORE_ANSWERS = "|ambiguous_date(:[0-9]{1,10})?=(day_first|month_first|include|leave_out)"
+"""An import also accepts the answers to this question."""
+
 _LOST_ERROR = re.compile(r'\w+ /\S+: response 4\d\d( is gone|\.code is never "\w+")')
 """Matches the removal of a declared 4xx error.
 
@@ -85,6 +88,9 @@ def is_known(sentence: str) -> bool:
     if _LOST_ERROR.fullmatch(sentence) or sentence in NEVER_SENT_HEADERS:
         return True
     if _NEW_IMAGE_TAG.fullmatch(sentence):
+        return True
+    was, _, now = sentence.partition(": pattern was ")[2].partition(" and is ")
+    if was and now.replace(_MORE_ANSWERS, "") == was:
         return True
     accepts_more = sentence.endswith(ACCEPTS_MORE) or (
         _RELEASED_ADDRESS in sentence and sentence.endswith(f" and is ^{EMAIL_REGEX}$")

@@ -1,11 +1,13 @@
 """The parser of XLSX workbooks. This is the only module that uses openpyxl."""
 
 import io
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import date, datetime, time
 from typing import Any
+from zipfile import ZipInfo
 
 from openpyxl.reader.excel import ExcelReader
 from openpyxl.styles.numbers import is_date_format, is_timedelta_format
@@ -32,8 +34,20 @@ from shared.lists.files.grid import (
     truth_cell,
 )
 from shared.lists.files.limited_archive import LimitedArchive, Outline
-from shared.lists.limits import MAX_COLUMNS, NO_WORKBOOK, TOO_LARGE, ListUnreadable
+from shared.lists.limits import MAX_COLUMNS, NO_WORKBOOK, STRICT, TOO_LARGE, ListUnreadable
 from shared.lists.number_formats import CHINESE_DATE_FORMATS
+
+
+class _Archive(LimitedArchive):
+    """Handles two valid forms of a workbook on which openpyxl fails."""
+
+    def read(self, name: str | ZipInfo, pwd: bytes | None = None) -> bytes:
+        content = super().read(name, pwd)
+        if b'"http://purl.oclc.org/ooxml/spreadsheetml/main"' in content:
+            raise ListUnreadable(STRICT)
+        return re.sub(
+            rb"<((?:\w+:)?)fill\s*(?:/|></\1fill)>", rb"<\1fill><\1patternFill/></\1fill>", content
+        )
 
 
 class _Reader(ExcelReader):
@@ -57,7 +71,7 @@ def xlsx_sheets(data: bytes) -> list[Sheet]:
     raise ``ListUnreadable`` if the file is not a workbook or is too large.
     """
     with _as_unreadable():
-        archive = LimitedArchive(data)
+        archive = _Archive(data)
         reader: Any = _Reader(io.BytesIO(data), read_only=True, data_only=True, keep_links=False)
         reader.archive = archive
         reader.read()

@@ -184,7 +184,8 @@ class _Column:
         label = row.label
         if not ends_mid_sentence(above.text):
             is_title = not is_sentence(row.text) and not self.is_full(row, 3)
-            is_inside = is_outdented or is_close
+            is_clause = above.text.endswith(("；", "：")) and not (self.has_indents or self.pitch)
+            is_inside = is_outdented or is_close or is_clause
             return is_inside and not (label or is_title) and self.is_full(above, 1.5 + is_close)
         is_reference = label and (
             is_outdented

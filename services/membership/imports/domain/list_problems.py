@@ -11,7 +11,7 @@ from services.membership.register import errors
 from shared.kernel.errors import errors_in
 from shared.kernel.text import Text
 from shared.lists.columns import COLUMN_ALIASES
-from shared.lists.limits import DAMAGED, PROTECTED
+from shared.lists.limits import DAMAGED, PROTECTED, STRICT
 from shared.lists.table import DUPLICATE, MEMBER_ABOVE_HEADER
 
 REASONS = {
@@ -37,8 +37,12 @@ REASONS = {
         "This is a web page or XML. Open it in a spreadsheet program and save it as .xlsx.",
     ),
     "not an XLSX workbook": Text(
-        "文件不是 Excel 文件（.xlsx），或已损坏。",
-        "The file is not an Excel file (.xlsx), or it is damaged.",
+        "无法作为 Excel 文件（.xlsx）读取。请用Excel或WPS打开，另存为 .xlsx 后再上传；如果打不开，文件可能已损坏。",
+        "The file cannot be read as an Excel file (.xlsx). Open it in a spreadsheet program and save it as .xlsx. If that fails, it may be damaged.",
+    ),
+    STRICT: Text(
+        "文件的格式是“Strict Open XML 电子表格”，无法读取。请在Excel中选择“另存为”，类型选“Excel 工作簿（.xlsx）”。",
+        "The file has the format “Strict Open XML Spreadsheet”, which cannot be read. In Excel, choose Save As, and then “Excel Workbook (.xlsx)”.",
     ),
     DAMAGED: Text(
         "文件已损坏，或不是表格文件。请用Excel或WPS打开，另存为 .xlsx 后再上传。",

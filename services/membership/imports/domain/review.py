@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 
+from services.membership.corrections.domain import FIRST_YEAR
 from services.membership.imports.domain.odd_cells import (
     OddCell,
     odd_cell,
@@ -22,6 +23,7 @@ from shared.lists.cells import (
     stored,
 )
 from shared.lists.columns import COLUMN_ALIASES
+from shared.lists.dates import both_readings
 from shared.lists.doubts import Answers, Choice, Doubt, crossed_columns, membership_doubt, name_in
 from shared.lists.row_kinds import KEY_COLUMNS
 from shared.lists.table import Table
@@ -190,6 +192,14 @@ class _RowEditor:
         default_day = self._reviewer.default_day
         if default_day is None:
             return odd.usable if shows_no_day(cell) else ""
+        readings = both_readings(displayed(cell)) or ()
+        if readings and all(
+            day.year >= FIRST_YEAR and day <= self._reviewer.today for day in readings
+        ):
+            choice = self._ask("ambiguous_date", "ambiguous_date", "acceded_on", default_day)
+            return str(
+                dict(zip(("day_first", "month_first"), readings, strict=True)).get(choice or "", "")
+            )
         if not odd.usable:
             self._ask("odd_cell", odd.reason, "acceded_on", default_day)
             return ""

@@ -54,6 +54,15 @@ WORDINGS = {
             "leave_out": _ROWS["leave_out"],
         },
     ),
+    "ambiguous_date": Wording(
+        _l("Joining dates that can be read in two ways"),
+        {
+            "day_first": _l("The day comes first: 09.03.2015 is 9 March"),
+            "month_first": _l("The month comes first: 09.03.2015 is 3 September"),
+            "include": _l("Treat them as members without a date"),
+            "leave_out": _ROWS["leave_out"],
+        },
+    ),
     "odd_cell": Wording(
         _l("Values that do not fit their column"),
         {"include": _l("Import these rows as described"), "leave_out": _ROWS["leave_out"]},

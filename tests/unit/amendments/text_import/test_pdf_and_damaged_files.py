@@ -147,3 +147,9 @@ def test_a_damaged_pdf_gives_an_error_or_a_text_that_hides_no_loss(data):
     found = assert_text_or_clear_error(damaged(PDF, data.draw))
     if isinstance(found, Extraction) and not {"pages_without_text", "repaired"} & found.warnings:
         assert found == parse_file(PDF)
+
+
+def test_a_full_line_that_ends_with_a_semicolon_goes_on():
+    file = (DATA / "conventions" / "semicolon-at-line-end.pdf").read_bytes()
+    (article,) = (line for line in parse_file(file).text.splitlines() if "第二条" in line)
+    assert "；逾期不改正的" in article

@@ -25,6 +25,7 @@ from shared.lists.doubts import Answers, Doubt
 from shared.lists.files.formats import media_type_of, open_sheets
 from shared.lists.files.ods import parse_ods
 from shared.lists.files.xls import parse_xls
+from shared.lists.limits import ListUnreadable
 from shared.lists.sheets import select_tables
 from tests.support.data import read_data_file
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
@@ -230,7 +231,7 @@ def test_odd_cells_reject_nothing_and_lose_no_text():
         ("E-mail (required)", "a#unit.example", ""),
         ("法人邮箱", "a@unit.example;b@unit.example", ""),
         ("法人", "#REF!", ""),
-        ("入会日期", "3/9/2014", str(TODAY)),
+        ("入会日期", "31/31/2014", str(TODAY)),
         ("入会日期", 41872, str(TODAY)),
         ("入会日期", 2021.1, str(TODAY)),
         ("入会日期", "2051-03-09", str(TODAY)),
@@ -376,3 +377,29 @@ def test_a_format_that_only_rounds_or_groups_a_number_is_ignored(number, code, t
 def test_a_cancelled_licence_is_only_a_warning(column, doubt):
     read = Read(with_sheets(名单=[(*KEYS, column, "状态"), (*ONE, "B2-1", "已注销")]), asks=False)
     assert (read.ids, bool(read.entries)) == ([doubt], doubt == "status:2")
+
+
+@pytest.mark.parametrize(
+    ("answers", "joined_on", "is_open"),
+    [
+        ((), None, True),
+        (("ambiguous_date=day_first",), date(2015, 3, 9), False),
+        (("ambiguous_date:2=month_first",), date(2015, 9, 3), False),
+        (("odd_cell=include",), None, False),  # as a program for 0.3.0 answers
+    ],
+)
+def test_a_date_with_two_readings_is_a_question(answers, joined_on, is_open):
+    read = Read(with_sheets(名单=[(*KEYS, "入会日期"), (*ONE, "09.03.2015")]), *answers)
+    assert [(doubt.id, doubt.is_open) for doubt in read.doubts] == [("ambiguous_date:2", is_open)]
+    assert read.entries[0].acceded_on == (joined_on or TODAY)
+
+
+def test_a_name_with_a_district_in_brackets_is_not_taken_for_a_heading():
+    read = Read(with_sheets(名单=[KEYS, ONE, ("示例网吧(城东区)",), OTHER]))
+    assert list(read.problems) == [3]
+
+
+def test_a_workbook_with_an_empty_fill_is_read_and_a_strict_one_is_named():
+    assert len(Read("empty-fill.xlsx").entries) == 2
+    with pytest.raises(ListUnreadable, match="Strict Open XML"):
+        Read("strict.xlsx")

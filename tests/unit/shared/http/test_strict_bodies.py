@@ -188,7 +188,7 @@ REFUSED_FIELDS: dict[str, dict[str, list[str]]] = {
         "string_too_long": [f'"{"网" * 201}"'],
     },
     "reasons": {
-        "character_out_of_range": [r'"\u001b[2J"', '"\u202e"', r'"a\u000bb"'],
+        "character_out_of_range": [r'"\u001b[2J"', '"\u202e"', r'"a\u0007b"'],
         "string_too_long": [f'"{"网" * 20_001}"', f'"{"a" * 10_000_000}"'],
     },
     "employees": {
