@@ -8,8 +8,10 @@ A response that contains a secret is not stored. Its route is called again, with
 """
 
 import hashlib
+import json
 import re
 from dataclasses import dataclass
+from typing import Any
 
 from fastapi import Request, Response
 from sqlalchemy.exc import DBAPIError
@@ -22,6 +24,8 @@ from shared.kernel.headers import cache_directives
 
 HEADER = "Idempotency-Key"
 REPLAYED = "Idempotency-Replayed"
+REPEATED = "Idempotency-Repeated"
+"""Marks a response with a secret if its key has been used before. Unlike a replay, it can differ from the first."""
 WAIT_MILLISECONDS = 2000
 STORED_HEADERS = ("content-type", "content-language", "etag", "location", "cache-control")
 
@@ -48,6 +52,7 @@ class ClaimedKey:
 
     row: dict[str, str]
     reference: str | None = None
+    is_repeated: bool = False
 
 
 def claimed_key(request: Request) -> ClaimedKey | None:
@@ -97,11 +102,19 @@ async def claim_key(request: Request) -> None:
             raise StillRunning from None
         raise
     if claimed.fingerprint != key_row["fingerprint"]:
-        raise KeyUsedDifferently
+        raise KeyUsedDifferently(first_url=_first_url(claimed) if actor.subject else None)
     if claimed.status:
         headers = {**claimed.headers, REPLAYED: "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
-    request.state.claimed_key = ClaimedKey(key_row, claimed.headers.get("reference"))
+    reference = claimed.headers.get("reference")
+    request.state.claimed_key = ClaimedKey(key_row, reference, is_repeated=reference is not None)
+
+
+def _first_url(stored: Any) -> str | None:
+    """Return the URL of the resource in a stored response, if it has one."""
+    body = json.loads(stored.body) if stored.body.startswith(b"{") else {}
+    url: str | None = stored.headers.get("location") or body.get("url")
+    return url
 
 
 async def _content(request: Request) -> bytes:
@@ -122,6 +135,8 @@ async def store_response(tx: Transaction, request: Request, response: Response) 
     if key is None:
         return
     if "no-store" in cache_directives(response.headers.get("cache-control")):
+        if key.is_repeated:
+            response.headers[REPEATED] = "true"
         stored = {"status": 0, "headers": {"reference": key.reference}, "body": b""}
     else:
         stored = {

@@ -66,7 +66,10 @@ class StillRunning(Refusal):
 
 
 class KeyUsedDifferently(Refusal):
-    """This ``Idempotency-Key`` was already used for a different request. Use a new key for each request."""
+    """This ``Idempotency-Key`` was already used for a different request. Use a new key for each request.
+
+    ``first_url`` is the resource that the first request created or changed, or null if there is none.
+    """
 
     zh = "此 Idempotency-Key 已用于另一请求。每个请求须使用新的键。"
     title = Text("幂等键已用于不同内容", "The idempotency key was used for a different request")

@@ -178,3 +178,8 @@ reasons:
       Only for a retry with the same `Idempotency-Key`. The releases ignored the key here and repeated the action, which was wrong.
     codes:
       secret_replaced: [register_endpoint, rotate_secret]
+
+  - reason: >-
+      Only for a reply with `seen_answered_at`, which no release had.
+    codes:
+      outdated: [enter_reply, reply_to_notice]

@@ -84,10 +84,10 @@ async def file_oversight_report(body: FileOversightReport, ctx: CurrentContext) 
     from that code: HKDF-SHA256 without salt, 32 bytes, with the info `gongyue oversight thread` or
     `gongyue oversight reply`.
     """
-    code, receipt = await usecases.file_oversight_report(
-        ctx.tx, _sealer_for_reports(ctx), body.content(), body.code
+    code, receipt, is_repeated = await usecases.file_oversight_report(
+        ctx.tx, _sealer_for_reports(ctx), body.content(), body.code, body.new_code
     )
-    return FiledOut(code=code, receipt=ReceiptOut(**receipt))
+    return FiledOut(code=code, receipt=ReceiptOut(**receipt), is_repeated=is_repeated)
 
 
 @router.post(

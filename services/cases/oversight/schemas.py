@@ -70,6 +70,13 @@ class FileOversightReport(Body):
         BeforeValidator(_normalize_code),
         Field(description="The code of your earlier report, if this message follows up on it."),
     ] = Field(default_factory=str)
+    new_code: Annotated[
+        str,
+        StringConstraints(pattern=f"^({_CODE})?$"),
+        Field(
+            description="A new random code, which makes a retry safe: only one message is filed with it. Unless you send `code`, it becomes the code of the report."
+        ),
+    ] = Field(default_factory=str)
     sealed: Annotated[
         Base64,
         Field(description="The HPKE message: the encapsulated key, followed by the ciphertext."),
@@ -92,7 +99,7 @@ class FileOversightReport(Body):
     def content(self) -> SealedReport | dict[str, Any]:
         """Return the report as encrypted by its author, or the plaintext content that the service must encrypt."""
         if self.text:
-            return self.model_dump(exclude={*_SEALED_BY_CLIENT, "code"})
+            return self.model_dump(exclude={*_SEALED_BY_CLIENT, "code", "new_code"})
         sealed, reply_key = base64.b64decode(self.sealed), bytes.fromhex(self.reply_key)
         return SealedReport(sealed, self.thread, reply_key)
 
@@ -153,6 +160,12 @@ class FiledOut(View):
         Field(description="The code for reading the answers. Null if you already have one."),
     ]
     receipt: ReceiptOut
+    is_repeated: Annotated[
+        bool,
+        Field(
+            description="Whether a message had already been filed with this `new_code`. If so, nothing was stored, and the receipt is the first message's."
+        ),
+    ] = False
 
 
 class OversightReportOut(View):

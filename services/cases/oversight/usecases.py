@@ -14,22 +14,31 @@ from shared.kernel.errors import NotFound
 
 
 async def file_oversight_report(
-    tx: Transaction, sealer: Sealer, report: SealedReport | Mapping[str, Any], known_code: str
-) -> tuple[str | None, dict[str, str]]:
+    tx: Transaction,
+    sealer: Sealer,
+    report: SealedReport | Mapping[str, Any],
+    known_code: str,
+    fresh_code: str = "",
+) -> tuple[str | None, dict[str, str], bool]:
     """Store an oversight report, first encrypting it unless its author already has.
 
-    Return the code for reading the answers (None if the author already has one) and the receipt. ``known_code`` is the
-    code of an earlier report that this one follows up on, or empty. Raises ``NotFound`` if no report has that code, and
-    ``NotPadded`` if the author did not pad the text.
+    Return the code for reading the answers (None if the author already has one), the receipt, and whether a message had
+    already been filed with ``fresh_code``. ``known_code`` is the code of an earlier report that this one follows up on,
+    or empty. Raises ``NotFound`` if no report has that code, and ``NotPadded`` if the author did not pad the text.
     """
     if isinstance(report, SealedReport):
-        return None, sealer.receipt(report.sealed, await _store(tx, report, sealer.authority_key))
+        return (
+            None,
+            sealer.receipt(report.sealed, await _store(tx, report, sealer.authority_key)),
+            False,
+        )
     if known_code and not await store.messages_of(tx, thread_of(known_code)):
         raise NotFound
-    code = known_code or new_code()
-    sealed = sealer.seal(report, code)
-    receipt = sealer.receipt(sealed.sealed, await _store(tx, sealed, sealer.authority_key))
-    return None if known_code else code, receipt
+    fresh_code = fresh_code or new_code()
+    sealed = sealer.seal(report, known_code or fresh_code)
+    stored = await store.add_once(tx, thread_of(fresh_code), sealed, sealer.authority_key)
+    receipt = sealer.receipt(stored.sealed, stored.hour)
+    return None if known_code else fresh_code, receipt, stored.sealed != sealed.sealed
 
 
 async def answer_oversight_report(tx: Transaction, report_id: str, sealed: bytes) -> None:

@@ -294,7 +294,7 @@ async def schedule_circular(
     remains, the circular becomes a draft again, and `scheduling_refused` holds the error code.
     """
     scheduled = await circulars.schedule_circular(
-        ctx.tx, circular_id, body.issue_at, ctx.actor, expected, body.new_number
+        ctx.tx, circular_id, body.issue_at, ctx.actor, expected, body.new_number, body.document_ids
     )
     return await ctx.circular(scheduled)
 
@@ -344,7 +344,13 @@ async def issue_circular(
     """
     body = body or IssueCircular()
     issued = await circulars.issue_circular(
-        ctx.tx, circular_id, ctx.actor, expected, body.new_number, body.register_version
+        ctx.tx,
+        circular_id,
+        ctx.actor,
+        expected,
+        body.new_number,
+        body.register_version,
+        body.document_ids,
     )
     return await ctx.circular(issued)
 

@@ -75,6 +75,7 @@ from shared.http.route import ServiceRoute
 from shared.http.strict import Line
 from shared.kernel.actor import Role, Scope
 from shared.kernel.errors import NotFound
+from shared.kernel.versions import Outdated
 
 MAX_CACHED_HEADINGS = 2_000
 
@@ -352,7 +353,9 @@ CurrentSearch = Annotated[AddresseeSearch, Depends(_addressee_search)]
     dependencies=[Depends(MEMBERS), Depends(LARGE_JSON)],
     summary="Submit your answers to a notice's reply slip",
 )
-@declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
+@declares(
+    NoAcknowledgementAsked, NoReplyAsked, Outdated, ReplyFixed, ReplyIncorrect, ReplyToCorrected
+)
 async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentContext) -> NoticeOut:
     """Saves your unit's answers to the notice's `questions` and acknowledges the notice. Only the first question is
     mandatory.
@@ -360,7 +363,7 @@ async def reply_to_notice(notice_id: NoticeId, body: SendReply, ctx: CurrentCont
     The reply can be replaced until the deadline, and a first reply is accepted even after it. Only the unit and the
     secretary can read the reply.
     """
-    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor)
+    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor, seen=body.seen)
     return NoticeOut.of(await visibility.get_notice(ctx.tx, notice_id, ctx.actor), ctx.url)
 
 
@@ -490,14 +493,18 @@ async def download_reply_files(
     status_code=204,
     summary="Record a reply on behalf of a unit",
 )
-@declares(NoAcknowledgementAsked, NoReplyAsked, ReplyFixed, ReplyIncorrect, ReplyToCorrected)
+@declares(
+    NoAcknowledgementAsked, NoReplyAsked, Outdated, ReplyFixed, ReplyIncorrect, ReplyToCorrected
+)
 async def enter_reply(
     notice_id: NoticeId, member_id: MemberId, body: SendReply, ctx: CurrentContext
 ) -> None:
     """Records a reply that a unit gave by telephone or letter, even after the deadline. It replaces any earlier reply
     and is visible to the unit.
     """
-    await replies.submit_reply(ctx.tx, notice_id, await body.validated(), ctx.actor, member_id)
+    await replies.submit_reply(
+        ctx.tx, notice_id, await body.validated(), ctx.actor, member_id, body.seen
+    )
 
 
 @replies_router.post(

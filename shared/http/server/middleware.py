@@ -51,7 +51,7 @@ _SECURITY_HEADERS = (
     (b"access-control-allow-origin", b"*"),
     (
         b"access-control-expose-headers",
-        b"ETag, Location, Idempotency-Replayed, Retry-After, Gongyue-Ignored",
+        b"ETag, Location, Idempotency-Replayed, Idempotency-Repeated, Retry-After, Gongyue-Ignored",
     ),
 )
 _ORIGIN_REFUSED = "Disallowed CORS origin. The operator allows origins in GONGYUE_ALLOWED_ORIGINS."

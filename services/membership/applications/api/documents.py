@@ -69,7 +69,7 @@ async def add_application_document(
     title: Annotated[Line, Query(description="A title that describes the document.")],
 ) -> ApplicationDocumentOut:
     """Attaches a file to the application. Only the applicant can do this, while the application is in progress. Send
-    the file as the request body (at most 5 MiB).
+    the file as the request body (at most 20 MiB).
     """
     row = await applications.add_document(ctx.tx, application_id, ctx.actor, title, upload)
     return ApplicationDocumentOut.from_row(row, object="application_document")

@@ -1,5 +1,6 @@
 """Use cases that draft, schedule, issue and correct circulars, and send acknowledgement reminders."""
 
+from collections.abc import Collection
 from dataclasses import replace
 from datetime import date, datetime
 from math import ceil
@@ -45,7 +46,7 @@ from shared.kernel.actor import Actor, Subject, subject_of
 from shared.kernel.document_numbers import Series
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import civil_day, end_of
-from shared.kernel.versions import Expected
+from shared.kernel.versions import Expected, Outdated
 
 
 async def draft_circular(
@@ -114,12 +115,14 @@ async def schedule_circular(
     actor: Actor,
     expected: Expected,
     document_number: str | None = None,
+    files_seen: Collection[str] | None = None,
 ) -> Circular:
     """Schedule a circular to be issued at ``issue_at``, to the units that are members at that time.
 
     An empty ``document_number`` removes the circular's number, and None leaves it unchanged.
     """
     circular = await _lock_expected(tx, circular_id, expected)
+    await _check_files_seen(tx, circular_id, files_seen)
     circular.check_deadline(civil_day(issue_at, tx.zone))
     circular.schedule(issue_at, subject_of(actor), tx.now)
     await _set_document_number(tx, circular, document_number)
@@ -181,6 +184,7 @@ async def issue_circular(
     expected: Expected,
     document_number: str | None = None,
     register_version: int | None = None,
+    files_seen: Collection[str] | None = None,
 ) -> Circular:
     """Issue a circular immediately. The latest version of the local member register determines the addressees.
 
@@ -189,11 +193,20 @@ async def issue_circular(
     """
     circular = await _lock_expected(tx, circular_id, expected)
     CIRCULAR.after(circular.status, CircularAction.ISSUE)
+    await _check_files_seen(tx, circular_id, files_seen)
     if register_version:
         check_roster_version((await watermark(tx)).version, register_version)
     await _set_document_number(tx, circular, document_number)
     await _issue(tx, circular, subject_of(actor))
     return circular
+
+
+async def _check_files_seen(
+    tx: Transaction, circular_id: str, seen: Collection[str] | None
+) -> None:
+    """Raise ``Outdated`` unless the circular has exactly these files. Attaching one leaves its version unchanged."""
+    if seen is not None and {*seen} != {one.id for one in await documents_of(tx, circular_id)}:
+        raise Outdated
 
 
 async def issue_due_circular(tx: Transaction) -> int:

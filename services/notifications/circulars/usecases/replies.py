@@ -1,6 +1,8 @@
 """Use cases for answering a circular's reply slip, by a member or by the secretary on its behalf."""
 
 import asyncio
+from collections.abc import Sequence
+from datetime import datetime
 
 from services.notifications.circulars.domain.reply import (
     GivenAnswers,
@@ -18,17 +20,26 @@ from services.notifications.notices.store import notices
 from shared.db.files import StoredFile, Upload
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
+from shared.kernel.versions import Outdated
 
 
 async def submit_reply(
-    tx: Transaction, notice_id: str, given: GivenAnswers, actor: Actor, unit: str | None = None
+    tx: Transaction,
+    notice_id: str,
+    given: GivenAnswers,
+    actor: Actor,
+    unit: str | None = None,
+    seen: Sequence[datetime | None] = (),
 ) -> None:
     """Save a member's answers to a notice's reply slip, and mark the notice as acknowledged.
 
-    ``unit`` is the member's id if the secretary records the reply on its behalf.
+    ``unit`` is the member's id if the secretary records the reply on its behalf. If ``seen`` is not empty, raise
+    ``Outdated`` unless it has the time of the present reply, or None if there is no reply.
     """
     notice = await _notice_open_for_reply(tx, notice_id, actor, unit)
     reading = await notices.lock_reading(tx, notice_id, notice.member_id)
+    if seen and await replies.answered_at(tx, notice_id, notice.member_id) not in seen:
+        raise Outdated
     files = await replies.files_of(tx, notice_id, notice.member_id)
     built = await asyncio.to_thread(
         build_reply, notice.questions or (), given, files, tx.now, by_office=unit is not None

@@ -79,7 +79,7 @@ async def test_applicant_can_add_missing_documents_and_resubmit(office: Office) 
     pdf = {"Content-Type": "application/pdf"}
     add = f"{path}/documents?title={licence}"
     await liaison.post(add, content=b"%PDF-1.7 licence", headers=pdf, expect=201)
-    await liaison.post(add, content=b"x" * (5 * 1024**2 + 1), headers=pdf, expect=413)
+    await liaison.post(add, content=b"x" * (20 * 1024**2 + 1), headers=pdf, expect=413)
     (listed,) = (await office.registrar.get(f"{path}/documents"))["items"]
     assert listed["title"] == licence
     downloaded = await office.registrar.request(
