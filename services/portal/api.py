@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 import httpx
 
+from shared.http.idempotency import REPEATED, REPLAYED
 from shared.http.paging import MAX_PAGE_SIZE
 from shared.http.tokens import roles_in
 from shared.kernel.headers import allows_shared_cache, media_type_in
@@ -102,10 +103,18 @@ class Answer(NamedTuple):
     file: httpx.Response | None = None
 
 
+@dataclass
+class ResponseNotes:
+    """Whether shared caches must not store one of a page's responses, and whether the API had seen a write before."""
+
+    is_private: bool = False
+    is_repeated: bool = False
+
+
 class Api:
     """The API for one visitor, with responses in ``language``.
 
-    ``private_paths`` collects the paths of the successful responses that shared caches must not store.
+    ``notes`` collects what the responses mean for the page.
     """
 
     def __init__(
@@ -113,10 +122,10 @@ class Api:
         http: httpx.AsyncClient,
         visitor: Visitor,
         language: str,
-        private_paths: set[str] | None = None,
+        notes: ResponseNotes | None = None,
     ) -> None:
         self._http = http
-        self._private_paths = set() if private_paths is None else private_paths
+        self._notes = notes or ResponseNotes()
         self.visitor = visitor
         self._headers = {"Accept-Language": language}
         self.language = language
@@ -128,18 +137,18 @@ class Api:
 
     def as_public(self) -> "Api":
         """The same API without a token. A complaint about the association must not reveal its sender."""
-        return Api(self._http, Visitor(), self.language, self._private_paths)
+        return Api(self._http, Visitor(), self.language, self._notes)
 
     def with_headers(self, headers: Mapping[str, str]) -> "Api":
         """The same API, with these headers added to every request."""
-        api = Api(self._http, self.visitor, self.language, self._private_paths)
+        api = Api(self._http, self.visitor, self.language, self._notes)
         api._headers |= headers
         return api
 
     def acting_for(self, member: str) -> "Api":
         """The same API for another member that the visitor represents."""
         visitor = replace(self.visitor, member=member, is_private=False)
-        return Api(self._http, visitor, self.language, self._private_paths)
+        return Api(self._http, visitor, self.language, self._notes)
 
     async def get(self, path: str) -> Any:
         """The JSON document at ``path`` below ``/v1``. Raises Refused."""
@@ -175,7 +184,8 @@ class Api:
         except httpx.HTTPError:
             raise Refused(503, UNREACHABLE) from None
         if not (response.is_error or allows_shared_cache(response.headers.get("cache-control"))):
-            self._private_paths.add(path)
+            self._notes.is_private = True
+        self._notes.is_repeated |= any(name in response.headers for name in (REPLAYED, REPEATED))
         return _checked(response)
 
     async def stream(self, path: str) -> httpx.Response:

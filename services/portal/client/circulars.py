@@ -177,12 +177,18 @@ class CircularsApi(Endpoints):
     async def next_number(self) -> NextNumber:
         return await self._get(NextNumber, "circulars", "next-document-number")
 
-    async def issue(self, id: str, number: str, register_version: int | None) -> None:
-        body = {"document_number": number or None, "register_version": register_version}
+    async def issue(
+        self, id: str, number: str, files: Sequence[str], register_version: int | None
+    ) -> None:
+        body = {
+            "document_number": number or None,
+            "document_ids": files,
+            "register_version": register_version,
+        }
         await self._request("POST", "circulars", id, "issue", body=body)
 
-    async def schedule(self, id: str, at: datetime, number: str) -> None:
-        body = {"issue_at": at, "document_number": number or None}
+    async def schedule(self, id: str, at: datetime, number: str, files: Sequence[str]) -> None:
+        body = {"issue_at": at, "document_number": number or None, "document_ids": files}
         await self._request("POST", "circulars", id, "scheduling", body=body)
 
     async def correct(self, id: str, mistake: str) -> Circular:

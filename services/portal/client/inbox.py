@@ -94,8 +94,9 @@ class InboxApi(Endpoints):
     async def mark_all_read(self) -> None:
         await self._request("POST", "inbox", "read")
 
-    async def reply(self, id: str, answers: Answers) -> None:
-        await self._request("PUT", "inbox", id, "reply", body={"answers": answers})
+    async def reply(self, id: str, answers: Answers, seen: Reply | None) -> None:
+        body = {"answers": answers, "seen_answered_at": seen and seen.answered_at}
+        await self._request("PUT", "inbox", id, "reply", body=body)
 
     async def upload(self, id: str, title: str, content: bytes) -> Upload:
         return await self._send(

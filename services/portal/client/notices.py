@@ -204,8 +204,11 @@ class NoticesApi(Endpoints):
         """Start the download of a ZIP archive. The caller closes the response."""
         return await self._api.stream(f"notices/{quote(id, safe='')}/reply-files")
 
-    async def enter_reply(self, id: str, member_id: str, answers: Answers) -> None:
-        await self._request("PUT", "notices", id, "replies", member_id, body={"answers": answers})
+    async def enter_reply(
+        self, id: str, member_id: str, answers: Answers, seen: Reply | None
+    ) -> None:
+        body = {"answers": answers, "seen_answered_at": seen and seen.answered_at}
+        await self._request("PUT", "notices", id, "replies", member_id, body=body)
 
     async def upload(self, id: str, member_id: str, title: str, content: bytes) -> Upload:
         return await self._send(

@@ -32,6 +32,7 @@ class Filed(Model):
 
     code: str | None
     receipt: Receipt
+    is_repeated: bool = False
 
 
 class Reply(Model):
@@ -83,8 +84,10 @@ class Statistics(Model):
 
 
 class OversightApi(Endpoints):
-    async def file(self, text: str, member: str, files: Sequence[EncodedFile], code: str) -> Filed:
-        body = given(text=text, member=member, attachments=files, code=code)
+    async def file(
+        self, text: str, member: str, files: Sequence[EncodedFile], code: str, new_code: str
+    ) -> Filed:
+        body = given(text=text, member=member, attachments=files, code=code, new_code=new_code)
         return await self._send("POST", Filed, "oversight-reports", body=body)
 
     async def replies(self, code: str) -> Items[Reply]:

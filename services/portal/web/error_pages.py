@@ -1,5 +1,6 @@
 """Error pages. A form that cannot be shown again keeps its input on a page of its own."""
 
+from contextlib import suppress
 from difflib import get_close_matches
 from http import HTTPStatus
 from typing import Any
@@ -13,15 +14,24 @@ from starlette.exceptions import HTTPException
 from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.sign_in import TRIED
-from services.portal.web.fields import UploadsField
+from services.portal.web.file_fields import UploadsField
 from services.portal.web.i18n import _
 from services.portal.web.menu import MENU
-from services.portal.web.page import Page, Redirect, load_visitor, page_of
+from services.portal.web.page import Page, Redirect, load_visitor, page_of, reading_form
 from services.portal.web.refusals import ActionUnavailable, message_of
 from shared.logs import get_logger, request_id
 
 log = get_logger(__name__)
 
+MOVED_TO = "gongyue.moved_to"
+"""The key in the ASGI scope for the present path of a form that was sent to its released address."""
+
+_FINAL = (
+    HTTPStatus.FORBIDDEN,
+    HTTPStatus.NOT_FOUND,
+    HTTPStatus.METHOD_NOT_ALLOWED,
+    HTTPStatus.CONFLICT,
+)
 _MENU_PATHS = sorted({link.path for section in MENU for link in section.links})
 
 
@@ -51,14 +61,7 @@ def install(app: FastAPI) -> None:
         refusal = Refused(HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "invalid_request"})
         return error_page(page_of(request), refusal)
 
-    @app.exception_handler(HTTPException)
-    async def http_error(request: Request, error: HTTPException) -> Response:
-        if error.status_code == HTTPStatus.NOT_FOUND:
-            return await missing_page(page_of(request))
-        refusal = Refused(error.status_code, {"code": "invalid_request"})
-        response = error_page(page_of(request), refusal)
-        response.headers.update(error.headers or {})
-        return response
+    app.exception_handler(HTTPException)(http_error)
 
     @app.exception_handler(Exception)
     async def crashed(request: Request, error: Exception) -> Response:
@@ -67,16 +70,50 @@ def install(app: FastAPI) -> None:
         return error_page(page_of(request), Refused(HTTPStatus.INTERNAL_SERVER_ERROR, problem))
 
 
+async def http_error(request: Request, error: HTTPException) -> Response:
+    is_gone = error.status_code in (HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED)
+    if is_gone and request.method == "POST" and (response := await moved_form(request, error)):
+        return response
+    if error.status_code == HTTPStatus.NOT_FOUND:
+        return await missing_page(page_of(request))
+    refusal = Refused(error.status_code, {"code": "invalid_request"})
+    response = error_page(page_of(request), refusal)
+    response.headers.update(error.headers or {})
+    return response
+
+
 def error_page(page: Page, refusal: Refused) -> Response:
     id = refusal.problem.get("request_id") or request_id.get()
     if refusal.is_temporary and "request_id" not in refusal.problem and not page.is_offline:
         log.warning("page unavailable", status=refusal.status)  # no service has logged this id
     context = {"refusal": refusal, "message": message_of(refusal), "request_id": id}
     if page.formdata:
-        return page.render_now("unsent.html", refusal.status, typed=_input_of(page), **context)
+        context |= {"typed": _input_of(page)}
+        is_final = refusal.status in _FINAL and refusal.code != "acts_for_another"
+        if is_final:
+            context |= {"to": refusal.problem.get("to") or page.path.rpartition("/")[0]}
+        return page.render_now(
+            "too_late.html" if is_final else "unsent.html", refusal.status, **context
+        )
     if isinstance(refusal, ActionUnavailable):
         return page.render_now("unavailable.html", refusal.status, **context)
     return page.render_now("error.html", refusal.status, **context)
+
+
+async def moved_form(request: Request, error: HTTPException) -> Response | None:
+    """Keep the text of a form that was sent to an address of an earlier release. Return None if there is no form."""
+    page = page_of(request)
+    page.is_offline = True  # it may be a complaint about the association
+    with suppress(Refused, HTTPException):
+        async with reading_form(page):
+            if page.formdata:
+                to = request.scope.get(MOVED_TO) or (page.path if page.has_page(page.path) else "")
+                response = error_page(
+                    page, Refused(error.status_code, {"code": "form_moved", "to": to})
+                )
+                response.headers.update(error.headers or {})
+                return response
+    return None
 
 
 async def missing_page(page: Page) -> Response:

@@ -10,23 +10,17 @@ Every field takes a ``label``, a ``hint`` and these options:
 ``value`` is the typed input. It is empty if the field does not count.
 """
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from http import HTTPStatus
 from typing import Any, ClassVar
 
 import wtforms
-from starlette.datastructures import UploadFile
 from wtforms.form import BaseForm
 from wtforms.validators import StopValidation
 
-from services.portal.api import Refused
-from services.portal.client.lookups import Upload
-from services.portal.client.matters import Attachment
 from services.portal.client.root import Client
 from services.portal.web.i18n import _
-from services.portal.web.refusals import message_of
 from shared.kernel.names import normalize_pasted
 
 
@@ -57,6 +51,17 @@ class Field(wtforms.Field):
     @property
     def is_empty(self) -> bool:
         return self.data in (None, "", [])
+
+    @property
+    def entered(self) -> Any:
+        """The content in a form that is the same whether it comes from a record or from the browser."""
+        return sorted(self.data) if isinstance(self.data, list) else self.data
+
+    def describe(self, entered: Any) -> str:
+        return str(entered or "")
+
+    def take_over(self, other: "Field") -> None:
+        self.data, self.raw_data, self.process_errors = other.data, None, []
 
     def is_selected(self, option: str | bool) -> bool:
         return bool(self.data == option)
@@ -103,6 +108,11 @@ class TextField(Field):
     def text(self) -> str:
         """What the input element shows."""
         return str(self.data or "")
+
+    @property
+    def entered(self) -> str:
+        text = _first_text([self.text])
+        return text.replace("\n", "") if self.kind == "input" else text  # as browsers do
 
     @property
     def value(self) -> str:
@@ -155,6 +165,10 @@ class _ParsedField(Field):
         if isinstance(self.data, datetime):
             return f"{self.data:%Y-%m-%dT%H:%M}"
         return "" if self.data is None else str(self.data)
+
+    @property
+    def entered(self) -> str:
+        return self.text
 
 
 class DateField(_ParsedField):
@@ -230,6 +244,9 @@ class CheckboxField(Field):
     def missing_message(self) -> str:
         return _("Tick this box to continue.")
 
+    def describe(self, entered: Any) -> str:
+        return _("Yes") if entered else _("No")
+
     @property
     def is_empty(self) -> bool:
         return not self.data
@@ -271,6 +288,10 @@ class _OptionsField(Field):
     def missing_message(self) -> str:
         return _("Choose an option.")
 
+    def describe(self, entered: Any) -> str:
+        chosen = entered if isinstance(entered, list) else filter(None, [entered])
+        return _(", ").join(str(self.options.get(one, Option(one)).label) for one in chosen)
+
     def pre_validate(self, form: BaseForm) -> None:
         super().pre_validate(form)
         chosen = self.data if isinstance(self.data, list) else [self.data]
@@ -310,104 +331,6 @@ class CheckboxesField(_OptionsField):
     @property
     def value(self) -> list[str]:
         return list(self.data or ()) if self.is_active else []
-
-
-@dataclass(frozen=True)
-class ChosenFile:
-    name: str
-    content: bytes
-
-
-class FileField(Field):
-    """Files that the view sends itself. After an error, the form names them and asks for them again."""
-
-    kind = "file"
-
-    def __init__(
-        self,
-        label: str,
-        hint: str = "",
-        *,
-        accept: str = "",
-        multiple: bool = False,
-        **options: Any,
-    ) -> None:
-        super().__init__(label, hint, **options)
-        self.accept, self.multiple = accept, multiple
-        self.files: list[ChosenFile] = []
-
-    def process_formdata(self, valuelist: list[Any]) -> None:
-        self.data = [one for one in valuelist if isinstance(one, UploadFile) and one.filename]
-
-    async def prepare(self, api: Client) -> None:  # noqa: ARG002 - an override
-        for upload in self.data or ():
-            if content := await upload.read():
-                self.files.append(ChosenFile(upload.filename, content))
-            else:
-                self.reject(_("%(file)s is empty.", file=upload.filename))
-
-    def reject(self, message: str) -> None:
-        self.process_errors = [*self.process_errors, message]
-
-    def missing_message(self) -> str:
-        return _("Choose a file.")
-
-    @property
-    def value(self) -> ChosenFile:
-        """The file of a required field."""
-        return self.files[0]
-
-
-class UploadsField(FileField):
-    """Files that are uploaded before the form is validated, so that they survive an error.
-
-    They are stored by the cases service, unless the view sets ``upload``.
-    """
-
-    kind = "uploads"
-
-    def __init__(
-        self, label: str, hint: str = "", *, required: bool = False, **options: Any
-    ) -> None:
-        super().__init__(label, hint, required=required, **{"multiple": True, **options})
-        self.upload: Callable[[ChosenFile], Awaitable[Upload]] | None = None
-        self.uploaded: list[Attachment] = []
-
-    def process_data(self, value: Sequence[Attachment] | None) -> None:
-        self.data, self.uploaded = [], list(value or ())
-
-    def process_formdata(self, valuelist: list[Any]) -> None:
-        super().process_formdata(valuelist)
-        earlier = (one.partition(" ") for one in valuelist if one and isinstance(one, str))
-        self.uploaded = [Attachment(id=id, title=title) for id, _space, title in earlier]
-
-    async def prepare(self, api: Client) -> None:
-        await super().prepare(api)
-        for file in self.files:
-            try:
-                stored = await (
-                    self.upload(file) if self.upload else api.lookups.upload(file.content)
-                )
-            except Refused as refusal:
-                if refusal.status == HTTPStatus.UNAUTHORIZED:
-                    raise
-                self.reject(_upload_error(file, refusal))
-            else:
-                self.uploaded.append(Attachment(id=stored.id, title=file.name))
-
-    @property
-    def is_empty(self) -> bool:
-        return not self.uploaded
-
-    @property
-    def attachments(self) -> list[Attachment]:
-        return self.uploaded if self.is_active else []
-
-
-def _upload_error(file: ChosenFile, refusal: Refused) -> str:
-    if refusal.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        return _("%(file)s is too large. Split or compress it.", file=file.name)
-    return _("%(file)s was not uploaded. %(reason)s", file=file.name, reason=message_of(refusal))
 
 
 def _first_text(values: Sequence[Any]) -> str:

@@ -7,6 +7,9 @@ from services.portal.client.models import Withheld
 from services.portal.web.i18n import _, _l
 
 MESSAGES = {
+    "action_unavailable": _l(
+        "This can no longer be done. The record has changed since you opened the form."
+    ),
     "acts_for_another": _l(
         "You switched organization after opening this form, perhaps in another window. Nothing was sent."
     ),
@@ -14,10 +17,14 @@ MESSAGES = {
     "cross_site_form": _l("This form came from another website, so it was not accepted."),
     "cursor_invalid": _l("This link has expired. Open the list again."),
     "forbidden": _l("You can view this, but you do not have permission to change it."),
+    "form_moved": _l(
+        "The site has been upgraded since you opened this form, and the form has changed."
+    ),
     "internal_fault": _l("Something went wrong on our side. Nothing was changed."),
     "invalid_request": _l("Something in the form or in the address is not valid. Please check it."),
     "key_used_differently": _l(
-        "This form has already been sent once. To send it a second time, press the button again."
+        "You have already sent this form, with other content. Your changes were not saved. "
+        "To send this as a second one, press the button again."
     ),
     "media_type_unsupported": _l("This type of file is not accepted. Please use another format."),
     "member_not_named": _l("You represent several organizations. Choose one first."),
@@ -43,10 +50,13 @@ MESSAGES = {
 
 
 class ActionUnavailable(Refused):
-    """The visitor has opened the form of an action that the record does not allow them."""
+    """The visitor has opened the form of an action that the record does not allow them.
 
-    def __init__(self, withheld: Withheld | None) -> None:
-        super().__init__(403, {"code": "action_unavailable"})
+    ``what_happened`` is shown if the form has been submitted.
+    """
+
+    def __init__(self, withheld: Withheld | None, what_happened: str = "") -> None:
+        super().__init__(403, {"code": "action_unavailable", "what_happened": what_happened})
         self.withheld = withheld
 
 
@@ -57,5 +67,8 @@ def message_of(refusal: Refused) -> str:
         return _("This is too large. The limit is %(size)s KB.", size=problem["most_kilobytes"])
     if refusal.status in (HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT):
         return str(MESSAGES["unavailable"])
-    own = problem.get("detail") or problem.get("title") or MESSAGES["unavailable"]
+    if problem.get("what_happened"):
+        return str(problem["what_happened"])
+    fallback = MESSAGES["unavailable" if refusal.is_temporary else "not_allowed_now"]
+    own = problem.get("detail") or problem.get("title") or fallback
     return str(own if problem.get("reason") == "busy" else MESSAGES.get(refusal.code, own))

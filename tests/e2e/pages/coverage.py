@@ -1,5 +1,6 @@
 """Checks that a scenario covers its pages, and passes each page to the audit."""
 
+import json
 import re
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import aclosing, asynccontextmanager
@@ -8,6 +9,7 @@ from urllib.parse import urlsplit
 
 from fastapi import APIRouter
 from lxml import html
+from lxml.html import HtmlElement
 from playwright.async_api import Browser
 
 from services.portal.api import NO_MEMBER
@@ -16,10 +18,12 @@ from services.portal.sign_in import MEMBER, TOKEN
 from services.portal.web.page import POLICY
 from tests.e2e.pages.audit import Snapshot, audit
 from tests.e2e.pages.walker import Walker
+from tests.e2e.pages.window import form_of
 from tests.support.caching import is_private
 from tests.support.portal_routes import address_of, addresses_of
 from tests.support.topologies import Suite
 
+TEXT_FIELDS = ".//textarea/@name | .//input[@type='text' or @type='email']/@name"
 INTERNAL_ID = re.compile(r"\b[a-z]{3}_[0-9a-f]{32}\b")
 
 
@@ -37,6 +41,7 @@ class CoveringVisitor(Walker):
         self.sent: set[tuple[str, str]] = set()
         self.snapshots: list[Snapshot] = []
         self.errors: list[str] = []
+        self._merged: set[str] = set()
 
     async def on_page(self) -> None:
         role, source = self._role(), self.page.source
@@ -45,6 +50,25 @@ class CoveringVisitor(Walker):
 
     async def on_submit(self, url: str) -> None:
         self.sent.add((self._role(), _route_of(url)))
+
+    async def before_submit(self, button: HtmlElement) -> None:
+        """Pretend that a colleague has changed a field of this form. It must then come back, and save nothing."""
+        form = form_of(button)
+        route = _route_of(form.get("action") or self.page.url)
+        digests = json.loads(form.fields.get("initial_digests") or "{}")
+        merged = [name for name in form.xpath(TEXT_FIELDS) if name in digests]
+        if merged and route not in self._merged:
+            self._merged.add(route)
+            name, before = merged[0], dict(form.fields)
+            form.fields["initial_digests"] = json.dumps(digests | {name: "of another value"})
+            form.fields[name] = "typed meanwhile"
+            response = await self.page.http.send(self.page.request_of(button))
+            form.fields[name], form.fields["initial_digests"] = (
+                before[name],
+                before["initial_digests"],
+            )
+            if response.status_code != 409 or "You both changed this" not in response.text:
+                self.errors.append(f"{route} does not show a colleague's change of {name}")
 
     async def follow_download(self, name: str) -> None:
         """Fetch the file behind a link."""
@@ -87,6 +111,13 @@ class CoveringVisitor(Walker):
         (main,) = html.fromstring(source).xpath("//main")
         for form in main.xpath(".//form[@method='post']"):
             self.offered.add((role, _route_of(form.get("action") or url)))
+            if form.xpath(".//input[@type='file'][not(@data-max-bytes)]"):
+                self.errors.append(f"{url} has a file field without a limit")
+            has_key = "data-keeps-key" in form.attrib and "key" in form.inputs
+            if form.xpath(".//textarea") and has_key == (route == "/oversight"):
+                self.errors.append(
+                    f"{url} must keep its key after Back, unless it is for complainants"
+                )
         for link in main.xpath(".//a/@href"):
             target = (role, _route_of(link))
             if link.startswith("/en/") and "/try/" not in link and target not in self.opened:

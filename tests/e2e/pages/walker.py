@@ -56,6 +56,9 @@ class Walker:
     async def on_page(self) -> None:
         """Called after each page has loaded."""
 
+    async def before_submit(self, button: HtmlElement) -> None:
+        """Called before a form is sent that must be accepted."""
+
     async def on_submit(self, url: str) -> None:
         """Called after a form has been accepted at ``url``."""
 
@@ -129,6 +132,7 @@ class Walker:
         raise AssertionError(f"{text!r} is missing in {self.page.text()}")
 
     async def _send(self, button: HtmlElement) -> httpx.Response:
+        await self.before_submit(button)
         response = await self.page.click(button)
         assert response.is_success, self.page.text()
         await self.on_submit(str([*response.history, response][0].url))

@@ -15,6 +15,7 @@ from services.portal.client.models import Record
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.web import error_pages
 from services.portal.web import fields as f
+from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import FORM, Action, Form, Row, RowsField
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage
@@ -50,12 +51,16 @@ class SampleForm(Form):
     channel = f.RadioField("Channel", choices={"mail": "Mail", "post": "Post"}, default="mail")
     address = f.TextField("Address", when=("channel", "post"))
     incidents = RowsField(Incident, "Incident", add_label="Add", required=False, min_entries=1)
-    documents = f.UploadsField("Files")
+    documents = UploadsField("Files")
+
+
+class Sample(Record):
+    values: dict
 
 
 class SampleApi(Endpoints):
     async def get(self):
-        return await self._get(Record, "sample")
+        return await self._get(Sample, "sample")
 
     async def send(self, body):
         await self._request("POST", "sample", body=body)
@@ -68,6 +73,7 @@ class Network:
         self.writes = []
         self.answer = httpx.Response(204)
         self.etag = '"1"'
+        self.values = {}
 
     def __call__(self, request):
         path, query = request.url.path, request.url.params
@@ -75,7 +81,11 @@ class Network:
             self.writes.append(request)
             return httpx.Response(201, json={"id": "doc_1"}) if "documents" in path else self.answer
         if path == "/v1/sample":
-            record = {"allowed_actions": ["change"], "withheld_actions": [WITHHELD]}
+            record = {
+                "allowed_actions": ["change"],
+                "withheld_actions": [WITHHELD],
+                "values": self.values,
+            }
             return httpx.Response(200, json=record, headers={"ETag": self.etag})
         if path == "/v1/members":
             listed = [A, B, *TWINS] if query["status"] == "member" else []
@@ -90,7 +100,8 @@ class Network:
 
 
 async def sample(page: CurrentPage, action: str) -> Response:
-    form = await page.form(SampleForm, await SampleApi(page.connection).get(), action)
+    record = await SampleApi(page.connection).get()
+    form = await page.form(SampleForm, record, action, **record.values)
     if await form.is_valid():
         with form.sending() as api:
             body = {
@@ -124,6 +135,7 @@ async def browser(api):
     app.state.site = Site(http, "https://x", ZONE, sign_in)
     app.add_api_route("/sample/{action}", sample, methods=FORM)
     app.add_api_route("/crash", crash, methods=FORM)
+    app.add_api_route("/list", crash)
     error_pages.install(app)
     site = Starlette(routes=[Mount("/en", InLanguage(app, "en"))])
     transport = httpx.ASGITransport(site, raise_app_exceptions=False)
@@ -161,9 +173,18 @@ async def test_a_double_click_sends_the_same_idempotency_key(browser, api):
     assert first == second != other
 
 
-@pytest.mark.parametrize(("status", "is_same_key"), [(503, True), (422, False)])
-async def test_only_a_retry_after_an_outage_keeps_the_key(browser, api, status, is_same_key):
-    api.answer = refusal(status)
+@pytest.mark.parametrize(
+    ("status", "code", "is_same_key"),
+    [
+        (503, "unavailable", True),
+        (422, "invalid_request", True),
+        (422, "key_used_differently", False),
+    ],
+)
+async def test_a_form_keeps_its_key_until_that_has_been_used(
+    browser, api, status, code, is_same_key
+):
+    api.answer = refusal(status, code=code)
     await send(browser, {}, await send(browser, {}))
     first, second = (one.headers["idempotency-key"] for one in api.writes)
     assert (first == second) == is_same_key
@@ -193,6 +214,70 @@ async def test_a_change_by_somebody_else_is_reported_once(browser, api):
     assert "Somebody changed this record" in text_of(outdated)
     await send(browser, {}, outdated)
     assert [one.headers["if-match"] for one in api.writes] == ['"1"', '"2"']
+
+
+OPENED = {"text": "原文", "channel": "mail", "incidents": [{"facts": "一"}]}
+
+
+async def opened_before(browser, api, changes):
+    """Return a form that was opened before a colleague saved ``changes``."""
+    api.values = OPENED
+    page = await browser.get("/en/sample/change")
+    api.values, api.etag = OPENED | changes, '"2"'
+    return page
+
+
+async def test_untouched_fields_get_a_colleague_s_values_and_nothing_is_saved(browser, api):
+    theirs = {
+        "channel": "post",
+        "address": "示例路",
+        "incidents": [{"facts": "一"}, {"facts": "二"}],
+    }
+    merged = await send(browser, {"text": "我的"}, await opened_before(browser, api, theirs))
+    assert (merged.status_code, api.writes) == (409, [])
+    await send(browser, {}, merged)
+    assert (
+        api.body.items()
+        >= {"text": "我的", "address": "示例路", "incidents": theirs["incidents"]}.items()
+    )
+    assert api.writes[0].headers["if-match"] == '"2"'
+
+
+@pytest.mark.parametrize(
+    ("theirs", "mine", "shown"),
+    [
+        ({"text": "<b>同事的"}, {"text": "我的"}, "<b>同事的"),
+        ({"text": ""}, {"text": "我的"}, "(empty)"),
+        ({"incidents": [{"facts": "一"}, {"facts": "二"}]}, {"incidents-0-facts": "改"}, "一 二"),
+    ],
+)
+async def test_a_field_that_both_changed_shows_both_values(browser, api, theirs, mine, shown):
+    merged = await send(browser, mine, await opened_before(browser, api, theirs))
+    assert (merged.status_code, api.writes) == (409, [])
+    assert f"would replace theirs: {shown}" in text_of(merged)
+    assert all(HtmlForm(merged).values[name] == [value] for name, value in mine.items())
+    assert (await send(browser, {}, merged)).status_code == 303
+
+
+async def test_the_same_change_by_both_is_no_conflict(browser, api):
+    page = await opened_before(browser, api, {"text": "新的\r\n一行 "})
+    assert (await send(browser, {"text": "新的\n一行"}, page)).status_code == 303
+
+
+async def test_a_form_that_does_not_merge_sends_exactly_what_was_entered(browser, api, monkeypatch):
+    monkeypatch.setattr(SampleForm, "merges", False)
+    await send(browser, {}, await opened_before(browser, api, {"text": "同事的"}))
+    assert (api.body["text"], api.writes[0].headers["if-match"]) == ("原文", '"1"')
+
+
+@pytest.mark.parametrize(
+    ("path", "status"), [("/en/gone", 404), ("/en/sample/change?do=new", 404), ("/en/list", 405)]
+)
+async def test_a_form_from_before_an_upgrade_keeps_its_text(browser, api, path, status):
+    page = await browser.post(path, data={"text": "一页长的说明", "key": "secret-key"})
+    assert (page.status_code, api.writes) == (status, [])
+    assert "has been upgraded" in page.text
+    assert ">一页长的说明</textarea>" in page.text
 
 
 async def test_a_revealed_field_counts_only_if_its_option_is_selected(browser, api):

@@ -14,10 +14,10 @@ from services.portal.client.models import Text
 from services.portal.client.personal_data import Place
 from services.portal.sign_in import TOKEN
 from services.portal.views.joining.activity import value_label
-from services.portal.views.joining.application_forms import MAX_DOCUMENT_BYTES
 from services.portal.views.joining.imports import CONFLICTS, describe_left_out
 from services.portal.views.joining.places import PLACES, place_entries
 from services.portal.views.joining.signed_text import passages_of
+from services.portal.web.file_fields import MAX_FORM_BYTES
 from services.portal.web.formats import Formats
 from shared.kernel.personal import PlaceKind
 from tests.support.html_form import HtmlForm
@@ -96,7 +96,7 @@ def test_ignored_parts_of_a_member_list_are_named() -> None:
 
 
 def test_the_portal_agrees_with_the_membership_service() -> None:
-    assert MAX_DOCUMENT_BYTES == MAX_APPLICATION_DOCUMENT_BYTES
+    assert MAX_FORM_BYTES == MAX_APPLICATION_DOCUMENT_BYTES
     assert set(CONFLICTS) <= REASONS.keys()
 
 

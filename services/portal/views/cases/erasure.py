@@ -33,6 +33,7 @@ KINDS: Mapping[str, MatterKind] = {
 
 
 class ErasureForm(Form):
+    merges = False
     reason = TextField(
         _l("Reason"), _l("Everybody who could read the file sees it. Do not name a complainant.")
     )

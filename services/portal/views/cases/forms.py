@@ -21,8 +21,8 @@ from services.portal.web.fields import (
     SelectField,
     TextAreaField,
     TextField,
-    UploadsField,
 )
+from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _l, _lp
 
@@ -51,6 +51,7 @@ def fingerprint(*values: object) -> str:
 class EntryForm(Form):
     """Each subclass declares both fields, because their position differs."""
 
+    merges = False
     text: TextAreaField
     documents: UploadsField
 
@@ -85,6 +86,7 @@ class AppealForm(EntryForm):
 
 
 class AssignmentForm(Form):
+    merges = False
     capacity = RadioField(_l("Your role in this case"))
     takeover_reason = TextField(
         _l("Reason for replacing a colleague"),
@@ -199,6 +201,7 @@ class AppealDecisionForm(EntryForm):
 
 
 class CorrectionForm(Form):
+    merges = False
     pointers: ClassVar = {"text": "text_zh", "summary": "summary_zh"}
 
     text_zh = TextAreaField(

@@ -8,13 +8,8 @@ from fastapi import APIRouter, Response
 from services.portal.client.endpoints import Optionals, all_pages
 from services.portal.client.violation_cases import Conduct, Source, Statement
 from services.portal.views.cases.provisions import citable_provisions
-from services.portal.web.fields import (
-    CheckboxField,
-    DateField,
-    SelectField,
-    TextAreaField,
-    UploadsField,
-)
+from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField
+from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import FORM, Action, Form, Row, RowsField
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.member_field import MemberField
@@ -34,7 +29,7 @@ OPENING = Action(
 
 
 def files_field() -> UploadsField:
-    return UploadsField(_l("Attachments"), _l("Up to 20 MB for each file."))
+    return UploadsField(_l("Attachments"))
 
 
 class AllegationRow(Row):
@@ -72,6 +67,7 @@ def allegations_field() -> RowsField[AllegationRow]:
 class OpeningForm(Form):
     """Call ``offer_provisions`` before validating it, and ``assign_investigator`` once the case is open."""
 
+    merges = False
     allegations = allegations_field()
     text = TextAreaField(_l("Reasons for opening the case"), rows=4)
     documents = files_field()

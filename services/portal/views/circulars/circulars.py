@@ -18,7 +18,7 @@ from services.portal.views.circulars.labels import CATEGORIES, split_category
 from services.portal.views.circulars.recipients import members_with
 from services.portal.views.documents.circulars import papers_of, read_request
 from services.portal.views.documents.numbers import circular_number_field, suggested
-from services.portal.web.fields import DateTimeField, TextAreaField
+from services.portal.web.fields import DateTimeField, HiddenField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l, pgettext
 from services.portal.web.page import CurrentPage, Page
@@ -94,14 +94,25 @@ BLOCK_FILE = Action(
 ROSTER_PAUSES_SECONDS = (0, 0.5, 1, 2)
 
 
-class IssueForm(Form):
+class SendingForm(Form):
+    """``files_seen`` holds the ids of the attachments on the page, which the circular's version does not cover."""
+
+    merges = False
+    files_seen = HiddenField()
+
+    @property
+    def document_ids(self) -> list[str]:
+        return self.files_seen.value.split()
+
+
+class IssueForm(SendingForm):
     """``is_delayed`` is true if the circular was not sent, because it might have missed members."""
 
     document_number = circular_number_field()
     is_delayed = False
 
 
-class ScheduleForm(Form):
+class ScheduleForm(SendingForm):
     issue_at = DateTimeField(_l("Send at"))
     document_number = circular_number_field()
 
@@ -214,7 +225,7 @@ async def issue_circular(page: CurrentPage, id: str) -> Response:
     if await form.is_valid():
         with form.sending() as api:
             if form.pressed == "anyway":
-                await api.circulars.issue(id, form.document_number.value, None)
+                await api.circulars.issue(id, form.document_number.value, form.document_ids, None)
             else:
                 form.is_delayed = not await _issue_to_present_members(page, api, id, form)
             if not form.is_delayed:
@@ -230,7 +241,9 @@ async def _issue_to_present_members(page: Page, api: Client, id: str, form: Issu
     for pause in ROSTER_PAUSES_SECONDS:
         await asyncio.sleep(pause)
         try:
-            await api.circulars.issue(id, form.document_number.value, register.register_version)
+            await api.circulars.issue(
+                id, form.document_number.value, form.document_ids, register.register_version
+            )
         except Refused as refusal:
             if refusal.code != "roster_not_ready":
                 raise
@@ -256,7 +269,7 @@ async def schedule_circular(page: CurrentPage, id: str) -> Response:
     if await form.is_valid():
         with form.sending() as api:
             at = form.issue_at.value.replace(tzinfo=page.site.zone)
-            await api.circulars.schedule(id, at, form.document_number.value)
+            await api.circulars.schedule(id, at, form.document_number.value, form.document_ids)
             return page.redirect(f"circulars/{id}", ACTIONS["scheduling"].done)
     return await _render_form(page, form, "scheduling", circular)
 
@@ -315,6 +328,10 @@ async def _render_form(page: Page, form: Form, action: str, circular: Circular) 
         if is_sending
         else None
     )
+    letter = await _read_letter(page, circular)
+    is_outdated = form.refusal and form.refusal.code == "outdated"
+    if isinstance(form, SendingForm) and (is_outdated or not form.is_posted):
+        form.files_seen.data = " ".join(one.id for one in letter["documents"])
     return await page.render_form(
         form,
         ACTIONS[action],
@@ -322,5 +339,5 @@ async def _render_form(page: Page, form: Form, action: str, circular: Circular) 
         "circulars/form.html",
         is_sending=is_sending,
         without_email=by_post.total if by_post else 0,
-        **await _read_letter(page, circular),
+        **letter,
     )

@@ -23,18 +23,16 @@ from services.portal.views.circulars.slip_text import (
 from services.portal.web.fields import (
     CheckboxesField,
     DateField,
-    FileField,
     Option,
     RadioField,
     SelectField,
     TextAreaField,
     TextField,
 )
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from shared.kernel.slip_lines import allows_several, clean_option, clean_question
-
-MAX_FILE_BYTES = 20 * 2**20
 
 AUDIENCES = {
     "all": _l("All members"),
@@ -62,14 +60,7 @@ ANSWER_TYPES = {
 
 
 def files_field(*, required: bool) -> FileField:
-    too_large = _l("These files are larger than 20 MB. Choose fewer files, or compress them.")
-    return FileField(
-        _l("Attachments"),
-        _l("You can choose several files, up to 20 MB at a time."),
-        multiple=True,
-        required=required,
-        render_kw={"data-max-bytes": MAX_FILE_BYTES, "data-too-large": too_large},
-    )
+    return FileField(_l("Attachments"), multiple=True, required=required)
 
 
 class QuestionRow(Row):

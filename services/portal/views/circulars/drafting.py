@@ -19,7 +19,7 @@ from services.portal.views.circulars.draft_form import (
     initial_values,
 )
 from services.portal.views.circulars.recipients import members_by_function, members_with
-from services.portal.web.fields import ChosenFile
+from services.portal.web.file_fields import ChosenFile
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage, Page
@@ -78,7 +78,7 @@ async def change_circular(page: CurrentPage, id: str) -> Response:
     circular = await _get_draft(page, id)
     ids = circular.audience.members or []
     members, documents, preview = await asyncio.gather(
-        members_with(page.api, ids if page.formdata is None else []),
+        members_with(page.api, ids),
         page.api.circulars.documents(id),
         page.api.circulars.preview(id),
     )
@@ -155,7 +155,18 @@ async def render_file_form(
 async def _get_draft(page: Page, id: str) -> Circular:
     circular = await page.api.circulars.get(id)
     if "draft" not in circular.allowed_actions:
-        raise ActionUnavailable(None)
+        what_happened = {
+            "issued": _(
+                "This is no longer a draft: it has been sent meanwhile. You can send a correction."
+            ),
+            "scheduled": _(
+                "This draft has been scheduled meanwhile. To edit it, cancel the schedule first."
+            ),
+            "discarded": _(
+                "This draft has been discarded meanwhile. You can write a new circular."
+            ),
+        }
+        raise ActionUnavailable(None, what_happened.get(circular.status, ""))
     return circular
 
 

@@ -236,7 +236,7 @@ async def reply_to_circular(page: CurrentPage, id: str) -> Response:
     form = await _reply_form(page, message)
     if await form.is_valid():
         with form.sending() as api:
-            await api.inbox.reply(id, form.answers())
+            await api.inbox.reply(id, form.answers(), message.reply)
             return page.redirect(f"inbox/{id}", REPLY.done)
     back = Back(f"inbox/{id}", message.title)
     return await page.render_form(form, REPLY, back, "inbox/reply.html", message=message)

@@ -196,7 +196,7 @@ async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
     form = await reply_form(page, notice.questions, member.reply, upload)
     if await form.is_valid():
         with form.sending() as api:
-            await api.notices.enter_reply(id, member_id, form.answers())
+            await api.notices.enter_reply(id, member_id, form.answers(), member.reply)
             query = "?status=outstanding" if member.is_outstanding else ""
             return page.redirect(f"notices/{id}/replies{query}", ENTER_REPLY.done)
     back = Back(f"notices/{id}/replies", notice.title)

@@ -12,14 +12,13 @@ from services.portal.client.matters import Attachment
 from services.portal.client.notices import Answers, Reply
 from services.portal.web.fields import (
     CheckboxesField,
-    ChosenFile,
     Field,
     IntegerField,
     RadioField,
     SelectField,
     TextAreaField,
-    UploadsField,
 )
+from services.portal.web.file_fields import ChosenFile, UploadsField
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
@@ -128,7 +127,7 @@ def _field(question: Question, is_first: bool) -> Field:
         case "number":
             return IntegerField(label, required=required, render_kw={"min": 0})
         case "file":
-            hint = _("A photo or scan is fine, up to 20 MB. A new file replaces the earlier one.")
+            hint = _("A photo or scan is fine. A new file replaces the earlier one.")
             return UploadsField(label, hint, required=required, multiple=False)
     return TextAreaField(label, required=required, rows=1 if question.repeated else 2)
 

@@ -26,7 +26,6 @@ from services.portal.views.convention.sector_fields import SectorFields, initial
 from services.portal.web.fields import (
     DateField,
     Field,
-    FileField,
     HiddenField,
     Option,
     RadioField,
@@ -34,6 +33,7 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.rules import rule_name

@@ -247,6 +247,7 @@ class AssignmentForm(Form):
 
 
 class ExtensionForm(Form):
+    merges = False
     until = DateField(_l("New deadline"))
     text = TextAreaField(_l("Why is more time needed?"), _l("All parties can read this."), rows=3)
     documents = files_field()
@@ -257,6 +258,7 @@ class ExtensionForm(Form):
 
 
 class ReviewForm(Form):
+    merges = False
     watched_day = RadioField(_l("Which commitment?"))
     state = RadioField(
         _l("Has it been fulfilled?"),

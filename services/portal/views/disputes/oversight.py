@@ -4,6 +4,7 @@ The complainant's pages are offline pages: opening one causes no request, and it
 """
 
 import base64
+import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
 from http import HTTPStatus
@@ -13,7 +14,8 @@ from wtforms import ValidationError
 
 from services.portal.api import Refused
 from services.portal.client.oversight import EncodedFile
-from services.portal.web.fields import FileField, TextAreaField, TextField
+from services.portal.web.fields import HiddenField, TextAreaField, TextField
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, OfflinePage, PublicPage
@@ -51,6 +53,9 @@ ANSWER = Action(
 
 
 class ComplaintForm(Form):
+    """``new_code`` takes the place of the idempotency key, which the API does not store for complaints."""
+
+    new_code = HiddenField()
     text = TextAreaField(
         _l("What happened?"),
         _l("Say when it happened, who was involved, and what you ask the authority to do."),
@@ -58,10 +63,8 @@ class ComplaintForm(Form):
     )
     attachments = FileField(
         _l("Attachments"),
-        _l(
-            "Up to %(size)s KB in total. They are encrypted too, but their contents may show who you are.",
-            size=MAX_FILES_KILOBYTES,
-        ),
+        _l("They are encrypted too, but their contents may show who you are."),
+        max_bytes=MAX_FILES_KILOBYTES * 1024,
         multiple=True,
         required=False,
     )
@@ -79,12 +82,6 @@ class ComplaintForm(Form):
     )
 
     def validate_attachments(self, field: FileField) -> None:
-        if sum(len(file.content) for file in field.files) > MAX_FILES_KILOBYTES * 1024:
-            message = _(
-                "The files exceed %(size)s KB in total. Compress them, or send some of them later.",
-                size=MAX_FILES_KILOBYTES,
-            )
-            raise ValidationError(message)
         if len(field.files) > MAX_FILES:
             raise ValidationError(_("Choose at most %(count)s files.", count=MAX_FILES))
 
@@ -113,6 +110,7 @@ class AnswerForm(Form):
 @router.api_route("/oversight", methods=FORM)
 async def complain_to_authority(page: OfflinePage) -> Response:
     form = await page.form(ComplaintForm)
+    form.new_code.data = form.new_code.value or _new_code()
     if not page.site.takes_complaints:
         status = HTTPStatus.CONFLICT if form.is_posted else HTTPStatus.OK
         return await page.render("oversight/no_key.html", status, text=form.text.value)
@@ -120,11 +118,21 @@ async def complain_to_authority(page: OfflinePage) -> Response:
     if form.pressed != "continue" and await form.is_valid():
         with form.sending() as api, _explaining_wrong_code():
             filed = await api.oversight.file(
-                form.text.value, form.member.value, form.encoded_files(), form.code.value
+                form.text.value,
+                form.member.value,
+                form.encoded_files(),
+                form.code.value,
+                form.new_code.value,
             )
             names = [file.name for file in form.attachments.files]
-            return await page.render("oversight/sent.html", filed=filed, file_names=names)
+            return await page.render(
+                "oversight/sent.html", filed=filed, file_names=names, form=form
+            )
     return await page.render_form(form, COMPLAIN, Back("", _("Home")), "oversight/form.html")
+
+
+def _new_code() -> str:
+    return base64.b32encode(secrets.token_bytes(17)).decode().rstrip("=")
 
 
 @router.api_route("/oversight/follow-up", methods=FORM)

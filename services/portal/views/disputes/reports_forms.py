@@ -13,8 +13,8 @@ from services.portal.web.fields import (
     SelectField,
     TextAreaField,
     TextField,
-    UploadsField,
 )
+from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import Action, Form, Row, RowsField
 from services.portal.web.i18n import _l, _lp
 from services.portal.web.member_field import MemberField
@@ -170,9 +170,7 @@ class ReportForm(Form):
         _l("The member does not read this. The association cannot order a refund or damages."),
         rows=3,
     )
-    documents = UploadsField(
-        _l("Evidence"), _l("For example, screenshots or contracts. Up to 20 MB for each file.")
-    )
+    documents = UploadsField(_l("Evidence"), _l("For example, screenshots or contracts."))
     by_post = CheckboxField(
         _l("The complainant gave an address, and is answered by letter"),
         _l("The acknowledgement, questions and the outcome become letters for you to print."),
@@ -199,6 +197,7 @@ class ReportForm(Form):
 
 
 class JoiningForm(Form):
+    merges = False
     case_id = RadioField(_l("Which case?"))
     text = TextAreaField(
         _l("Why does it belong to that case?"),

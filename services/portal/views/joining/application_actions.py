@@ -28,7 +28,7 @@ from services.portal.views.joining.application_forms import (
 )
 from services.portal.views.joining.mandates import redirect_as_representative
 from services.portal.views.joining.signed_text import passages_of
-from services.portal.web.fields import ChosenFile
+from services.portal.web.file_fields import ChosenFile
 from services.portal.web.forms import FORM, Form
 from services.portal.web.i18n import _
 from services.portal.web.page import Back, Page, PublicPage

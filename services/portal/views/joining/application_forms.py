@@ -18,18 +18,16 @@ from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,
     DateField,
-    FileField,
     Option,
     RadioField,
     TextAreaField,
     TextField,
 )
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.sectors import SectorsField
 from shared.kernel.addresses import is_mail_address
-
-MAX_DOCUMENT_BYTES = 5 * 2**20
 
 NEW = Action(
     _l("Apply to join"),
@@ -183,20 +181,14 @@ class AccountField(TextField):
 
 class DocumentsField(FileField):
     def __init__(self, label: str = "", hint: str = "", **options: Any) -> None:
-        hint = hint or _l("For example, the business licence. Each file can be up to 5 MB.")
+        hint = hint or _l("For example, the business licence.")
         label = label or _lp("application", "Documents")
-        super().__init__(label, hint, multiple=True, validators=[_is_small], **options)
+        super().__init__(label, hint, multiple=True, **options)
 
 
 def _is_email(_form: BaseForm, field: TextField) -> None:
     if not is_mail_address(field.value):
         raise ValidationError(_("Enter an e-mail address such as name@company.cn."))
-
-
-def _is_small(_form: BaseForm, field: FileField) -> None:
-    for file in field.files:
-        if len(file.content) > MAX_DOCUMENT_BYTES:
-            raise ValidationError(_("%(file)s is too large. Split or compress it.", file=file.name))
 
 
 class ApplicationForm(Form):

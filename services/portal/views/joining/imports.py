@@ -17,12 +17,12 @@ from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import (
     CheckboxField,
     DateField,
-    FileField,
     HiddenField,
     Option,
     RadioField,
     SelectField,
 )
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Form
 from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Page, PublicPage
@@ -50,6 +50,7 @@ class Preset(BaseModel):
 
 
 class ImportForm(Form):
+    merges = False
     seen = HiddenField()
     file = FileField(
         _l("Member list"),

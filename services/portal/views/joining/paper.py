@@ -32,12 +32,13 @@ class SendingForm(Form):
     )
     copy = DocumentsField(
         _l("Signed and stamped instrument"),
-        _l("Each file can be up to 5 MB."),
+        _l("A scan or a photo."),
         when=("how", "upload"),
     )
 
 
 class RecordingForm(Form):
+    merges = False
     pointers: ClassVar[Mapping[str, str]] = {"clerk/name": "name", "clerk/scopes": "scopes"}
 
     signed_on = DateField(_l("Date on the paper"))

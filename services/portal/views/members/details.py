@@ -1,6 +1,5 @@
 """Editing a member's details and the office's notes, and correcting its entry in the register."""
 
-import json
 from collections.abc import Mapping
 from typing import Any
 
@@ -19,7 +18,6 @@ from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,
     DateField,
-    HiddenField,
     TextAreaField,
     TextField,
 )
@@ -42,13 +40,8 @@ _FLAGS = ("unreachable", "post_returned")
 
 
 class DetailsForm(Form):
-    """``shown`` holds the values with which the form was opened, as JSON.
+    """Only the changed fields are sent, so that the effective date applies to nothing else."""
 
-    Only the fields that differ are sent, so that the effective date applies to nothing else, and a form that has been
-    open for a while does not undo somebody else's change.
-    """
-
-    shown = HiddenField()
     contact_person = TextField(_l("Contact person"), required=False)
     contact_phone = TextField(_l("Contact phone"), input_type="tel", required=False)
     contact_email = TextField(
@@ -80,7 +73,7 @@ class DetailsForm(Form):
         _l("Tick this for any other reason. Untick it once you have reached the member."),
     )
 
-    def changes(self) -> Changes:
+    def changes(self, shown: Mapping[str, Any]) -> Changes:
         entered: dict[str, Any] = {
             "contact_person": self.contact_person.value or None,
             "contact_phone": self.contact_phone.value or None,
@@ -96,7 +89,6 @@ class DetailsForm(Form):
         }
         omitted = {field.name for field in self.walk() if field.is_omitted}
         entered = {name: value for name, value in entered.items() if name not in omitted}
-        shown = self._shown_values()
         changed = {name: value for name, value in entered.items() if value != shown.get(name)}
         if day := self.valid_from.optional:
             # A date alone backdates the present details, or cancels a change that is scheduled for that date.
@@ -107,13 +99,6 @@ class DetailsForm(Form):
             if changed.get(name) is None:
                 changed.pop(name, None)
         return Changes(**changed, name_confirmed=self.name_confirmed.value)
-
-    def _shown_values(self) -> Mapping[str, Any]:
-        try:
-            values = json.loads(self.shown.value)
-        except ValueError:
-            return {}
-        return values if isinstance(values, dict) else {}
 
 
 class ColumnRow(Row):
@@ -180,7 +165,7 @@ class CorrectionForm(Form):
 async def edit_details(page: CurrentPage, id: str) -> Response:
     member, sectors = await page.api.members.get(id), await page.site.texts.sectors()
     shown = _present_details(member)
-    initial = {**shown, "shown": json.dumps(shown, ensure_ascii=False)}
+    initial = dict(shown)
     if member.legal_name_en == member.legal_name_zh:
         initial["legal_name_en"] = ""
     form = await page.form(DetailsForm, member, "change", **initial)
@@ -193,7 +178,7 @@ async def edit_details(page: CurrentPage, id: str) -> Response:
         form.omit(form.unreachable, form.post_returned)
     if await form.is_valid():
         with form.sending() as api:
-            await api.members.change(id, form.changes())
+            await api.members.change(id, form.changes(shown))
             return page.redirect(f"members/{id}", ACTIONS["change"].done)
     is_name_taken = form.refusal and form.refusal.code == "name_taken"
     form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)

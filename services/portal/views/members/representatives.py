@@ -169,6 +169,7 @@ class ReadingForm(Form):
 
 
 class RevocationForm(Form):
+    merges = False
     evidence = TextField(
         _l("Supporting document"), _l("Its name or reference number, such as the member’s letter.")
     )

@@ -4,7 +4,8 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.association import Profile
 from services.portal.client.lookups import Association
-from services.portal.web.fields import FileField, TextField
+from services.portal.web.fields import TextField
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l
 from services.portal.web.page import Back, Page, PublicPage
@@ -47,7 +48,8 @@ class ProfileForm(Form):
 class LogoForm(Form):
     file = FileField(
         _l("Image"),
-        _l("PNG or JPEG, at most 500 KB. A square works best."),
+        _l("PNG or JPEG. A square works best."),
+        max_bytes=500 * 1024,
         accept="image/png,image/jpeg",
     )
 

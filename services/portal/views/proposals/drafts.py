@@ -9,7 +9,8 @@ from services.portal.client.lookups import Ratio
 from services.portal.client.proposal_drafts import Draft, MinutesInput
 from services.portal.client.proposals import Proposal
 from services.portal.views.proposals.content import can_propose, changes_of
-from services.portal.web.fields import DateField, FileField, IntegerField, TextAreaField
+from services.portal.web.fields import DateField, IntegerField, TextAreaField
+from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page

@@ -15,6 +15,7 @@ from services.portal.views.proposals.content import can_propose
 from services.portal.views.proposals.editor_form import (
     EditorForm,
     name_binding_language,
+    rows_of,
     text_input,
 )
 from services.portal.web.citations import full_labels
@@ -81,7 +82,7 @@ async def new_draft(page: CurrentPage, provision: str = "", again: str = "") -> 
     if provision == "annex":
         return page.redirect("proposal-drafts/annex")
     _require_proposer(page)
-    earlier = await page.api.proposals.get(again) if again and page.formdata is None else None
+    earlier = await page.api.proposals.get(again) if again else None
     return await _edit(page, None, earlier, provision)
 
 
@@ -122,14 +123,16 @@ async def _edit(
     action = CHANGE if draft else NEW
     if not (base := await _read_base(page)):
         return await page.render("proposals/no_text.html", action=action)
-    amendment, binding = Amendment(base.text, base.rulebook), base.text.binding
-    form = await page.form(EditorForm, draft, "change", **_initial_values(start, binding))
+    binding = base.text.binding
+    opened = Amendment(base.text, base.rulebook)
+    _start(opened, start, provision)
+    initial = {**_initial_values(start, binding), **rows_of(opened)}
+    form = await page.form(EditorForm, draft, "change", **initial)
     seen_version = _number(form.base_version.value, base.version)
     written_for = _number(form.written_for.value, base.version)
     form.base_version.data, form.written_for.data = str(base.version), str(written_for)
 
-    if not form.is_posted:
-        _start(amendment, start, provision)
+    amendment = Amendment(base.text, base.rulebook) if form.is_posted else opened
     added = _update_rows(form, amendment) if form.is_posted else None
     form.show(amendment)
     if form.pressed in ("provision", "rule") and not added:

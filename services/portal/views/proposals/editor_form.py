@@ -236,8 +236,8 @@ class EditorForm(Form):
     def show(self, amendment: Amendment) -> None:
         """Replace the rows with those of ``amendment``, and reset the fields that add a row."""
         labels = full_labels(list(amendment.provisions.values()))
-        self.changes.process(None, [asdict(one) for one in amendment.changes])
-        self.rule_changes.process(None, [asdict(one) for one in amendment.rule_changes])
+        for name, rows in rows_of(amendment).items():
+            self[name].process(None, rows)
         for change in self.changes.all_rows:
             change.set_up(amendment, labels)
         for row in self.rule_changes.all_rows:
@@ -279,6 +279,14 @@ class EditorForm(Form):
             rule_changes=[row.to_input() for row in self.rule_changes.all_rows],
             in_force_on=self.in_force_on.optional,
         )
+
+
+def rows_of(amendment: Amendment) -> dict[str, list[dict[str, Any]]]:
+    """Return the values of the editor's rows, by field name."""
+    return {
+        "changes": [asdict(one) for one in amendment.changes],
+        "rule_changes": [asdict(one) for one in amendment.rule_changes],
+    }
 
 
 def _first_words(provision: Provision) -> str:

@@ -95,6 +95,7 @@ Confirmation = Literal[
 
 
 class VoteForm(Form):
+    merges = False
     choice = RadioField(_l("Your vote"), choices=CHOICES)
 
 
@@ -104,6 +105,7 @@ class ExtensionForm(Form):
 
 
 class PublicationForm(Form):
+    merges = False
     in_force_on = DateField(
         _lp("amendment", "Effective date"),
         _l("Leave blank for it to take effect today."),

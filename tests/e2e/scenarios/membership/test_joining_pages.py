@@ -55,7 +55,7 @@ def page_after(sent: httpx.Response) -> str:
         ({"accepts_rules": False}, "accepts_rules"),
         ({"identifier": "9111"}, "identifier"),
         ({"legal_name_zh": "=公司"}, "legal_name_zh"),
-        ({"documents": ("执照.pdf", bytes(5 * 2**20 + 1))}, "documents"),
+        ({"documents": ("执照.pdf", bytes(20 * 2**20 + 1))}, "documents"),
     ],
 )
 async def test_a_refused_application_marks_only_the_wrong_field_and_keeps_the_input(

@@ -80,7 +80,7 @@ async def test_oversized_upload_is_reported_and_other_form_input_is_preserved(
     case = await Case.open(office)
     await case.serve()
     path = f"{case.path}/response"
-    assert f"Up to {MAX_DOCUMENT_BYTES // 2**20} MB for each file" in await pages.open(C, path)
+    assert f"Up to {MAX_DOCUMENT_BYTES // 2**20} MB at a time" in await pages.open(C, path)
     files = [("scan.pdf", bytes(MAX_DOCUMENT_BYTES + 1)), ("log.txt", b"1")]
     page = await pages.submit(C, path, {"text": "我方否认。", "documents": files})
     assert "scan.pdf is too large" in page.text

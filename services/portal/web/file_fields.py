@@ -1,0 +1,162 @@
+"""The form fields for files."""
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any
+
+from starlette.datastructures import UploadFile
+
+from services.portal.api import Refused
+from services.portal.client.lookups import Upload
+from services.portal.client.matters import Attachment
+from services.portal.client.root import Client
+from services.portal.web.fields import Field
+from services.portal.web.i18n import _
+from services.portal.web.refusals import message_of
+
+MAX_FORM_BYTES = 20 * 2**20
+"""The limit for all files of a form. The web server rejects a request of 24 MB before the pages could keep its text."""
+
+
+@dataclass(frozen=True)
+class ChosenFile:
+    name: str
+    content: bytes
+
+
+class FileField(Field):
+    """Files that the view sends itself. After an error, the form names them and asks for them again.
+
+    ``max_bytes`` limits the size of the files together. The page states it, and its script checks it before sending.
+    """
+
+    kind = "file"
+
+    def __init__(
+        self,
+        label: str,
+        hint: str = "",
+        *,
+        accept: str = "",
+        multiple: bool = False,
+        max_bytes: int = MAX_FORM_BYTES,
+        **options: Any,
+    ) -> None:
+        super().__init__(label, hint, **options)
+        self.accept, self.multiple, self.max_bytes = accept, multiple, max_bytes
+        self.files: list[ChosenFile] = []
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        self.data = [one for one in valuelist if isinstance(one, UploadFile) and one.filename]
+
+    async def prepare(self, api: Client) -> None:  # noqa: ARG002 - an override
+        # The usual limit only gets the form past the web server. Once it has arrived, it applies to each file.
+        total = sum(upload.size or 0 for upload in self.data or ())
+        if self.max_bytes < min(total, MAX_FORM_BYTES):
+            self.reject(self.too_large)
+            return
+        for upload in self.data or ():
+            if (upload.size or 0) > self.max_bytes:
+                self.reject(_("%(file)s is too large. Split or compress it.", file=upload.filename))
+            elif content := await upload.read():
+                self.files.append(ChosenFile(upload.filename, content))
+            else:
+                self.reject(_("%(file)s is empty.", file=upload.filename))
+
+    @property
+    def entered(self) -> Any:
+        return None
+
+    @property
+    def limit(self) -> str:
+        """The sentence that states the limit."""
+        if self.multiple:
+            return _(
+                "Up to %(size)s at a time, for all files together.", size=_size(self.max_bytes)
+            )
+        return _("Up to %(size)s.", size=_size(self.max_bytes))
+
+    @property
+    def too_large(self) -> str:
+        return _(
+            "This is more than %(size)s. Choose fewer or smaller files.", size=_size(self.max_bytes)
+        )
+
+    def reject(self, message: str) -> None:
+        self.process_errors = [*self.process_errors, message]
+
+    def missing_message(self) -> str:
+        return _("Choose a file.")
+
+    @property
+    def value(self) -> ChosenFile:
+        """The file of a required field."""
+        return self.files[0]
+
+
+class UploadsField(FileField):
+    """Files that are uploaded before the form is validated, so that they survive an error.
+
+    They are stored by the cases service, unless the view sets ``upload``.
+    """
+
+    kind = "uploads"
+
+    def __init__(
+        self, label: str, hint: str = "", *, required: bool = False, **options: Any
+    ) -> None:
+        super().__init__(label, hint, required=required, **{"multiple": True, **options})
+        self.upload: Callable[[ChosenFile], Awaitable[Upload]] | None = None
+        self.uploaded: list[Attachment] = []
+
+    def process_data(self, value: Sequence[Attachment] | None) -> None:
+        self.data, self.uploaded = [], list(value or ())
+
+    def process_formdata(self, valuelist: list[Any]) -> None:
+        super().process_formdata(valuelist)
+        earlier = (one.partition(" ") for one in valuelist if one and isinstance(one, str))
+        self.uploaded = [Attachment(id=id, title=title) for id, _space, title in earlier]
+
+    async def prepare(self, api: Client) -> None:
+        await super().prepare(api)
+        for file in self.files:
+            try:
+                stored = await (
+                    self.upload(file) if self.upload else api.lookups.upload(file.content)
+                )
+            except Refused as refusal:
+                if refusal.status == HTTPStatus.UNAUTHORIZED:
+                    raise
+                self.reject(_upload_error(file, refusal))
+            else:
+                self.uploaded.append(Attachment(id=stored.id, title=file.name))
+
+    @property
+    def entered(self) -> list[list[str]]:
+        chosen = [["", one.filename] for one in self.data or ()]
+        return [[one.id, one.title] for one in self.uploaded] + chosen
+
+    def describe(self, entered: Any) -> str:
+        return _(", ").join(title for _id, title in entered)
+
+    def take_over(self, other: Field) -> None:
+        self.uploaded = other.uploaded if isinstance(other, UploadsField) else []
+
+    @property
+    def is_empty(self) -> bool:
+        return not self.uploaded
+
+    @property
+    def attachments(self) -> list[Attachment]:
+        return self.uploaded if self.is_active else []
+
+
+def _size(size: int) -> str:
+    return f"{size // 2**20} MB" if size >= 2**20 else f"{size // 1024} KB"
+
+
+def _upload_error(file: ChosenFile, refusal: Refused) -> str:
+    if refusal.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        return _("%(file)s is too large. Split or compress it.", file=file.name)
+    return _("%(file)s was not uploaded. %(reason)s", file=file.name, reason=message_of(refusal))

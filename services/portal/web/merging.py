@@ -1,0 +1,70 @@
+"""Merges a submitted form with what a colleague has saved since it was opened.
+
+A form carries a digest of each value with which it was opened. When it is submitted, the view passes the record's
+present values, so each field has three versions: the opened one, the colleague's and the user's.
+"""
+
+import json
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from hashlib import sha256
+from typing import Any, Protocol
+
+from services.portal.web.i18n import _
+
+
+class Mergeable(Protocol):
+    """A field, or a group of repeated rows."""
+
+    name: str
+    label: Any
+    is_omitted: bool
+
+    @property
+    def entered(self) -> Any:
+        """The content as JSON data. It is falsy if the field is empty."""
+
+    def describe(self, entered: Any) -> str:
+        """Return ``entered`` in the words of this field."""
+
+    def take_over(self, other: Any) -> None:
+        """Show the content of ``other``, the same field of another form."""
+
+
+@dataclass(frozen=True)
+class Change:
+    """A field that a colleague has changed. If the user has changed it too, it keeps the user's value."""
+
+    field: Mergeable
+    theirs: Any
+    is_disputed: bool
+
+    @property
+    def text(self) -> str:
+        return self.field.describe(self.theirs) or _("(empty)")
+
+
+def digests_of(fields: Mapping[str, Mergeable]) -> str:
+    """Return the digests of the fields that are not empty, as JSON."""
+    return json.dumps({name: _digest(one) for name, one in fields.items() if one.entered})
+
+
+def merge(
+    own: Mapping[str, Mergeable], present: Mapping[str, Mergeable], digests: str
+) -> Iterator[Change]:
+    """Yield the colleague's changes, and put them into the fields that the user has not touched."""
+    try:
+        opened = dict(json.loads(digests))
+    except (ValueError, TypeError):  # the form was opened before an upgrade
+        return
+    for name, field in own.items():
+        before, theirs, mine = opened.get(name), _digest(present[name]), _digest(field)
+        if theirs not in (before, mine):
+            if mine == before:
+                field.take_over(present[name])
+            yield Change(field, present[name].entered, is_disputed=mine != before)
+
+
+def _digest(field: Mergeable) -> str | None:
+    entered = field.entered
+    return sha256(json.dumps(entered).encode()).hexdigest()[:16] if entered else None

@@ -1,0 +1,175 @@
+"""Back, reload, uploads, suggestions and copy buttons in Chromium, with the limits that a real visitor meets."""
+
+from contextlib import asynccontextmanager
+
+import pytest
+from axe_playwright_python.async_playwright import Axe
+from playwright.async_api import expect
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.portal_client import page_of
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SEND = "main form button.primary"
+BEHIND_PROXY = {"X-Forwarded-For": "203.0.113.7"}  # local requests have no limits
+APPLICATION = {
+    "identifier": "91110108QTY458N227",
+    "accepts_rules": True,
+    "particulars": {
+        "legal_name_zh": "北京示例网络科技有限公司",
+        "legal_name_en": "Beijing Example Ltd.",
+        "sectors": ["application_service"],
+        "legal_representative": "张磊",
+        "contact_email": "a@unit.example",
+    },
+}
+NOISY_PHOTO = """async (input) => {
+  const canvas = Object.assign(document.createElement("canvas"), { width: 2000, height: 1500 });
+  const pixels = new ImageData(2000, 1500);
+  pixels.data.forEach((_, n) => (pixels.data[n] = n % 4 === 3 ? 255 : (n * n * 7919) % 251));
+  canvas.getContext("2d").putImageData(pixels, 0, 0);
+  const photo = await new Promise((done) => canvas.toBlob(done, "image/jpeg", 1));
+  const files = new DataTransfer();
+  files.items.add(new File([photo, "GPS 39.9N"], "现场.jpg", photo));
+  input.files = files.files;
+  input.dispatchEvent(new Event("change", { bubbles: true }));
+  return photo.size;
+}"""
+
+
+@asynccontextmanager
+async def opened(browser, suite, person, path):
+    permissions = ["clipboard-read", "clipboard-write"]
+    async with await browser.new_context(
+        extra_http_headers=BEHIND_PROXY, permissions=permissions
+    ) as context:
+        page = await context.new_page()
+        page.on("dialog", lambda dialog: dialog.accept())
+        start = f"/sign-in?login_hint={person}&to=/en{path}" if person else f"/en{path}"
+        await page.goto(str(suite.http.base_url.join(start)))
+        yield page
+
+
+async def send(page):
+    async with page.expect_navigation():
+        await page.locator(SEND).click()
+
+
+def photos(count, megabytes):
+    content = bytes(int(megabytes * 2**20))
+    return [
+        {"name": f"{n}.jpg", "mimeType": "image/jpeg", "buffer": content + bytes([n])}
+        for n in range(count)
+    ]
+
+
+async def test_back_and_send_again_makes_one_petition_unless_a_second_is_wanted(
+    browser, suite, office
+):
+    async def count():
+        return len(await office.unit(0).list_all("/v1/petitions"))
+
+    async with opened(browser, suite, "member-a", "/petitions/new") as page:
+        await page.fill("[name=title]", "建议举办培训")
+        await page.fill("[name=text]", "请安排。")
+        await send(page)
+        first = page.url
+        await page.go_back()
+        await send(page)
+        await expect(page.locator("main")).to_contain_text("You had already sent this form")
+        assert (page.url, await count()) == (first, 1)
+
+        await page.go_back()
+        await page.fill("[name=text]", "请尽快安排。")
+        await send(page)
+        link = page.get_by_role("link", name="Open what you sent the first time")
+        assert first.endswith(await link.get_attribute("href"))
+        assert (await page.input_value("[name=text]"), await count()) == ("请尽快安排。", 1)
+        await send(page)
+        assert await count() == 2
+
+
+async def test_back_from_the_preview_makes_no_second_draft(browser, suite, office):
+    async with opened(browser, suite, "secretary", "/circulars/new") as page:
+        await page.fill("[name=title_zh]", "关于开汇的通知")
+        await page.fill("[name=body_zh]", "请参加。")
+        await page.locator("[name=category]").first.check()
+        await send(page)
+        await page.go_back()
+        await page.fill("[name=title_zh]", "关于开会的通知")
+        await send(page)
+        await expect(
+            page.get_by_role("link", name="Open what you sent the first time")
+        ).to_be_visible()
+    assert len(await office.with_role(Role.SECRETARY).list_all("/v1/circulars")) == 1
+
+
+async def test_a_complaint_with_a_shrunk_photo_is_filed_once_and_leaves_no_trace(
+    browser, suite, office
+):
+    async with opened(browser, suite, "", "/oversight") as page:
+        await page.fill("[name=text]", "秘书处未回避。")
+        files = page.locator("[type=file]")
+        assert await files.evaluate(NOISY_PHOTO) > 2 * 2**20
+        await page.locator(SEND).click()
+        await expect(page.get_by_role("alert")).to_contain_text("more than 700 KB")
+        await page.get_by_role("button", name="Make the photos smaller").click()
+        await expect(page.get_by_text("Smaller copies will be sent")).to_be_visible()
+        assert "GPS 39.9N" not in await files.evaluate("input => input.files[0].text()")
+        assert await page.evaluate("history.state") is None
+        await send(page)
+        await expect(page.locator("main")).to_contain_text("现场-reduced.jpg")
+        code = await page.inner_text(".once code")
+        await page.get_by_role("button", name="Copy").click()
+        await expect(page.get_by_role("button", name="Copied")).to_be_visible()
+        assert await page.evaluate("navigator.clipboard.readText()") == code
+
+        await page.reload()  # the browser has dropped the copy, so the form comes back
+        await expect(page.locator("main")).to_contain_text("现场-reduced.jpg is empty")
+        for send_again in (lambda: send(page), page.reload):
+            await send_again()
+            await expect(page.locator("main")).to_contain_text("You had already sent this form")
+            assert await page.inner_text(".once code") == code
+        assert await page.context.storage_state() == {"cookies": [], "origins": []}
+    assert (await suite.http.get("/en/oversight")).headers["cache-control"] == "no-store"
+    assert len(await office.with_role(Role.AUTHORITY).list_all("/v1/oversight-reports")) == 1
+
+
+async def test_too_many_photos_are_stopped_before_the_text_is_lost(browser, suite, office):
+    async with opened(browser, suite, "member-a", "/reports/new") as page:
+        await expect(page.locator("main")).to_contain_text(
+            "Up to 20 MB at a time, for all files together."
+        )
+        await page.locator("textarea").first.fill("一页长的说明")
+        await page.set_input_files("[name=documents]", photos(5, 5))
+        await page.locator(SEND).click()
+        await expect(page.get_by_role("alert")).to_contain_text("more than 20 MB")
+        await page.set_input_files("[name=documents]", photos(3, 6.6))
+        await send(page)  # other fields are missing, so the form comes back
+        await expect(page.locator("[type=checkbox][name=documents]")).to_have_count(3)
+        assert await page.locator("textarea").first.input_value() == "一页长的说明"
+
+
+async def test_an_application_takes_an_ordinary_photo(browser, suite, office):
+    applicant = office.as_("dev:applicant")
+    application = await applicant.post("/v1/applications", APPLICATION, 201)
+    async with opened(browser, suite, "applicant", f"{page_of(application)}/documents") as page:
+        await page.set_input_files("[type=file]", photos(1, 5.3))
+        await send(page)
+    assert len((await applicant.get(f"{path_of(application)}/documents"))["items"]) == 1
+
+
+async def test_a_member_is_chosen_from_suggestions_with_the_keyboard(browser, suite, office):
+    member = await office.public().get(f"/v1/members/{office.units[1]}")
+    async with opened(browser, suite, "member-a", "/reports/new") as page:
+        field = page.get_by_role("combobox").and_(page.locator("[name=respondent]"))
+        await field.press_sequentially(member["legal_name_zh"][:-4])
+        await expect(page.get_by_role("option", name=member["legal_name_en"])).to_be_visible()
+        await field.press("ArrowDown")
+        assert await field.get_attribute("aria-activedescendant")
+        assert (await Axe().run(page)).response["violations"] == []
+        await field.press("Enter")
+        assert await field.input_value() == member["legal_name_en"]
+        await expect(field).to_have_attribute("aria-expanded", "false")

@@ -1,0 +1,138 @@
+"""Two people work on the same record, or one sends a form twice. Nobody's work is lost or repeated."""
+
+import re
+
+import pytest
+import pytest_asyncio
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.html_form import HtmlForm
+from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.scenario import association
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def office(suite):
+    async with association(suite, 2) as scenario:
+        yield scenario
+
+
+@pytest.fixture
+def secretaries(suite):
+    return [PortalClient(suite, name, Role.SECRETARY) for name in ("li", "wang")]
+
+
+async def test_the_second_reply_shows_the_first_and_keeps_its_own_input(suite, office, secretaries):
+    api, member = secretaries[0].api, PortalClient.of_unit(suite, office.units[0])
+    slip = a_circular(reply_slip="是否参加：参加/不参加\n每人：\n姓名\n手机")
+    circular = await api.act(await api.post("/v1/circulars", slip, 201), "issue")
+    (notice,) = (await api.get(f"/v1/notices?about_id={circular['id']}"))["items"]
+    path = f"/inbox/{notice['id']}"
+    first, second = await member.open_form(f"{path}/reply"), await member.open_form(f"{path}/reply")
+    assert (await member.send(first, {"q0": "参加", "rows-0-q1": "张示"})).status_code == 303
+    late = await member.send(second, {"q0": "参加", "rows-0-q1": "李示"})
+    assert (late.status_code, HtmlForm(late).values["rows-0-q1"]) == (409, ["李示"])
+    assert "would replace theirs: 张示" in text_of(late)
+    reply = (await member.api.get(f"/v1{path}"))["reply"]
+    assert reply["answers"][0]["姓名"] == "张示"
+
+    body = {"answers": [{"是否参加": "不参加"}]}
+    for seen, status in ((None, 412), (reply["answered_at"], 200), (reply["answered_at"], 412)):
+        await member.api.request(
+            "PUT", f"/v1{path}/reply", body | {"seen_answered_at": seen}, expect=status
+        )
+    await member.api.request(
+        "PUT", f"/v1{path}/reply", body, headers={"If-Match": '"0-a"'}, expect=200
+    )
+
+
+async def test_a_draft_gets_one_secretary_s_text_and_the_other_s_title(office, secretaries):
+    li, wang = secretaries
+    named = a_circular(audience={"kind": "members", "members": office.units})
+    draft = await li.api.post("/v1/circulars", named, 201)
+    opened = await wang.open_form(f"{page_of(draft)}/change")
+    await li.complete(f"{page_of(draft)}/change", {"body_zh": "会议改在三楼。"})
+    merged = await wang.send(opened, {"title_zh": "关于开会的通知"})
+    assert (merged.status_code, (await li.api.get(path_of(draft)))["title"]) == (
+        409,
+        draft["title"],
+    )
+    await wang.follow(await wang.send(HtmlForm(merged)))
+    saved = await li.api.get(path_of(draft))
+    assert (saved["title"]["zh"], saved["body"]["zh"]) == ("关于开会的通知", "会议改在三楼。")
+
+
+async def test_a_member_s_notes_keep_both_changes(suite, office):
+    one, other = (PortalClient(suite, name, Role.REGISTRAR) for name in ("zhao", "sun"))
+    path = f"/members/{office.units[0]}/extras"
+    opened = await other.open_form(path)
+    await one.complete(path, {"remark": "会费已缴"})
+    await other.follow(await other.send(HtmlForm(await other.send(opened, {"function": "理事"}))))
+    extras = (await one.api.get(f"/v1/members/{office.units[0]}"))["extras"]
+    assert (extras["remark"], extras["function"]) == ("会费已缴", "理事")
+
+
+@pytest.mark.parametrize(
+    ("action", "fields"), [("issue", {}), ("scheduling", {"issue_at": "2199-01-04T09:00"})]
+)
+async def test_a_file_that_the_sender_has_not_seen_stops_the_circular(
+    office, secretaries, action, fields
+):
+    li, wang = secretaries
+    draft = await li.api.post("/v1/circulars", a_circular(), 201)
+    opened = await li.open_form(f"{page_of(draft)}/{action}")
+    await wang.complete(f"{page_of(draft)}/documents", {"files": ("内部.pdf", b"%PDF-1.7")})
+    stopped = await li.send(opened, fields)
+    assert (stopped.status_code, "内部.pdf" in text_of(stopped)) == (412, True)
+    assert (await li.api.get(path_of(draft)))["version"] == draft["version"]
+    await li.follow(await li.send(HtmlForm(stopped)))
+
+
+@pytest.mark.parametrize(
+    ("action", "words"), [("issue", "has been sent"), ("discarding", "has been discarded")]
+)
+async def test_saving_a_draft_that_has_moved_on_says_so_and_keeps_the_text(
+    office, secretaries, action, words
+):
+    li, wang = secretaries
+    draft = await li.api.post("/v1/circulars", a_circular(), 201)
+    opened = await li.open_form(f"{page_of(draft)}/change")
+    await wang.api.act(draft, action)
+    text = text_of(await li.send(opened, {"body_zh": "改了很久的正文"}))
+    assert words in text
+    assert "改了很久的正文" in text
+    assert not re.search("unavailable|Send again", text)
+
+
+async def test_reloading_an_invitation_leaves_one_and_says_that_the_first_code_is_void(
+    suite, office
+):
+    member, path = (
+        PortalClient.of_unit(suite, office.units[1]),
+        f"/members/{office.units[1]}/invitations",
+    )
+    form, fields = (
+        await member.open_form(path),
+        {"name": "孙悦", "kind": "entrusted", "scopes": ["vote"]},
+    )
+    first, again = [
+        text_of(await member.send(form, {n: v for n, v in fields.items() if n in form.names}))
+        for _ in range(2)
+    ]
+    assert ("no longer valid" in first, "no longer valid" in again) == (False, True), first
+    assert len((await member.api.get(f"/v1{path}"))["items"]) == 1
+
+
+async def test_a_soft_line_break_is_a_line_break_and_a_refused_character_is_located(suite, office):
+    member = PortalClient.of_unit(suite, office.units[0])
+    refused = await member.submit(
+        "/petitions/new", {"title": "关于会费", "text": "第一行\n第\a二行"}
+    )
+    assert "in line 2 at position 2" in text_of(refused)
+    sent = await member.send(HtmlForm(refused), {"text": "第一行\v第二行"})
+    petition = await member.api.get(sent.headers["location"].replace("/en/", "/v1/"))
+    assert petition["text"] == "第一行\n第二行"
