@@ -46,8 +46,8 @@ def restore_folder(archive: bytes, key_file: Path, *, replace: bool) -> None:
             f"{key_file} exists. To replace it and all authenticator apps, add --replace"
         )
     folder = key_file.parent
-    for name in (APPS_DIR, RESET_MARKERS_DIR):
-        shutil.rmtree(folder / name, ignore_errors=True)
+    for subfolder in (APPS_DIR, RESET_MARKERS_DIR):
+        shutil.rmtree(folder / subfolder, ignore_errors=True)
     for name, content in files.items():
         (folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         (folder / name).touch(0o600)

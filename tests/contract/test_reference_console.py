@@ -34,6 +34,7 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         await page.goto(f"{origin}/docs/membership#/representatives/read_me")  # a link of 0.3.0
         operation = page.locator('section[id$="/read_me"]')
         await expect(operation).to_contain_text("Who may call it: any signed-in caller")
+        await expect(page.get_by_role("button", name="Generate SDK")).to_have_count(0)
         await operation.get_by_role("button", name="Test Request").click()
         console = page.get_by_role("dialog", name="API Client")
         await console.get_by_label("Bearer Token").fill(TOKEN)

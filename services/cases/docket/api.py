@@ -26,6 +26,7 @@ from services.cases.docket.domain.lifecycle import (
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
+from services.cases.docket.schemas.details import details_schemas
 from services.cases.docket.schemas.documents import DocumentOut
 from services.cases.docket.schemas.views import RESULT_READER_SCOPE, EntryOut, MatterOut
 from services.cases.docket.store.documents import get_document
@@ -123,6 +124,9 @@ ANYONE_IN_A_MATTER = AccessWithOutsiders(
     former=True,
     persons=True,
 )
+
+SCHEMAS = details_schemas
+"""Returns the schemas that the API reference has in addition to those of the routes."""
 
 DisputeId = Annotated[str, id_path("dsp")]
 ReportId = Annotated[str, id_path("rpt")]

@@ -164,7 +164,7 @@ class _Pages:
 
     async def audience_reference(self, request: Request) -> Response:
         part = request.path_params.get("audience", Audience.MEMBERS)
-        title = {**TITLES, ALL: "All operations"}.get(part)
+        title = "All operations" if part == ALL else TITLES.get(part)
         if title is None:
             return no_such_page()
         return self._page(request, "reference.html", part=part, title=title)

@@ -19,6 +19,8 @@ window.Scalar.createApiReference(reference, {
   mcp: { disabled: true },
   showDeveloperTools: "never",
   hideClientButton: true,
+  // On localhost, Scalar advertises its vendor's SDK service, and has no option against it.
+  customCss: ".generate-sdk-button, button[aria-haspopup=dialog].scalar-button-gradient { display: none !important }",
   hideDarkModeToggle: true,
   documentDownloadType: "direct",
   showOperationId: true,
