@@ -332,6 +332,16 @@ class DayUnknown(Invalid):
     places = ("/watched_day",)
 
 
+class ReceiptOutOfRange(Invalid):
+    """The day of receipt must be between ``earliest_on``, the day of the step that the letter answers, and
+    ``latest_on``.
+    """
+
+    zh = "收到日期须在 ``earliest_on``（来函所答复事项的日期）至 ``latest_on`` 之间。"
+    title = Text("收到日期有误", "The day of receipt is not possible")
+    places = ("/received_on",)
+
+
 ACTION_ERRORS = (WrongCapacity, NotAllowedNow)
 """Errors that any action on an existing matter can raise."""
 

@@ -242,10 +242,12 @@ class Rejection(AboutOfficer):
 class Statement(ActionInput):
     """Payload of a respondent's statement in a violation case.
 
-    ``complete`` is True if the respondent has nothing to add, so that its deadline can end early.
+    ``complete`` is True if the respondent has nothing to add, so that its deadline can end early. ``received_on`` is
+    set if the statement came as a letter, which a case officer recorded.
     """
 
     complete: bool = False
+    received_on: date | None = None
 
 
 @dataclass(frozen=True, slots=True)

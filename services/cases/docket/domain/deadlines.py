@@ -28,6 +28,7 @@ from services.cases.docket.domain.lifecycle import (
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
 from services.cases.docket.domain.review import (
     RECONSIDERATION,
+    RESPONSE,
     open_reopening,
     restarts_reconsideration_deadline,
 )
@@ -75,6 +76,10 @@ def deadlines_after(
     for key in (running.keys() & due_dates) - met:
         due_dates[key] = max(due_dates[key], running[key].due_on)
     due_dates |= _moved_by(matter, payload, party, rulebook, today)
+    if action is Action.RECONSIDERATION_REQUEST and _received_on(payload):
+        # The officer has used the member's one request, so the member gets time to add to it.
+        time_to_add = rulebook.last_day(RESPONSE, today)
+        due_dates[RECONSIDERATION] = max(time_to_add, matter.deadlines[RECONSIDERATION].due_on)
     changed = {key: replace(running[key], met_at=now) for key in met}
     changed |= {d.rule: d for d in _running(due_dates, today, rulebook, zone)}
     return list(changed.values())
@@ -201,10 +206,21 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
     return list(matter.entries[max(starts, default=0) :])
 
 
-def has_made_statement(matter: Matter, rule: str) -> bool:
-    """Check whether the unit has submitted a statement since the deadline ``rule`` started."""
+def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
+    """Check whether the unit has submitted a statement since the deadline ``rule`` started.
+
+    A letter counts from the day of its receipt.
+    """
     rules, since = matter.procedure.rules, entries_since(matter, rule)
-    return any(isinstance(e.payload, Statement) and rule in rules[e.action].meets for e in since)
+    return any(
+        (_received_on(e.payload) or date.max) >= civil_day(since[0].entered_at, zone)
+        for e in since
+        if isinstance(e.payload, Statement) and rule in rules[e.action].meets
+    )
+
+
+def _received_on(payload: ActionInput) -> date | None:
+    return payload.received_on if isinstance(payload, Statement) else None
 
 
 def pending_extension_request(matter: Matter, rule: str) -> ExtensionRequest | None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from datetime import date
 from typing import Any
 
 from pydantic import TypeAdapter
@@ -16,7 +17,8 @@ class Common:
 
     ``document_number`` is the office's own number for the document that the entry issues. A ``reminder`` with
     ``watched_day`` reports on a dated commitment: ``words`` is its text, and ``is_done`` says whether it was met.
-    ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows.
+    ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows. ``received_on`` marks a
+    member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
     """
 
     document_number: str | None = None
@@ -25,6 +27,8 @@ class Common:
     is_done: bool | None = None
     settlements: Sequence[str] = ()
     broken_terms: Sequence[str] = ()
+    received_on: date | None = None
+    is_in_time: bool | None = None
 
 
 def _reference(kind: type) -> dict[str, str]:

@@ -11,6 +11,7 @@ from services.cases.docket.domain.acts import (
     Conduct,
     Decision,
     Reconsideration,
+    Statement,
 )
 from services.cases.docket.domain.lifecycle import Action, procedure_of
 from shared.db.base import ValueJson
@@ -21,6 +22,7 @@ _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
+    Statement: ("received_on",),
 }
 """Payload fields that are omitted from the JSON when empty.
 

@@ -26,7 +26,9 @@ def belongs_to_a_party(person: str) -> str:
     """Return an SQL condition: ``person``, the alias of a row like those of ``officers``, belongs to a matter's unit.
 
     They have held a mandate of the unit since the matter was opened, and either got it before their appointment, or
-    have made a docket entry with it. If the time of the appointment is unknown, the opening of the matter stands in for
+    have made a docket entry with it. Recording the unit's letter does not count.
+
+    If the time of the appointment is unknown, the opening of the matter stands in for
     it until the officer disclaims the mandate. An external person then counts as belonging to the unit, because the
     appointment alone would show them the reporter.
     """
@@ -41,7 +43,7 @@ def belongs_to_a_party(person: str) -> str:
             OR EXISTS (
                 SELECT FROM participants AS party JOIN docket_entries AS made USING (matter_id)
                 WHERE party.holder = m.member_id AND made.member_id = m.member_id AND made.subject = m.subject
-                  AND made.entered_at >= m.valid_from
+                  AND made.entered_at >= m.valid_from AND made.details ->> 'received_on' IS NULL
             )
         )
     )"""

@@ -41,7 +41,7 @@ async def notify_officers(
 
 
 async def report_delay(tx: Transaction, case_id: str, by: Actor, how: Delay) -> None:
-    """Tell the other case officers that ``by`` has suspended or reopened a case, which one officer can do alone."""
+    """Tell the other case officers that ``by`` has delayed a case in a way that needs no approval."""
     if not await is_hidden_from_an_officer(tx, [case_id]):
         await tx.publish(CaseDelayed(turn_id=new_id("trn"), how=how))
     for officer in sorted(await known_officers(tx), key=lambda one: str(one.subject)):

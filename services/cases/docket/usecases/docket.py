@@ -13,6 +13,7 @@ from typing import Any, Generic, TypeVar
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
 from services.cases.docket.domain.docket import content_digest, head_after
+from services.cases.docket.domain.letters import Letter
 from services.cases.docket.domain.lifecycle import (
     DISPUTE,
     HANDLERS,
@@ -67,7 +68,8 @@ class Content(Generic[S_co]):
     """The content of a new docket entry: text, payload and attached documents.
 
     ``more`` holds extra details that are shown to readers but not used by any business rule.
-    ``document_number`` is the office's own number for the document that the entry issues.
+    ``document_number`` is the office's own number for the document that the entry issues. ``letter`` is set if an
+    officer records the entry for a member.
     """
 
     text: str | None = None
@@ -75,6 +77,7 @@ class Content(Generic[S_co]):
     exhibits: Sequence[Exhibit] = ()
     more: Mapping[str, Any] = field(default_factory=dict)
     document_number: str | None = None
+    letter: Letter | None = None
 
     def as_sent(self) -> dict[str, Any]:
         """Return the entry's payload, text and document titles, structured like the request body."""
@@ -117,7 +120,7 @@ async def open_matter(
         created_at=tx.now,
         participants=taking_part,
     )
-    if not procedure.rules[action].by & capacities_of(matter, actor):
+    if not (content.letter or procedure.rules[action].by & capacities_of(matter, actor)):
         raise WrongCapacity
     await matters.save_matter(tx, matter)
     for participant in taking_part:
@@ -197,12 +200,12 @@ async def record_action(
     """
     rule, number = instead or matter.procedure.rules[action], matter.version + 1
     subject, member_id = (actor.subject, actor.member_id) if actor else (None, None)
-    own = capacities_of(matter, actor) & rule.by if actor else frozenset[Capacity]()
-    lent = outsider_capacities(actor is not None and is_from_outside(actor, matter.id), action)
-    capacity = min(own | lent, default=None)
+    capacity = _capacity_for(matter, action, rule, actor)
     readers = instead.visible_to if instead else matter.readers_of(action, content.payload)
-    if is_officer_text_for_others(capacity, readers):
+    if content.letter or is_officer_text_for_others(capacity, readers):
         await check_secrecy(tx, matter, action, readers, content.as_sent())
+    if content.letter:
+        member_id, capacity = content.letter.member_id, content.letter.capacity
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
     salt = secrets.token_hex(16)
     details = await _details_of(tx, matter, action, content)
@@ -215,7 +218,8 @@ async def record_action(
     in_dispute = matter.procedure is DISPUTE
     await add_exhibits(tx, matter.id, number, content.exhibits, in_dispute=in_dispute)
     rulebook = await rulebook_of(tx, matter)
-    if matter.procedure is VIOLATION_CASE or instead:  # offers are tracked once accepted
+    # Offers are tracked once accepted, and an officer cannot commit a member to anything.
+    if (matter.procedure is VIOLATION_CASE or instead) and not content.letter:
         # Minutes begin with today's date.
         lines = parse_dated_lines(content.text, tx.today + timedelta(days=1))
         await watch_lines(tx, matter.id, number, lines, rulebook)
@@ -237,8 +241,18 @@ async def record_action(
     await sync_cancellation(tx, before, matter, rulebook, action)
     if in_dispute and DISPUTE.is_final(matter.status):
         await matters.delete_participant(tx, matter.id, matters.POOL)
-    await _publish(tx, matter, readers, changed)
+    await _publish(tx, matter, readers, changed, content.letter)
     return matter
+
+
+def _capacity_for(
+    matter: Matter, action: Action, rule: Rule, actor: Actor | None
+) -> Capacity | None:
+    """Return the capacity in which ``actor`` takes an action, or None for the service itself."""
+    if actor is None:
+        return None
+    lent = outsider_capacities(is_from_outside(actor, matter.id), action)
+    return min(capacities_of(matter, actor) & rule.by | lent, default=None)
 
 
 async def _details_of(
@@ -246,6 +260,8 @@ async def _details_of(
 ) -> dict[str, Any]:
     """Return the details to store in an entry, and claim its document number."""
     details = {**as_json(content.payload), **content.more}
+    if letter := content.letter:
+        details |= {"received_on": letter.received_on.isoformat(), "is_in_time": letter.is_in_time}
     if typed := content.document_number:
         series = Series.RESULTS if action is Action.PUBLICATION else Series.CASES
         details["document_number"] = await claim_number(tx, series, matter.id, typed)
@@ -253,7 +269,11 @@ async def _details_of(
 
 
 async def _publish(
-    tx: Transaction, matter: Matter, readers: frozenset[Capacity], changed: list[Deadline]
+    tx: Transaction,
+    matter: Matter,
+    readers: frozenset[Capacity],
+    changed: list[Deadline],
+    letter: Letter | None,
 ) -> None:
     """Publish the events for the latest docket entry, and notify the units and private reporters among its
     ``readers``.
@@ -266,7 +286,7 @@ async def _publish(
         await _alert_to_submission(tx, matter)
     for address in addresses_to_notify(matter, readers, entry.subject):
         await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
-    if recipients := matter.recipients_of(readers, entry.member_id):
+    if recipients := matter.recipients_of(readers, None if letter else entry.member_id):
         payload = entry.payload
         reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
         await notify_units(tx, matter, recipients, payload, changed, reminder)

@@ -193,7 +193,7 @@ STATEMENT = an_entry(Action.RESPONSE, Statement(), C)
     ],
 )
 def test_a_statement_counts_only_for_a_deadline_that_started_before_it(entries, has_made):
-    assert has_made_statement(a_case(*entries), RESPONSE) is has_made
+    assert has_made_statement(a_case(*entries), RESPONSE, ZONE) is has_made
 
 
 @pytest.mark.parametrize(

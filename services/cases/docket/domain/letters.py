@@ -1,0 +1,70 @@
+"""Rules for a member's letter that a case officer records: the step that it answers, and whether it came in time."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
+from zoneinfo import ZoneInfo
+
+from services.cases.docket.domain.deadlines import replay
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
+from services.cases.docket.errors import ReceiptOutOfRange
+from shared.kernel.rulebook import Rulebook
+from shared.kernel.time_limits import civil_day
+
+ANSWER = "inspection.answer_term"
+
+ANSWERED_STEPS: Mapping[Action, Mapping[Action, str]] = {
+    Action.RESPONSE: {
+        Action.SERVICE: RESPONSE,
+        Action.FINDINGS: HEARING,
+        Action.REOPENING: RESPONSE,
+        Action.RECONSIDERATION_REQUEST: RECONSIDERATION,
+    },
+    Action.RECONSIDERATION_REQUEST: {
+        Action.DECISION: RECONSIDERATION,
+        Action.RECONSIDERATION: RECONSIDERATION,
+    },
+    Action.FILING: {Action.OPENING: ANSWER},
+    Action.ANSWER: {Action.RETURNING: ANSWER},
+}
+"""For each action that a letter can take: the steps that it can answer, each with the key of its deadline."""
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """A letter of the unit ``member_id``, which has ``capacity`` in the matter."""
+
+    member_id: str
+    capacity: Capacity
+    received_on: date
+    is_in_time: bool
+
+
+def came_in_time(
+    matter: Matter,
+    action: Action,
+    received_on: date,
+    rulebook: Rulebook,
+    today: date,
+    zone: ZoneInfo,
+) -> bool:
+    """Check whether a letter arrived within the deadline of the step in ``matter`` that it answers.
+
+    This is the last step before the day of receipt, because the letter may be recorded after later steps. A request for
+    reconsideration always answers the latest ruling. Raises ``ReceiptOutOfRange``.
+    """
+    rules = ANSWERED_STEPS[action]
+    steps = [(civil_day(e.entered_at, zone), e) for e in matter.entries if e.action in rules]
+    if action is Action.RECONSIDERATION_REQUEST:
+        steps = steps[-1:]
+    earliest = steps[0][0]
+    if not earliest <= received_on <= today:
+        raise ReceiptOutOfRange(earliest_on=earliest.isoformat(), latest_on=today.isoformat())
+    answered = next((e for day, e in reversed(steps) if day < received_on), steps[0][1])
+    rule = rules[answered.action]
+    restarts = (e for _, e in steps if e.number > answered.number and rules[e.action] == rule)
+    if restart := next(restarts, None):
+        matter, _ = replay(matter, restart.number - 1, rulebook, zone)
+    return rule in matter.deadlines and received_on <= matter.deadlines[rule].due_on

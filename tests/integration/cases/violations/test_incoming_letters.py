@@ -1,0 +1,159 @@
+"""A case officer records a member's letter: a statement, a request for reconsideration, or an answer to an inspection."""
+
+from datetime import timedelta
+
+from services.cases.docket.store.representatives import belongs_to_a_party
+from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterUpdated
+from shared.kernel.actor import Role
+from tests.integration.cases.officers.test_appointed_by_a_party import appoint
+from tests.support.staff import set_officer
+from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
+
+APPEAL = "reconsideration-request"
+UPHELD = {**STATEMENT, "outcome": "confirmed"}
+
+
+async def today_in(office):
+    async with office.database.begin() as tx:
+        return tx.today
+
+
+async def letter(office, days_ago, by=1, **more):
+    scan = await office.officer(by).request("POST", "/v1/documents", content=b"%PDF-scan")
+    return {
+        "text": "数据来自公开渠道。",
+        "documents": [{"id": scan.json()["id"], "title": "来函"}],
+        "received_on": str(await today_in(office) - timedelta(days=days_ago)),
+        **more,
+    }
+
+
+async def record(case, days_ago, by=1, action="response", expect=200, **more):
+    body = await letter(case.office, days_ago, by, action=action, **more)
+    return await case.office.officer(by).post(f"{case.path}/incoming-letter", body, expect)
+
+
+async def served(office):
+    case = await Case.open(office)
+    await case.serve()
+    return case
+
+
+async def docket(caller, path):
+    return (await caller.get(f"{path}/docket"))["items"]
+
+
+async def test_a_letter_that_came_in_time_is_the_members_statement_although_recorded_late(office):
+    case = await served(office)
+    await office.advance_days(20)
+    told = len(await office.published_events(MatterUpdated.type))
+    await record(case, 10)
+    await record(case, 0)
+
+    *_, missed, in_time, late = await docket(office.unit(C), case.path)
+    assert (missed["action"], in_time["action"]) == ("missed", "response")
+    assert (in_time["member_id"], in_time["subject"]) == (office.units[C], None)
+    assert [one["details"]["is_in_time"] for one in (in_time, late)] == [True, False]
+    assert not in_time["details"]["complete"]
+    assert (await docket(office.officer(2), case.path))[-1]["subject"]["sub"] == "officer 1"
+    scan = await office.unit(C).request("GET", f"/v1/documents/{in_time['documents'][0]['id']}")
+    assert scan.content == b"%PDF-scan"
+    notices = (await office.published_events(MatterUpdated.type))[told:]
+    assert [one["recipients"] for one in notices] == [[{"member_id": office.units[C]}]] * 2
+
+
+async def test_a_letter_needs_a_scan_a_possible_day_and_a_case_officer(office):
+    case = await Case.open(office)
+    assert (await record(case, 0, expect=409))["code"] == "not_served"
+    await case.serve()
+    for days_ago in (1, -1):
+        assert (await record(case, days_ago, expect=422))["code"] == "receipt_out_of_range"
+    for more in ({"documents": []}, {"complete": True}, {"action": "withdrawal"}):
+        await record(case, 0, expect=422, **more)
+    own = await letter(office, 0, action="response")
+    await office.unit(C).post(f"{case.path}/incoming-letter", own, 403)
+
+    day = await today_in(office) + timedelta(days=9)
+    recorded = await record(case, 0, text=f"{day} 提交整改报告")
+    assert recorded["watched_days"] == [], "an officer cannot commit the member"
+    assert (await case.deadline("response"))[1] == "running"
+
+
+async def test_recording_does_not_make_an_officer_one_of_the_members_people(office):
+    await set_officer(office, "officer 1", Role.CASE_OFFICER)
+    case = await served(office)
+    await office.advance_days(1)
+    await appoint(office, "officer 1")
+    await record(case, 0)
+    await case.as_officer(1, "note")
+    async with office.database.begin() as tx:
+        assert not await tx.value(
+            f"SELECT {belongs_to_a_party('o')} FROM matters, officers AS o"
+            " WHERE matters.id = :id AND o.subject LIKE '% officer 1'",
+            id=case.id,
+        )
+
+
+async def test_a_recorded_appeal_leaves_time_to_add_to_it_and_bars_its_recorder(office):
+    case = await Case.open(office)
+    await case.decide("circular")
+    await office.advance_days(40)
+    assert (await record(case, 0, 4, APPEAL, 409))["code"] == "term_over"
+    await record(case, 35, 4, APPEAL)
+    assert [one["how"] for one in await office.published_events(CaseDelayed.type)] == [
+        "appeal_recorded"
+    ]
+    assert (await record(case, 35, 4, APPEAL, 409))["code"] == "done_before"
+    assert (await case.assign(4, "reviewer", 403))["code"] == "took_part"
+
+    await case.assign(3, "reviewer")
+    early = await case.as_officer(3, "reconsideration", UPHELD, 409)
+    assert early["code"] == "not_heard_yet"
+    await case.do(office.unit(C), "response", COMPLETE_RESPONSE)
+    await case.as_officer(3, "reconsideration", UPHELD)
+
+
+async def test_a_recorded_appeal_stays_an_expulsion_only_before_it_takes_effect(office):
+    stays = []
+    for days in (1, 5):
+        case = await Case.open(office)
+        await case.serve()
+        await case.do(case.unit, "response", COMPLETE_RESPONSE)
+        await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
+        await office.advance_days(20)
+        await case.assign(2, "decider")
+        day = await today_in(office) + timedelta(days=3)
+        await case.as_officer(
+            2, "decision", {**STATEMENT, "measure": "cancellation", "effective_on": str(day)}
+        )
+        await office.advance_days(days)
+        await record(case, days - 1, 4, APPEAL)
+        stays.append(len(await office.published_events(CancellationStayed.type)))
+    assert stays == [1, 1]
+
+
+async def test_a_letter_answers_an_open_inspection_and_a_request_for_more(office):
+    officer, member = office.officer(), {"member_id": office.units[0]}
+    audience = {"kind": "members", "members": [office.units[0]]}
+    asked = {**STATEMENT, "provisions": ["art_13"], "audience": audience}
+    path = f"/v1/inspections/{(await officer.post('/v1/inspections', asked, 201))['id']}"
+    await office.advance_days(40)
+
+    other = await letter(office, 0, member_id=office.units[1])
+    assert (await officer.post(f"{path}/incoming-letter", other, 409))["code"] == "not_asked"
+    answer = await officer.post(f"{path}/incoming-letter", await letter(office, 20, **member))
+    own = f"/v1/assessments/{answer['id']}"
+    assert (await officer.get(f"{path}/unanswered"))["items"] == []
+    await officer.post(f"{own}/returning", STATEMENT)
+    await officer.post(f"{path}/incoming-letter", await letter(office, 1, **member), 422)
+    again = await officer.post(f"{path}/incoming-letter", await letter(office, 0, **member))
+    assert (again["id"], again["status"]) == (answer["id"], "answered")
+    entries = await docket(office.unit(0), own)
+    assert [(one["action"], one["details"].get("is_in_time")) for one in entries] == [
+        ("filing", True),
+        ("returning", None),
+        ("answer", True),
+    ]
+
+    await officer.post(f"{path}/closure", STATEMENT)
+    await officer.post(f"{path}/incoming-letter", await letter(office, 0, **member), 409)
