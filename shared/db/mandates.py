@@ -19,7 +19,7 @@ from sqlalchemy import (
     select,
 )
 
-from shared.db.roster import roster_mandates, roster_periods
+from shared.db.roster import MISTAKE, roster_mandates, roster_periods
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader
@@ -80,6 +80,7 @@ _HELD_MANDATES = (
         or_(_member_id.is_(None), _mandates.member_id == _member_id),
         grants_scope(roster_mandates),
         is_valid_at(roster_mandates, NOW),
+        _periods.ending.is_distinct_from(MISTAKE),
         or_(
             bindparam("earlier", type_=Boolean),
             ~exists().where(

@@ -72,6 +72,9 @@ roster_periods = Table(
 )
 Index("ix_roster_periods_versions", roster_periods.c.entered_version, roster_periods.c.left_version)
 
+MISTAKE = "entered_by_mistake"
+"""The ``ending`` of a period that was annulled. The unit never was a member in it, and has no access after its end."""
+
 roster_particulars = Table(
     "roster_particulars",
     metadata,

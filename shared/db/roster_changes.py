@@ -20,6 +20,7 @@ from shared.contracts.membership import (
 )
 from shared.db.event_tables import RETAINED
 from shared.db.roster import (
+    MISTAKE,
     Watermark,
     lock_roster,
     roster_arrivals,
@@ -158,7 +159,7 @@ async def _write_history(tx: Transaction, changes: Sequence[RegisterChange]) -> 
                 WHERE period_id = :period_id AND entered_version < :version AND left_version IS NULL
                 """,
                 version=c.register_version,
-                ending=c.ending.value,
+                ending=MISTAKE if c.is_mistake else c.ending.value,
                 left_at=_took_effect_at(c, tx.zone),
                 period_id=c.period_id,
             )

@@ -67,6 +67,12 @@ class MovementOut(View):
     legal_name_en: str
     effective_on: date
     recorded_at: datetime
+    entered_by_mistake: Annotated[
+        bool,
+        Field(
+            description="True for the changes of an imported entry that was annulled, including the `ceased` that annuls it. `by_day` leaves them out."
+        ),
+    ] = False
 
 
 class PointOut(View):

@@ -46,7 +46,7 @@ from services.membership.register.usecases import (
     notify_second_registrar,
 )
 from shared.db.rulebooks import rulebook_in_force
-from shared.db.transaction import Transaction
+from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -125,6 +125,17 @@ async def record_withdrawal(
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
     await notify_of_unconfirmed_ending(tx, member, Ending.WITHDRAWN)
     await register.record_changes((member, happened))
+
+
+async def earliest_dates(db: Reader) -> tuple[date, date]:
+    """Return the earliest effective dates of a written withdrawal, and of a merger or dissolution."""
+    rulebook, today = await rulebook_in_force(db), await db.read_today()
+    after_objections = apply_house_rules(RegisteredAct(""), rulebook).objection_term.day_of_effect(
+        today
+    )
+    return max(
+        rulebook.wait(WITHDRAWAL_TERM).day_of_effect(today), after_objections
+    ), after_objections
 
 
 async def retract_ending(

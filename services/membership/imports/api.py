@@ -8,14 +8,18 @@ from fastapi import APIRouter, Depends, Query, Request
 from sqlalchemy import Row
 
 from services.membership.imports import store
+from services.membership.imports.domain.annulment import ImportedEntry
 from services.membership.imports.domain.findings import Findings, Quoted
 from services.membership.imports.domain.list_problems import explain_problem
-from services.membership.imports.errors import ImportFileGone
+from services.membership.imports.errors import ImportFileGone, NothingToAnnul
 from services.membership.imports.schemas import (
     ANSWERS_DESCRIPTION,
     MAX_ANSWERS,
+    AnnulEntries,
     Answer,
     ContinueImport,
+    EntriesAnnulledOut,
+    ImportedEntryOut,
     ImportEntryOut,
     ImportOut,
     ImportRowOut,
@@ -23,11 +27,14 @@ from services.membership.imports.schemas import (
     ReasonOut,
     choices_in,
 )
+from services.membership.imports.usecases.annulment import annul_entries
 from services.membership.mandates.api.claim_codes import ImportId
 from services.membership.members.api import CurrentContext
 from services.membership.register.api import REGISTRAR
-from shared.contracts.base import SectorKey
+from shared.contracts.base import MemberId, SectorKey
+from shared.db.rows import from_row
 from shared.db.rulebooks import rulebook_in_force
+from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import LARGE_BODY_BYTES, BodyRule
 from shared.http.declarations import declares
 from shared.http.list_warnings import ListWarningOut
@@ -225,9 +232,17 @@ async def continue_import(
 
 
 @router.get("", summary="List member imports")
-async def list_imports(ctx: CurrentContext, pager: CurrentPager) -> Page[ImportOut]:
+async def list_imports(
+    ctx: CurrentContext,
+    pager: CurrentPager,
+    member_id: Annotated[
+        MemberId | None, Query(description="Only the imports that made this unit a member.")
+    ] = None,
+) -> Page[ImportOut]:
     """List the member imports of all registrars, newest first."""
-    return await pager.page(ctx.db, store.ALL_IMPORTS, lambda row: _import(row, ctx.url))
+    found = store.IMPORTS_OF_MEMBER if member_id else store.ALL_IMPORTS
+    filters = {"member_id": member_id} if member_id else {}
+    return await pager.page(ctx.db, found, lambda row: _import(row, ctx.url), **filters)
 
 
 @router.get("/{import_id}", summary="Get a member import")
@@ -254,6 +269,45 @@ async def list_import_rows(
         lambda row: _row_out(row, job.columns, job.findings or Findings()),
         id=import_id,
     )
+
+
+@router.get("/{import_id}/entries", summary="List the memberships that an import opened")
+async def list_imported_entries(
+    import_id: ImportId,
+    ctx: CurrentContext,
+    pager: CurrentPager,
+    member_id: Annotated[MemberId | None, Query(description="Only this unit's entry.")] = None,
+) -> Page[ImportedEntryOut]:
+    """List the units that an import added, in file order, and whether each entry can still be annulled."""
+    await store.get_import(ctx.db, import_id)
+    return await pager.page(
+        ctx.db,
+        store.ENTRIES,
+        lambda row: ImportedEntryOut.from_row(from_row(ImportedEntry, row)),
+        id=import_id,
+        member_id=member_id,
+    )
+
+
+@router.post(
+    "/{import_id}/annulment",
+    summary="Annul entries that were imported by mistake",
+    responses=PENDING_APPROVAL,
+)
+@declares(NotFound, NothingToAnnul, approval=True)
+async def annul_imported_entries(
+    import_id: ImportId, body: AnnulEntries, ctx: CurrentContext
+) -> EntriesAnnulledOut:
+    """Annul one entry of an import, or all of them, as entered by mistake. A second registrar must approve if
+    two-person approval is on. This is possible for 30 days, and only for units for which nobody has signed in.
+
+    The register then lists the unit on no date, and its mandates and certificates end. The unit is e-mailed, and
+    published bulletins get an erratum. Voter rolls and issued circulars do not change. The unit can be imported or apply
+    later. `POST /v1/endings/{id}/reversal` restores the entry.
+    """
+    await store.get_import(ctx.db, import_id)
+    count = await annul_entries(ctx.tx, import_id, body.member_id, body.reason, ctx.own_subject)
+    return EntriesAnnulledOut(annulled=count)
 
 
 def _defaults(sector: str | None, acceded_on: date | None) -> dict[str, str]:

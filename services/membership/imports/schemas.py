@@ -6,8 +6,10 @@ from typing import Annotated, Literal, cast
 
 from pydantic import Field, StringConstraints
 
+from services.membership.imports.domain.annulment import AnnulmentBar
+from shared.contracts.base import MemberId
 from shared.http.list_warnings import ListWarningOut
-from shared.http.strict import Body
+from shared.http.strict import Body, Line
 from shared.http.views import SubjectOut, View, request_example
 from shared.lists.doubts import CHOICES, Choice
 
@@ -183,3 +185,33 @@ class ImportRowOut(View):
     name: Annotated[
         str | None, Field(description="The unit's name in a row with problems, for 30 days.")
     ]
+
+
+class ImportedEntryOut(View):
+    """A membership that an import opened. It can be annulled unless `barred_because` is set."""
+
+    member_id: str
+    legal_name_zh: str
+    legal_name_en: str
+    has_email: Annotated[
+        bool, Field(description="If false, the unit must be told of an annulment by letter.")
+    ]
+    annullable_until: date
+    barred_because: AnnulmentBar | None
+
+
+class AnnulEntries(Body):
+    """The reason for annulling imported entries, which the units can read. Without `member_id`, all are annulled that
+    can be.
+    """
+
+    model_config = request_example({"reason": "误将意向单位名单导入。"})
+
+    reason: Line
+    member_id: MemberId | None = None
+
+
+class EntriesAnnulledOut(View):
+    """The number of entries that were annulled."""
+
+    annulled: int

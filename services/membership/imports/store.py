@@ -6,17 +6,42 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import Integer, Row, any_, bindparam, func, or_, select, update
+from sqlalchemy import (
+    Date,
+    Integer,
+    Row,
+    Text,
+    and_,
+    any_,
+    bindparam,
+    cast,
+    exists,
+    func,
+    or_,
+    select,
+    update,
+)
 
+from services.membership.imports.domain.annulment import ImportedEntry
 from services.membership.imports.domain.change_list import ListedChange
 from services.membership.imports.domain.findings import Findings, Quoted
 from services.membership.imports.domain.member_list import ListEntry
 from services.membership.imports.errors import ImportFileGone
 from services.membership.imports.tables import import_rows, imports
-from services.membership.register.tables import members, register_changes
+from services.membership.mandates.tables import claim_codes
+from services.membership.register.domain.period import AccessionBasis
+from services.membership.register.store.register import particulars_on
+from services.membership.register.tables import (
+    mandates,
+    members,
+    particulars,
+    periods,
+    register_changes,
+)
 from shared.db.database import Database
 from shared.db.pagination import paginated
 from shared.db.rows import from_optional_row, from_row, from_rows, to_row
+from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.errors import NotFound
@@ -321,6 +346,56 @@ async def units_joined_by_import(tx: Transaction, import_id: str) -> list[Joined
             id=import_id,
         ),
     )
+
+
+_OPENED_BY_IMPORT = and_(
+    import_rows.c.import_id == imports.c.id,
+    periods.c.member_id == import_rows.c.member_id,
+    periods.c.basis == AccessionBasis.IMPORT,
+    register_changes.c.version == periods.c.opened_version,
+    register_changes.c.recorded_at.between(imports.c.created_at, imports.c.finished_at),
+    imports.c.status == "done",
+)
+_MEMBER_ID: Any = bindparam("member_id", type_=Text)
+_HAS_SIGNED_IN = or_(
+    exists().where(
+        mandates.c.member_id == periods.c.member_id,
+        mandates.c.period_id == periods.c.id,
+        mandates.c.first_used_at.is_not(None),
+    ),
+    exists().where(  # a code that somebody entered, not one that names a person from the list
+        claim_codes.c.member_id == periods.c.member_id,
+        claim_codes.c.subject.is_(None),
+        claim_codes.c.used_at >= imports.c.created_at,
+    ),
+)
+ENTRIES = paginated(
+    select(
+        import_rows.c.line,
+        periods.c.member_id,
+        *particulars.c["legal_name_zh", "legal_name_en"],
+        (particulars.c.contact_email != "").label("has_email"),
+        cast(func.timezone(bindparam("zone"), imports.c.created_at), Date).label("imported_on"),
+        TODAY.label("today"),
+        periods.c.ending_id.is_not(None).label("has_ended"),
+        _HAS_SIGNED_IN.label("has_signed_in"),
+    ).where(
+        imports.c.id == bindparam("id"),
+        _OPENED_BY_IMPORT,
+        particulars_on(TODAY),
+        or_(_MEMBER_ID.is_(None), periods.c.member_id == _MEMBER_ID),
+    ),
+    import_rows.c.line,
+)
+"""Query for the membership periods that the import ``id`` opened, optionally only that of ``member_id``."""
+
+IMPORTS_OF_MEMBER = ALL_IMPORTS.where(
+    exists().where(_OPENED_BY_IMPORT, import_rows.c.member_id == _MEMBER_ID).correlate(imports)
+)
+
+
+async def entries_of(db: Reader, import_id: str, member_id: str | None) -> list[ImportedEntry]:
+    return from_rows(ImportedEntry, await db.rows(ENTRIES, id=import_id, member_id=member_id))
 
 
 async def latest_register_version(tx: Transaction) -> int:

@@ -187,6 +187,12 @@ class EndingGroundOut(View):
             description="A reference to the official document behind the termination. Shown only to registrars."
         ),
     ]
+    entered_by_mistake: Annotated[
+        bool,
+        Field(
+            description="True if this annuls an imported entry. Its kind is `withdrawn`, but the unit did not withdraw."
+        ),
+    ] = False
 
 
 class PeriodOut(PublicPeriodOut, EndingGroundOut):
@@ -336,6 +342,12 @@ class MemberOut(View):
     created_at: datetime
     updated_at: datetime
     extras: ExtrasOut | None
+    entered_by_mistake: Annotated[
+        bool,
+        Field(
+            description="True if the unit's imported entry was annulled, so that it never was a member. Such a unit is found only by its id."
+        ),
+    ] = False
 
 
 class MembersOut(Page[MemberOut]):

@@ -90,6 +90,7 @@ endings = Table(
     Column("objections", ValueJson(tuple[Objection, ...]), nullable=False, server_default="[]"),
     Column("reasons", Text),
     Column("reversal", ValueJson(Reversal)),
+    Column("entered_by_mistake", Boolean, nullable=False, server_default=text("false")),
     Column("outcome", EnumText(EndingOutcome)),
     Column("settled_at", Instant),
     Column("ended_by", EnumText(Ending)),
@@ -102,6 +103,8 @@ Index(
     endings.c.successor_id,
     postgresql_where=endings.c.successor_id.is_not(None),
 )
+
+Index("ix_endings_mistakes", endings.c.id, postgresql_where=endings.c.entered_by_mistake)
 
 periods = Table(
     "periods",

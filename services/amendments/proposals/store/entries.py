@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 
+from shared.db.roster import MISTAKE
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import start_of
@@ -13,8 +14,9 @@ async def members_on(db: Reader, day: date) -> int:
     count: int = await db.value(
         """
         SELECT count(DISTINCT member_id) FROM roster_periods
-        WHERE opened_on <= :day AND (left_version IS NULL OR left_at > :start)
+        WHERE opened_on <= :day AND (left_version IS NULL OR left_at > :start) AND ending IS DISTINCT FROM :mistake
         """,
+        mistake=MISTAKE,
         day=day,
         start=start_of(day, db.zone),
     )

@@ -30,7 +30,7 @@ COMPARED_FIELDS = ("legal_name_zh", "legal_name_en", "legal_representative", "co
 async def require_approval_to_rejoin(tx: Transaction, application: Application) -> None:
     """Require a second registrar to approve the application if the unit is a former member."""
     former = await members.lock_member_by_identifier(tx, application.identifier)
-    if former is None:
+    if former is None or not former.memberships:
         return
     was, becomes = _last_particulars(former), application.particulars
     account = application.legal_representative_subject.sub or None
@@ -128,7 +128,7 @@ async def register_founding_unit(
     member = await members.lock_member_by_identifier(tx, checked) or Member(new_id("mem"), checked)
     if member.is_member:
         return
-    if member.periods:
+    if member.memberships:
         if (await rulebook_in_force(tx)).has_four_eyes:
             await apply_for_return(tx, member, particulars, legal_representative)
             return

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
+from itertools import takewhile
 
 from services.membership.register.domain.facts import (
     CancellationKnown,
@@ -99,8 +100,8 @@ class Member:
 
     @property
     def memberships(self) -> list[Period]:
-        """The membership periods as shown to users, omitting any period that was merged into the next one."""
-        return [period for period in self.periods if not period.is_joined]
+        """The membership periods that count: all but those merged into the next one or entered by mistake."""
+        return [p for p in self.periods if not (p.is_joined or p.entered_by_mistake)]
 
     @property
     def is_member(self) -> bool:
@@ -167,14 +168,16 @@ class Member:
         if a check fails.
         """
         day = at.today if from_day is None else from_day
+        earlier = [period for period in self.periods if not period.entered_by_mistake]
         for rule in OPENING_RULES:
-            rule(Opening(self.periods, day, at.today))
+            rule(Opening(earlier, day, at.today))
         opened_at = at.now if day == at.today else start_of(day, at.zone)
-        last = self.periods[-1].ended if self.periods else None
+        last = earlier[-1].ended if earlier else None
         if last:
             opened_at = max(opened_at, last.effective_at)
         if particulars is not None:
             row = ParticularsRow(day, at.register_version, particulars)
+            self._replace_mistaken_particulars(day)
             self.particulars = history_after_joining(
                 self.particulars, row, last.effective_on if last else None
             )
@@ -183,6 +186,16 @@ class Member:
         )
         self.version += 1
         return (PeriodOpened(period_id, basis, application_id, day, at.register_version),)
+
+    def _replace_mistaken_particulars(self, day: date) -> None:
+        """Move the details of an annulled entry to ``day``, so that those of the new period replace them."""
+        mistaken = [*takewhile(lambda p: p.entered_by_mistake, reversed(self.periods))]
+        self.particulars = [
+            replace(row, valid_from=day)
+            if mistaken and row.entered_version >= mistaken[-1].opened_version
+            else row
+            for row in self.particulars
+        ]
 
     def announce_withdrawal(
         self, ending_id: str, day: date | None, notice: WaitingPeriod, at: Moment
@@ -399,6 +412,7 @@ class Member:
                 ending.case_id,
                 version,
                 ending.successor_id,
+                ending.entered_by_mistake,
             ),
             *self._make_moot(losers, ending, at.now),
         )

@@ -138,6 +138,9 @@ class AnnouncedEnding:
     One registrar records a merger or dissolution (``entered_by``) and another confirms it. Each affected unit can
     object once, which revokes the confirmation. ``reasons`` explains why the termination was confirmed despite an
     objection.
+
+    ``entered_by_mistake`` marks the annulment of an imported entry, which ends the period on its opening day. It is
+    stored as a withdrawal, because 0.3.0 knows no other kind for it.
     """
 
     id: str
@@ -156,6 +159,7 @@ class AnnouncedEnding:
     objections: tuple[Objection, ...] = ()
     reasons: str | None = None
     reversal: Reversal | None = None
+    entered_by_mistake: bool = False
 
     @property
     def is_by_registrar(self) -> bool:
@@ -228,6 +232,11 @@ class Period:
     ended: AnnouncedEnding | None = None
     ended_version: int | None = None
     is_joined: bool = False
+
+    @property
+    def entered_by_mistake(self) -> bool:
+        """Whether the period was annulled, so that the unit never was a member in it."""
+        return self.ended is not None and self.ended.entered_by_mistake
 
     @property
     def is_running(self) -> bool:

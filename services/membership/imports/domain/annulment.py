@@ -1,0 +1,72 @@
+"""Rules for annulling an imported entry as entered by mistake.
+
+The limits keep an annulment from becoming a quiet way to expel a member.
+"""
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+from enum import StrEnum
+
+from services.membership.register.domain.facts import EndingNotified, EndingStage, Fact
+from services.membership.register.domain.member import Member
+from services.membership.register.domain.period import AnnouncedEnding, Ending, Moment
+from shared.kernel.actor import Subject
+
+ANNULMENT_PERIOD = timedelta(days=30)
+
+
+class AnnulmentBar(StrEnum):
+    """The reason why an imported entry cannot be annulled.
+
+    `ended`: the membership that the import opened has ended or is annulled. `too_late`: the import is more than 30 days
+    old. `signed_in`: somebody has signed in for the member.
+    """
+
+    ENDED = "ended"
+    TOO_LATE = "too_late"
+    SIGNED_IN = "signed_in"
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedEntry:
+    """A membership period that an import opened, as it is on ``today``."""
+
+    member_id: str
+    legal_name_zh: str
+    legal_name_en: str
+    has_email: bool
+    imported_on: date
+    today: date
+    has_ended: bool
+    has_signed_in: bool
+
+    @property
+    def annullable_until(self) -> date:
+        return self.imported_on + ANNULMENT_PERIOD
+
+    @property
+    def barred_because(self) -> AnnulmentBar | None:
+        if self.has_ended:
+            return AnnulmentBar.ENDED
+        if self.today > self.annullable_until:
+            return AnnulmentBar.TOO_LATE
+        return AnnulmentBar.SIGNED_IN if self.has_signed_in else None
+
+
+def annul(
+    unit: Member, ending_id: str, reason: str, by: Subject, approver: Subject, at: Moment
+) -> tuple[Fact, ...]:
+    """End the unit's current period at the moment when it opened, so that it covers no date."""
+    period = unit.require_active_period(at.now)
+    ending = AnnouncedEnding(
+        ending_id,
+        Ending.WITHDRAWN,
+        period.opened_at,
+        period.opened_on,
+        at.now,
+        evidence=reason,
+        entered_by=by,
+        confirmed_by=approver,
+        entered_by_mistake=True,
+    )
+    return (*unit.announce(ending, at), EndingNotified(ending, EndingStage.CONFIRMED))

@@ -1,0 +1,57 @@
+"""Annuls the entries of an import that were made by mistake."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from services.membership.bulletins.usecases import publish_annulment_errata
+from services.membership.imports import store
+from services.membership.imports.domain.annulment import ImportedEntry, annul
+from services.membership.imports.errors import NothingToAnnul
+from services.membership.register.store import members
+from services.membership.register.usecases import lock_register
+from shared.db.pending import require_approval
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Role, Subject
+from shared.kernel.ids import new_id
+from shared.kernel.pending import ApprovalQuestion, Change
+from shared.kernel.text import Text
+
+MEMBER, MISTAKE = Text("成员单位", "Member"), Text("误录入", "Entered by mistake")
+
+
+async def annul_entries(
+    tx: Transaction, import_id: str, member_id: str | None, reason: str, by: Subject
+) -> int:
+    """Annul one entry of an import, or all that can be annulled, and return their number. Raises ``NothingToAnnul``."""
+    register = await lock_register(tx)
+    found = await store.entries_of(tx, import_id, member_id)
+    entries = [entry for entry in found if entry.barred_because is None]
+    if not entries:
+        raise NothingToAnnul
+    approver = await require_approval(tx, _question(entries)) or by
+    units = await members.get_members(tx, [entry.member_id for entry in entries])
+    changes, at = [], register.moment
+    for unit in units.values():
+        changes.append((unit, annul(unit, new_id("end"), reason, by, approver, at)))
+        at = replace(at, register_version=at.register_version + 1)
+    await register.record_changes(*changes)
+    await publish_annulment_errata(tx, [units[entry.member_id] for entry in entries])
+    return len(entries)
+
+
+def _question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
+    first, count = entries[0], len(entries)
+    title = Text(f"撤销误录入的{count}家单位", f"Annul {count} entries that were made by mistake")
+    if count == 1:
+        title = Text(
+            f"撤销误录入的{first.legal_name_zh}",
+            f"Annul the mistaken entry of {first.legal_name_en}",
+        )
+    return ApprovalQuestion(
+        title=title,
+        changes=tuple(
+            Change(Text(one.legal_name_zh, one.legal_name_en), MEMBER, MISTAKE) for one in entries
+        ),
+        roles=frozenset({Role.REGISTRAR}),
+        members=tuple(one.member_id for one in entries),
+    )

@@ -1,0 +1,132 @@
+"""Annulling imported entries as entered by mistake."""
+
+from dataclasses import replace
+
+from services.membership.imports.usecases.imports import run_imports
+from shared.contracts.membership import EntryAnnulled, MemberEnded
+from shared.kernel.actor import Role
+from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
+from tests.integration.membership.imports.test_imports import member_list_csv
+from tests.integration.membership.office import DAY
+from tests.integration.membership.test_event_handlers import one_registrar_decides
+from tests.support.html_form import HtmlForm
+from tests.support.suite import ISSUER
+
+REASON = {"reason": "误将意向单位名单导入。"}
+
+
+async def imported(office, count=2, query=""):
+    """Import members, each with a representative ``dev:<member id>``."""
+    units = [office.unit() for _ in range(count)]
+    file, csv = member_list_csv(*units), {"Content-Type": "text/csv"}
+    job = await office.registrar.post(f"/v1/imports?{query}", content=file, headers=csv, expect=202)
+    await run_imports(office.database, development_issuer=ISSUER)
+    path = f"/v1/imports/{job['id']}"
+    entries = await office.registrar.list_all(f"{path}/entries")
+    return path, [replace(u, member_id=e["member_id"]) for u, e in zip(units, entries, strict=True)]
+
+
+async def bars(office, path):
+    return [one["barred_because"] for one in await office.registrar.list_all(f"{path}/entries")]
+
+
+async def listed(office, query=""):
+    return [one["id"] for one in await office.public.list_all(f"/v1/members?{query}")]
+
+
+async def test_annulled_entries_are_in_no_list_or_figure_and_need_a_second_registrar(office):
+    real = await office.member()
+    path, units = await imported(office)
+    certificate = await office.registrar.post(f"{units[0].path}/certificates", expect=201)
+    pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
+    assert len(await listed(office)) == 3
+    await office.app.as_("second", Role.REGISTRAR).approve(pending)
+
+    today = await office.today()
+    assert await listed(office) == [real.member_id]
+    for query in ("as_of=2014-08-21", "as_of=2020-01-01", "status=ceased"):
+        assert await listed(office, query) == []
+    figures = await office.registrar.get(
+        f"/v1/membership-figures?from_day=2014-01-01&to_day={today}"
+    )
+    assert [one["count"] for one in figures["figures"][:3]] == [1, 1, 0]
+    assert len((await office.public.get("/v1/register/growth"))["points"]) == 1
+    by_day = await office.public.list_all("/v1/register/movements?by_day=true")
+    assert [one["member_id"] for one in by_day] == [real.member_id]
+    assert (await office.public.get(units[0].path))["entered_by_mistake"]
+    assert (await office.public.get(f"{units[0].path}/history"))["periods"] == []
+    await office.public.get(f"/v1/certificates/{certificate['id']}", expect=404)
+    assert await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates") == []
+
+    ended = [one.data for one in await office.published_events(MemberEnded)]
+    assert [(one["effective_on"], one["entered_by_mistake"]) for one in ended] == [
+        ("2014-08-21", True)
+    ] * 2
+    assert len(await office.published_events(EntryAnnulled)) == 2
+    await advance_to_next_month(office)
+    bulletin = await edition(office, 1)
+    assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
+
+
+async def test_an_entry_is_protected_by_a_sign_in_and_after_thirty_days(office):
+    await one_registrar_decides(office)
+    path, (used, mistaken, late) = await imported(office, 3)
+    await office.app.as_(f"dev:{used.member_id}").request("POST", "/v1/me/sign-in", expect=204)
+    one = {**REASON, "member_id": used.member_id}
+    assert (await office.registrar.post(f"{path}/annulment", one, 409))[
+        "code"
+    ] == "nothing_to_annul"
+
+    await office.skip(30 * DAY)
+    await office.registrar.post(f"{path}/annulment", {**REASON, "member_id": mistaken.member_id})
+    assert await bars(office, path) == ["signed_in", "ended", None]
+    await office.skip(DAY)
+    await office.registrar.post(f"{path}/annulment", REASON, 409)
+    assert await listed(office) == [used.member_id, late.member_id]
+
+
+async def test_a_unit_can_be_imported_again_with_an_earlier_date_or_apply(office):
+    path, (again, applying) = await imported(office, query="joins_today=true")
+    pending = await office.registrar.post(f"{path}/annulment", REASON, expect=202)
+    await office.app.as_("second", Role.REGISTRAR).approve(pending)
+
+    assert (await office.import_file(member_list_csv(again)))["status"] == "done"
+    assert (await office.read(again))["member_since"] == "2014-08-21"
+    assert await listed(office, "as_of=2020-01-01") == [again.member_id]
+    assert await bars(office, path) == ["ended", "ended"], "the later import opened another period"
+    await office.member(replace(applying, member_id=""))
+    assert await listed(office) == [again.member_id, applying.member_id]
+
+
+async def test_a_published_bulletin_gets_one_erratum_and_another_after_the_reversal(office):
+    await one_registrar_decides(office)
+    await office.member()
+    await advance_to_next_month(office)
+    await office.skip(20 * DAY)
+    path, units = await imported(office, query="joins_today=true")
+    await advance_to_next_month(office)
+    await office.registrar.post(f"{path}/annulment", REASON)
+    erratum = await edition(office, 3)
+    assert (erratum["erratum_of"], erratum["members_count"]) == (2, 1)
+    assert all(unit.name in erratum["correction"]["zh"] for unit in units)
+
+    ending = (await office.read(units[0]))["details"]["periods"][-1]["ending_id"]
+    await office.registrar.post(f"/v1/endings/{ending}/reversal", {"evidence": "入会批复"})
+    assert (await edition(office, 4))["members_count"] == 2
+    assert len(await office.app.as_(f"dev:{units[0].member_id}").list_all("/v1/mandates")) == 1
+    told = [one.data["is_reversed"] for one in await office.published_events(EntryAnnulled)]
+    assert told == [False, False, True]
+
+
+async def test_the_form_of_a_written_withdrawal_names_the_earliest_date_and_moves_none(office):
+    unit, today = await office.member(), await office.today()
+    earliest = (await office.registrar.get("/v1/endings/earliest-dates"))["written_withdrawal_on"]
+    async with office.portal_client("registrar", Role.REGISTRAR) as browser:
+        form = HtmlForm(await browser.get(f"/en/members/{unit.member_id}/written-withdrawal"))
+        letter = {"evidence": "退会函", "letter_on": str(today - 7 * DAY)}
+        early = await browser.post(**form.request(letter | {"effective_on": str(today)}))
+        assert (early.status_code, "has had time to object" in early.text) == (422, True)
+        await browser.post(**form.request(letter | {"effective_on": earliest}))
+    (ending,) = await office.registrar.list_all("/v1/endings")
+    assert ending["effective_on"] == earliest
+    assert ending["evidence"] == f"退会函 (dated {letter['letter_on']})"
