@@ -10,23 +10,29 @@ from pathlib import Path
 import httpx
 import pytest
 
-from deploy.demo.caller import Caller
+from deploy.demo.association import CONDUCT, NO_CONFLICT
+from deploy.demo.caller import Caller, path_of
 from deploy.trial.broker import RabbitNode
 from shared.contracts.membership import ApplicationWaits
+from shared.kernel.actor import Role
 from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
 from tests.integration.membership.office import Unit, an_application
 from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import PREVIOUS_MINOR, extract_release, older_in_soak
+from tests.support.releases import NEWEST, PREVIOUS_MINOR, extract_release, older_in_soak
+from tests.support.scenario import association as with_members
+from tests.support.scenario import ensure_convention
 from tests.support.suite import RunningApp, issuer, running, token
 from tests.support.topologies import (
     ServiceProcess,
     configured_services,
     migrate_databases,
+    separate,
     serving_jwks,
 )
+from tests.support.violation_case import STATEMENT
 
 pytestmark = pytest.mark.rabbit
 
@@ -124,3 +130,47 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
 
             await eventually(is_certain)
         assert await association.missed() == 0
+
+
+async def test_letters_and_annulled_entries_open_after_a_rollback(postgres, rabbit, tmp_path):
+    code = await asyncio.to_thread(extract_release, NEWEST, tmp_path / "earlier")
+    async with separate(postgres, rabbit) as suite:
+        await ensure_convention(suite)
+        async with with_members(suite, 3) as office:
+            registrar, officer = office.with_role(Role.REGISTRAR), office.officer(1)
+            opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
+            case = path_of(await officer.post("/v1/violation-cases", opening, expect=201))
+            await officer.post(f"{case}/assignment", {"capacity": "investigator", **NO_CONFLICT})
+            await officer.post(f"{case}/service", STATEMENT)
+            scan = await officer.post("/v1/documents", content=b"%PDF-", expect=201)
+            letter = {
+                "action": "response",
+                "documents": [{"id": scan["id"], "title": "来函"}],
+                "received_on": (await registrar.get("/v1/register"))["as_of"],
+            }
+            await officer.post(f"{case}/incoming-letter", STATEMENT | letter)
+
+            for name in ("notifications", "amendments", "cases"):
+                await suite.processes[name].replace(code)
+            (job,) = await registrar.list_all(f"/v1/imports?member_id={office.units[2]}")
+            mistake = {"reason": "误录入。", "member_id": office.units[2]}
+            pending = await registrar.post(f"{path_of(job)}/annulment", mistake, expect=202)
+            await Caller(
+                suite.http, suite.issuer.token(sub="second", roles=[Role.REGISTRAR])
+            ).approve(pending)
+            version = (await registrar.get("/v1/register"))["register_version"]
+
+            async def is_applied():
+                async with suite.databases["cases"].begin() as tx:
+                    return await tx.value("SELECT watermark FROM roster_state") == version
+
+            await eventually(is_applied)
+            await suite.processes["membership"].replace(code)
+            member = f"/v1/members/{office.units[2]}"
+            for path in ("/v1/members?status=ceased", "/v1/endings", "/v1/register/movements"):
+                assert await registrar.list_all(path)
+            for path in (member, f"{member}/history", path_of(pending), path_of(job)):
+                await registrar.get(path)
+            assert await officer.list_all("/v1/violation-cases")
+            (*_, entry) = await office.unit(0).list_all(f"{case}/docket")
+            assert entry["details"]["received_on"] == letter["received_on"]

@@ -34,11 +34,24 @@ class Ending(Named, Record):
     reversal: Reversal | None
     outcome: str | None
     created_at: datetime
+    entered_by_mistake: bool = False
+
+    @property
+    def shown_kind(self) -> str:
+        return "mistake" if self.entered_by_mistake else self.kind
+
+
+class EarliestEndings(Model):
+    written_withdrawal_on: date
+    merger_or_dissolution_on: date
 
 
 class EndingsApi(Endpoints):
     async def listing(self, cursor: str | None = None) -> Listing[Ending]:
         return await self._get(Listing[Ending], "endings", cursor=cursor)
+
+    async def earliest(self) -> EarliestEndings:
+        return await self._get(EarliestEndings, "endings", "earliest-dates")
 
     async def get(self, id: str) -> Ending:
         return await self._get(Ending, "endings", id)

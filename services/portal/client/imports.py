@@ -82,6 +82,13 @@ class ImportRow(Model):
     changes: list[Change]
 
 
+class ImportedEntry(Named):
+    member_id: str
+    has_email: bool
+    annullable_until: date
+    barred_because: str | None
+
+
 class ImportOptions(Input):
     """``seen`` is the id of an earlier import whose conflicts the registrar has reviewed."""
 
@@ -96,6 +103,24 @@ class ImportOptions(Input):
 class ImportsApi(Endpoints):
     async def listing(self, cursor: str | None = None) -> Listing[Import]:
         return await self._get(Listing[Import], "imports", cursor=cursor)
+
+    async def of_member(self, member_id: str) -> Listing[Import]:
+        return await self._get(Listing[Import], "imports", member_id=member_id)
+
+    async def entries(
+        self, id: str, member_id: str, cursor: str | None = None
+    ) -> Listing[ImportedEntry]:
+        return await self._get(
+            Listing[ImportedEntry],
+            *("imports", id, "entries"),
+            member_id=member_id,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
+
+    async def annul(self, id: str, member_id: str, reason: str) -> None:
+        body = {"reason": reason, "member_id": member_id or None}
+        await self._request("POST", "imports", id, "annulment", body=body)
 
     async def get(self, id: str) -> Import:
         return await self._get(Import, "imports", id)

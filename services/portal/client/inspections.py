@@ -5,7 +5,7 @@ from datetime import date
 from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import Entry, Matter, Participant
+from services.portal.client.matters import Entry, Matter, Participant, Receipt
 from services.portal.client.models import Listing, Model, Named
 from services.portal.client.violation_cases import CaseFilter, Statement
 from shared.http.paging import MAX_PAGE_SIZE
@@ -39,7 +39,7 @@ class Audience(Model):
     members: list[str] | None = None
 
 
-class Details(Model):
+class Details(Receipt):
     """The fields of a docket entry that depend on its action."""
 
     provisions: list[str] = []
@@ -96,6 +96,12 @@ class InspectionsApi(Endpoints):
 
     async def submit_assessment(self, id: str, answer: Statement) -> Assessment:
         return await self._send("POST", Assessment, "inspections", id, "assessments", body=answer)
+
+    async def record_letter(
+        self, id: str, member_id: str, answer: Statement, received_on: date
+    ) -> Assessment:
+        body = dict(answer) | {"member_id": member_id, "received_on": received_on}
+        return await self._send("POST", Assessment, "inspections", id, "incoming-letter", body=body)
 
     async def assessments(self, filters: CaseFilter, cursor: str | None) -> Listing[Assessment]:
         return await self._get(Listing[Assessment], "assessments", cursor=cursor, **dict(filters))

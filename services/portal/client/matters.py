@@ -70,6 +70,13 @@ class Exhibit(Model):
     erasure_request: ErasureRequest | None = None
 
 
+class Receipt(Model):
+    """The details of an entry that can be a member's letter, which a case officer recorded."""
+
+    received_on: date | None = None
+    is_in_time: bool = False
+
+
 class Entry(Model, Generic[D]):
     """One event in the history of a matter. The fields of ``details`` depend on the action."""
 

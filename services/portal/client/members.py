@@ -49,6 +49,7 @@ class FullPeriod(Period):
     successor_member_id: str | None
     dissolved_on: date | None
     evidence: str | None
+    entered_by_mistake: bool = False
 
 
 class AnnouncedEnding(Model):
@@ -68,6 +69,7 @@ class SettledEnding(Model):
     kind: str
     effective_on: date
     outcome: str
+    entered_by_mistake: bool = False
 
 
 class Correction(Model):
@@ -100,6 +102,7 @@ class Member(Named, Record):
     contact: Contact | None
     details: Details | None
     extras: Extras | None
+    entered_by_mistake: bool = False
 
 
 class Members(Listing[Member]):

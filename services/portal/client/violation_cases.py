@@ -13,6 +13,7 @@ from services.portal.client.matters import (
     Exhibit,
     Matter,
     Participant,
+    Receipt,
 )
 from services.portal.client.models import Input, Listing, Model, NextNumber, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
@@ -94,7 +95,7 @@ class Redaction(Model):
     why: str
 
 
-class Details(Model):
+class Details(Receipt):
     """The fields of a docket entry that depend on its action."""
 
     allegations: list[Allegation] = []
@@ -260,6 +261,12 @@ class ViolationCasesApi(Endpoints):
         complete: bool,
     ) -> None:
         await self._post(id, action, statement, complete=complete)
+
+    async def record_letter(
+        self, id: str, action: str, statement: Statement, received_on: date
+    ) -> None:
+        body = dict(statement) | {"action": action, "received_on": received_on}
+        await self._request("POST", CASES, id, "incoming-letter", body=body)
 
     async def record_findings(
         self, id: str, statement: Statement, findings: Sequence[NewFinding], intended: str | None

@@ -132,6 +132,11 @@ class CaseLetter:
                     site=self.office.site,
                 )
             )
+        yield from self._by_post()
+
+    def _by_post(self) -> Iterator[Paragraph]:
+        if self.standing.due_on and self.office.association.office_address:
+            yield Paragraph(_("You can also write to us. Your letter must arrive by that date."))
         yield from self.office.contact_details()
 
     @staticmethod
@@ -237,6 +242,7 @@ class CaseLetter:
                 )
                 yield from written(review.text)
             else:
+                day = self.office.day(review.details.received_on or review.entered_at)
                 yield Paragraph(_("The respondent appealed on %(date)s.", date=day))
 
     def _statements(self) -> list[Paragraph]:
@@ -247,14 +253,7 @@ class CaseLetter:
             if one.member_id and one.action in ("response", "reconsideration-request"):
                 name = self.names.get(one.member_id, "") if self.successor else ""
                 author = name or pgettext("in a sentence", "the respondent")
-                paragraphs += written(
-                    _(
-                        "On %(date)s, %(name)s stated: “%(text)s”",
-                        date=day,
-                        name=author,
-                        text=one.text,
-                    )
-                )
+                paragraphs += written(self._quotation(one, author))
             elif one.action == "session":
                 paragraphs.append(
                     Paragraph(
@@ -264,6 +263,18 @@ class CaseLetter:
         return paragraphs or [
             Paragraph(_("The respondent submitted no written statement in this case."))
         ]
+
+    def _quotation(self, entry: CaseEntry, name: str) -> str:
+        day = self.office.day(entry.details.received_on or entry.entered_at)
+        values = {"date": day, "name": name, "text": entry.text}
+        if entry.details.is_in_time:
+            return _(
+                "In a letter received on %(date)s, within the deadline, %(name)s stated: “%(text)s”",
+                **values,
+            )
+        if entry.details.received_on:
+            return _("In a letter received on %(date)s, %(name)s stated: “%(text)s”", **values)
+        return _("On %(date)s, %(name)s stated: “%(text)s”", **values)
 
     @property
     def _is_moot(self) -> bool:
@@ -326,6 +337,7 @@ class CaseLetter:
                 site=self.office.site,
             )
         )
+        yield from self._by_post()
         if self.standing.measure == "cancellation":
             yield Paragraph(
                 _(

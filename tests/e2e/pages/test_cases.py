@@ -33,6 +33,7 @@ async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots
         f"guest /violation-cases/{{id}}/{action}": "The same form as for case officers."
         for action in ("session", "review")
     }
+    exempt["/inspections/{id}/incoming-letter"] = "Used with the inspections."
     async with covering(browser, suite, cases.ROUTERS, screenshots, exempt) as they:
         await they.become("member-b")
         await they.open("/violation-cases")
@@ -81,6 +82,8 @@ async def ask_for_time_and_object(they: CoveringVisitor, path: str) -> None:
     await they.do("Refuse more time", {"text": "审计报告与本案无关。"})
     minutes = f"约谈该单位法务负责人。\n{today + timedelta(90)} 前删除全部数据"
     await they.do("Record a hearing", {"text": minutes, "documents": "用户名单.pdf"})
+    letter = {"received_on": str(today), "text": "详见来函。", "documents": "来函.pdf"}
+    await they.do("Record a statement that came by post", letter)
     await they.do("Add an internal note", {"text": "已向市通信管理局了解情况。"})
     await they.do("Erase “用户名单.pdf”", {"reason": "含第三人个人信息。"})
     suspension = {"deadline": "Suspend", "until": str(today + timedelta(30))}

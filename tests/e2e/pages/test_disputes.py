@@ -151,6 +151,14 @@ async def test_members_answer_an_inspection(browser, suite, office, screenshots)
         await they.do("Accept the self-assessment", {"text": "符合公约要求。"})
         await they.keep_snapshot("accepted")
         await they.open(inspection)
+        letter = {
+            "received_on": str(await they.today()),
+            "text": "已自查。",
+            "documents": "来函.pdf",
+        }
+        await they.do("Record the letter", letter)
+        await they.sees("within the deadline")
+        await they.open(inspection)
         await they.do(
             "Close the inspection", {"text": "总体情况良好，个别单位的隐私政策有待完善。"}
         )

@@ -10,6 +10,7 @@ from deploy.demo.member_list import invented_identifier, invented_member_list
 from services.portal.views import joining
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
+from tests.e2e.pages.window import File
 from tests.support.data import read_data_file
 from tests.support.scenario import Scenario
 from tests.support.unrepresented import revoke_test_accounts
@@ -130,10 +131,14 @@ async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
 async def answer_questions(they: CoveringVisitor) -> None:
     await they.open("/imports")
     file = read_data_file("spreadsheets/marked.xls")
-    await they.attach("Import", "名册.xls", "application/vnd.ms-excel", file)
+    await they.refused("Check the list first", {}, "When did these members join?")
+    await they.do(
+        "Check the list first",
+        {"joins_today": "They join", "file": File("名册.xls", "application/vnd.ms-excel", file)},
+    )
     await they.sees("Answer the questions below")
     await they.keep_snapshot("questions")
-    await they.refused("Import", {}, "Hidden rows: what should be done?")
+    await they.refused("Check again", {}, "Hidden rows: what should be done?")
     answers = dict.fromkeys(("hidden_column", "has_left", "status", "hidden"), "Leave these") | {
         "sheet": "Import all",
         "crossed_out": "Choose one by one",
@@ -154,7 +159,8 @@ async def import_members(they: CoveringVisitor) -> str:
     await answer_questions(they)
     await they.open("/imports")
     wrong = members + "云川示例有限公司,,9111,,,,\n".encode()
-    await they.attach("Check the list first", "名单.csv", "text/csv", wrong)
+    file = File("名单.csv", "text/csv", wrong)
+    await they.do("Check the list first", {"joins_today": "They join", "file": file})
     await they.sees("Nothing was imported")
     await they.keep_snapshot("refused")
     await they.do("Leave these rows out")
@@ -163,6 +169,11 @@ async def import_members(they: CoveringVisitor) -> str:
     await they.do("Import")
     await they.sees("Imported members")
     await they.keep_snapshot("done")
+    report = they.path
+    await they.click(they.page.document.xpath("//main//tbody//a")[-1])
+    await they.do("Was it imported by mistake?", {"reason": "该单位尚未入会。"})
+    assert "pending-acts" in they.path
+    await they.open(report)
     await revoke_test_accounts(they.suite, they.path)
     await they.download("Issue access codes")
     await they.open("/member-access")

@@ -2,12 +2,21 @@
 
 from fastapi import APIRouter
 
-from services.portal.views.cases import cases, erasure, opening, procedure, results, rulings
+from services.portal.views.cases import (
+    cases,
+    erasure,
+    incoming_letters,
+    opening,
+    procedure,
+    results,
+    rulings,
+)
 
 ROUTERS: list[APIRouter] = [
     opening.router,
     cases.router,
     rulings.router,
+    incoming_letters.router,
     procedure.router,
     erasure.router,
     results.router,

@@ -43,7 +43,8 @@ ACTIONS = {
     "findings": Action(
         _l("Record the findings"),
         _l(
-            "The member reads your findings and is given time to comment on them. Then a different officer decides."
+            "The member reads your findings and is given time to comment on them. Then a different officer "
+            "decides. You can revise them until the decision."
         ),
         _l("The findings have been sent to the member for comments."),
         button=_l("Send the findings"),
@@ -60,8 +61,8 @@ ACTIONS = {
     "reconsideration": Action(
         _l("Decide the appeal"),
         _l(
-            "The member is notified at once. The outcome can be harsher only if the association reopened the case "
-            "and the member has been heard."
+            "The member is notified at once. The outcome can be harsher only if the association reopened the case"
+            " and the member has been heard. Afterwards, it can be changed only by reopening the case."
         ),
         _l("The appeal decision has been sent to the member. The result must be published next."),
         button=_l("Issue the decision"),
@@ -87,8 +88,9 @@ ACTIONS = {
     "confirmation": Action(
         _l("Confirm a predecessor’s work"),
         _l(
-            "An officer who served the allegations or recorded the findings has been removed from the case. It can "
-            "be decided only after you confirm or repeat those steps. The member can read your confirmation."
+            "An officer who served the allegations or recorded the findings has been removed from the case. It "
+            "can be decided only after you confirm or repeat those steps. The member can read your confirmation. "
+            "This cannot be undone."
         ),
         _l("You have confirmed your predecessor’s work."),
         button=_lp("case", "Confirm"),
@@ -97,14 +99,18 @@ ACTIONS = {
         _l("Reject the objection to an officer"),
         _l(
             "The officer regains access to the case, and is assigned again unless somebody has taken over. All "
-            "members can read your reasons once the result is published."
+            "members can read your reasons once the result is published. The member is notified. This cannot be "
+            "undone."
         ),
         _l("The objection has been rejected."),
         button=_l("Reject the objection"),
     ),
     "extension-refusal": Action(
         _l("Refuse more time"),
-        _l("The member reads your reasons, and keeps as many days as it had left when it asked."),
+        _l(
+            "The member reads your reasons, and keeps as many days as it had left when it asked. You can still "
+            "extend the deadline while it runs."
+        ),
         _l("The request has been refused, and the member has been notified."),
     ),
     "review": Action(
@@ -118,7 +124,10 @@ ACTIONS = {
     ),
     "session": Action(
         _l("Record a hearing or interview"),
-        _l("The member can read the minutes. They cannot be edited later."),
+        _l(
+            "The member can read the minutes. They cannot be edited later. For a letter, use “Record a statement "
+            "that came by post” instead."
+        ),
         _l("The minutes have been added to the case."),
         button=_l("Save"),
     ),
@@ -131,7 +140,8 @@ ACTIONS = {
     "returning": Action(
         _l("Return to the investigator"),
         _l(
-            "Use this if the findings are not sufficient for a decision. The member cannot read your reasons."
+            "Use this if the findings are not sufficient for a decision. The member cannot read your reasons. "
+            "This cannot be undone."
         ),
         _l("The case has been returned to the investigator."),
     ),
@@ -139,7 +149,8 @@ ACTIONS = {
         _l("Extend a deadline or suspend the case"),
         _l(
             "The member can read your reasons. So can the supervising authority, if you extend one of the "
-            "association’s deadlines or suspend the case."
+            "association’s deadlines or suspend the case. The member is notified. An extended deadline cannot be "
+            "shortened again."
         ),
         _l("The deadline has been extended."),
         button=_l("Save"),
@@ -154,7 +165,10 @@ ACTIONS = {
     ),
     "assignment": Action(
         _l("Take this case"),
-        _l("Three different people must investigate a case, decide it, and decide an appeal."),
+        _l(
+            "Three different people must investigate a case, decide it, and decide an appeal. Your role in this "
+            "case is final, but a colleague can take it over."
+        ),
         _l("You have been assigned to this case."),
     ),
     "joining": Action(
@@ -191,3 +205,36 @@ APPROVAL = Action(
     _l("The text has been approved and published."),
     button=_l("Approve and publish"),
 )
+
+_RECORDED = _l("The letter has been recorded, and the member has been notified.")
+LETTER = {
+    "response": Action(
+        _l("Record a statement that came by post"),
+        _l(
+            "The letter counts as the member’s statement. The member is notified, and can still add to it. Only "
+            "case officers see that you recorded it. This cannot be undone."
+        ),
+        _RECORDED,
+        button=_l("Record the letter"),
+    ),
+    "reconsideration-request": Action(
+        _l("Record an appeal that came by post"),
+        _l(
+            "The letter is the member’s one appeal. If you record it, you cannot decide that appeal. The member is "
+            "notified and gets time to add to it, and the other case officers are told. A cancellation of membership "
+            "is put on hold only if it has not yet taken effect. This cannot be undone."
+        ),
+        _RECORDED,
+        button=_l("Record the letter"),
+    ),
+    "answer": Action(
+        _l("Record an answer that came by post"),
+        _l(
+            "The letter counts as the member’s self-assessment. The member is notified, and can still add to it. "
+            "Only case officers see that you recorded it. This cannot be undone."
+        ),
+        _RECORDED,
+        button=_l("Record the letter"),
+    ),
+}
+"""The words for recording a member's letter, by what it counts as."""

@@ -26,6 +26,7 @@ ASSIGNABLE = {
 }
 """The capacities that can be assigned in each status. The last one takes the next step."""
 
+_ASKING = ("service", "findings", "reconsideration-request")
 _RULING_OF = {
     "investigation": "findings",
     "hearing": "decision",
@@ -79,6 +80,32 @@ class CaseFile:
         """Whether the association, and not the member, began the latest review."""
         request = self.last("reconsideration-request")
         return bool(request and request.details.reopens)
+
+    @property
+    def letter_action(self) -> str:
+        """What a letter from the member would count as now. Empty if none can be recorded."""
+        if self.case.status in _RULING_OF:
+            return "response" if self.last("service") else ""
+        can_appeal = any(one.rule == APPEAL and one.status != "met" for one in self.case.deadlines)
+        is_decided = self.case.status in ("decided", "published") and self.last("decision")
+        return "reconsideration-request" if is_decided and can_appeal else ""
+
+    def answering_letter(self, missed: CaseEntry) -> CaseEntry | None:
+        """Return the letter that arrived before this deadline was missed, but was recorded afterwards."""
+        due_on = missed.details.due_on
+        if missed.action != "missed" or missed.details.deadline not in (RESPONSE, HEARING):
+            return None
+        steps = (e for e in self.docket[: self.docket.index(missed)] if e.action in _ASKING)
+        asked_on = max((e.entered_at.date() for e in steps), default=date.min)
+        letters = (e for e in self.docket if e.number > missed.number and e.details.is_in_time)
+        return next(
+            (
+                e
+                for e in letters
+                if due_on and asked_on <= (e.details.received_on or date.max) <= due_on
+            ),
+            None,
+        )
 
     @property
     def pending_text(self) -> CaseEntry | None:

@@ -21,8 +21,8 @@ router = APIRouter(prefix="/violation-cases")
 OPENING = Action(
     _l("Open a case"),
     _l(
-        "Use this if there is no complaint. The member does not see the case until the investigator serves the "
-        "allegations."
+        "Use this if there is no complaint. The member does not see the case until the investigator serves "
+        "the allegations. A colleague can discontinue a case that was opened by mistake."
     ),
     _l("The case has been opened."),
 )

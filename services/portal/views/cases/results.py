@@ -24,9 +24,9 @@ router = APIRouter(prefix="/case-results")
 BLOCKING = Action(
     _l("Withdraw the text"),
     _l(
-        "Use this if the text was published by mistake. Once a second case officer approves, members are notified "
-        "and see your reason instead. The member’s name, the provisions and the sanction remain visible, and the "
-        "text stays in the case file."
+        "Use this if the text was published by mistake. Once a second case officer approves, members are "
+        "notified and see your reason instead. The member’s name, the provisions and the sanction remain "
+        "visible, and the text stays in the case file. You can then publish a corrected text."
     ),
     _l("The text has been withdrawn. To publish a new one, correct the result on the case’s page."),
 )

@@ -56,7 +56,9 @@ ACTIONS = {
     ),
     "reminder": Action(
         _l("Send a reminder"),
-        _l("Members that have not replied get a reminder. You can send one a day."),
+        _l(
+            "Members that have not replied get a reminder. You can send one a day. It cannot be recalled."
+        ),
         _l("The reminder has been sent."),
     ),
     "correction": Action(

@@ -28,8 +28,8 @@ router = APIRouter(prefix="/notices")
 ENTER_REPLY = Action(
     _l("Enter a reply"),
     _l(
-        "For a member that replied by phone or letter, also after the deadline. "
-        "It replaces any earlier reply, and the member can see it."
+        "For a member that replied by phone or letter, also after the deadline. It replaces any earlier "
+        "reply, and the member can see it. To correct it, enter it again."
     ),
     _l("The reply has been saved."),
     button=_l("Save the reply"),

@@ -32,7 +32,8 @@ ACTIONS = {
     "forwarding": Action(
         _l("Record that it was passed on"),
         _l(
-            "Use this after you have passed the request on to a department. The member is notified."
+            "Use this after you have passed the request on to a department. The member is notified. This cannot "
+            "be undone."
         ),
         _l("Recorded as passed on. The member has been notified."),
         button=_l("Save"),

@@ -28,7 +28,9 @@ FILE_TYPES: dict[str, FileType] = {
 
 TRANSLATE = Action(
     _l("Change the English translation"),
-    _l("The translation is not binding, so it changes at once, without a ballot."),
+    _l(
+        "The translation is not binding, so it changes at once, without a ballot. You can change it again."
+    ),
     _l("The translation has been saved."),
     button=_l("Save the translation"),
 )

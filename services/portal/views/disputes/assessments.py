@@ -47,7 +47,10 @@ STEPS: Mapping[AssessmentAction, Step] = {
     "returning": Step(
         Action(
             _l("Ask for more information"),
-            _l("The member is notified, and gets a new deadline to add to its self-assessment."),
+            _l(
+                "The member is notified, and gets a new deadline to add to its self-assessment. This cannot be "
+                "undone."
+            ),
             _l("The member has been asked for more information."),
             button=_l("Send"),
         ),

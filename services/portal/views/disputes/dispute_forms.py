@@ -66,7 +66,10 @@ STATEMENTS: Mapping[StatementAction, Step] = {
     "ending": Step(
         Action(
             _l("End without a settlement"),
-            _l("The dispute is closed. This is not held against any party, and cannot be undone."),
+            _l(
+                "The dispute is closed. This is not held against any party, and cannot be undone. The parties are "
+                "notified."
+            ),
             _l("The dispute has ended, and the parties have been notified."),
         ),
         _l("Why is the mediation ending?"),
@@ -114,8 +117,8 @@ ACTIONS: Mapping[str, Action] = {
     "assignment": Action(
         _l("Take this mediation"),
         _l(
-            "You can then read the whole dispute. Complaints and violation cases that involve the parties "
-            "are hidden from you from then on."
+            "You can then read the whole dispute. Complaints and violation cases that involve the parties are "
+            "hidden from you from then on. The parties are notified. This cannot be undone."
         ),
         _l("You are now the mediator of this dispute."),
     ),
@@ -129,8 +132,9 @@ ACTIONS: Mapping[str, Action] = {
     "extension": Action(
         _lp("dispute", "Extend the deadline"),
         _l(
-            "The mediator can extend the deadline alone. If a party asks, it moves only once all parties have asked, "
-            "to the earliest of their dates."
+            "The mediator can extend the deadline alone. If a party asks, it moves only once all parties have "
+            "asked, to the earliest of their dates. The parties are notified, and the deadline cannot be "
+            "shortened again."
         ),
         _l("Your request has been sent. The deadline moves once the other parties agree."),
         button=_l("Send"),
@@ -186,7 +190,7 @@ class DisputeForm(Form):
 
 class CommitmentRow(Row):
     what = TextField(_l("Who must do what?"), _l("For example: Company B pays 10,000 yuan."))
-    due_on = DateField(_l("By when?"))
+    due_on = DateField(_l("By when?"), _l("On a day off, it is due on the next working day."))
 
 
 class OfferForm(Form):

@@ -41,7 +41,8 @@ NEW = Action(
     _l("Start an inspection"),
     _l(
         "The members that you choose are asked for a self-assessment, and are reminded before the deadline. "
-        "They all read the same text, but do not see who else was asked. The text cannot be changed afterwards."
+        "They all read the same text, but do not see who else was asked. The text cannot be changed "
+        "afterwards. If it was a mistake, close the inspection."
     ),
     _l("The inspection has started, and the members have been notified."),
 )
@@ -57,7 +58,10 @@ ANSWER = Step(
 CLOSURE = Step(
     Action(
         _l("Close the inspection"),
-        _l("Members that have not answered can then no longer do so. This cannot be undone."),
+        _l(
+            "Members that have not answered can then no longer do so. This cannot be undone. The members that "
+            "were asked are notified."
+        ),
         _l("The inspection has been closed, and the members have been notified."),
     ),
     _l("Final report"),

@@ -46,7 +46,10 @@ FOLLOW_UP = Action(
 )
 ANSWER = Action(
     _l("Reply to a complaint about the association"),
-    _l("Only the complainant can read your reply, with their follow-up code."),
+    _l(
+        "Only the complainant can read your reply, with their follow-up code. It cannot be changed "
+        "afterwards, but you can send another."
+    ),
     _l("Your reply has been sent. The complainant can read it with their follow-up code."),
     button=_l("Send the encrypted reply"),
 )

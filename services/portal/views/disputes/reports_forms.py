@@ -31,8 +31,8 @@ NEW = Action(
 RECORD = Action(
     _l("Record a complaint"),
     _l(
-        "Use this for a complaint that came by letter or telephone, or for an anonymous tip. "
-        "The member is not told who complained."
+        "Use this for a complaint that came by letter or telephone, or for an anonymous tip. The member is "
+        "not told who complained. The text cannot be edited later; a mistaken complaint can be declined."
     ),
     _l("The complaint has been recorded."),
 )
@@ -43,8 +43,8 @@ STATEMENTS: Mapping[StatementAction, Step] = {
         Action(
             _l("Decline to investigate"),
             _l(
-                "No case is opened. A member or the authority can object once, and another case officer "
-                "then decides again."
+                "No case is opened. A member or the authority can object once, and another case officer then decides "
+                "again. The complainant is notified, and you cannot undo this."
             ),
             _l("Your decision not to investigate has been recorded."),
         ),
@@ -54,7 +54,10 @@ STATEMENTS: Mapping[StatementAction, Step] = {
     "question": Step(
         Action(
             _l("Ask the complainant"),
-            _l("Only the complainant and the association can read the question and its answer."),
+            _l(
+                "Only the complainant and the association can read the question and its answer. The complainant is "
+                "notified, and it cannot be edited later."
+            ),
             _l("Your question has been recorded for the complainant."),
             button=_l("Send"),
         ),
@@ -91,7 +94,9 @@ STATEMENTS: Mapping[StatementAction, Step] = {
 RECORD_REPLY = Step(
     Action(
         _l("Record the complainant’s reply"),
-        _l("Use this for what the complainant has added by letter or telephone."),
+        _l(
+            "Use this for what the complainant has added by letter or telephone. It cannot be edited later."
+        ),
         _l("The reply has been recorded."),
         button=_l("Save"),
     ),
@@ -102,16 +107,17 @@ RECORD_REPLY = Step(
 OPENING = Action(
     _l("Open a case"),
     _l(
-        "Rewrite the facts so that they do not reveal the complainant, and choose a provision for each. "
-        "The member does not see the case until the investigator serves the allegations."
+        "Rewrite the facts so that they do not reveal the complainant, and choose a provision for each. The "
+        "member does not see the case until the investigator serves the allegations. The complainant is "
+        "notified. A colleague can discontinue a case that was opened by mistake."
     ),
     _l("The case has been opened."),
 )
 JOINING = Action(
     _l("Add to an existing case"),
     _l(
-        "Use this if a case about the same facts exists. The complainant does not learn which case it is. "
-        "A member or the authority can object once."
+        "Use this if a case about the same facts exists. The complainant does not learn which case it is. A "
+        "member or the authority can object once. The complainant is notified, and you cannot undo this."
     ),
     _l("The complaint has been added to the case."),
 )

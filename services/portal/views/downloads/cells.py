@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 from services.portal.client.models import Text
 from services.portal.views.downloads.columns import HEADINGS, REGISTER_HEADINGS
 from services.portal.views.downloads.values import VALUES
-from services.portal.web.i18n import localized, pgettext
+from services.portal.web.i18n import _, localized, pgettext
 from shared.http.spreadsheet import as_csv, as_xlsx
 from shared.kernel.ids import short_id
 from shared.kernel.rule_names import RULE_NAMES
@@ -57,9 +57,11 @@ class SheetWriter:
         return heading.in_language(self.language) if heading else column
 
     def _column(self, item: Json, column: str) -> object:
+        if column == "kind" and item.get("entered_by_mistake"):
+            return _("Entered by mistake")
         if column.startswith(CUSTOM):
             return _number_or_text(custom_columns(item).get(column, ""))
-        parent, _, field = column.rpartition(".")
+        parent, _dot, field = column.rpartition(".")
         inner = (item.get(parent) or {}) if parent else item
         if field == "category":
             return self._cell(inner.get("subcategory") or inner[field], field)

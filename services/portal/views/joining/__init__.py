@@ -3,6 +3,7 @@
 from fastapi import APIRouter
 
 from services.portal.views.joining import (
+    annulment,
     application_actions,
     applications,
     claim_codes,
@@ -19,6 +20,7 @@ ROUTERS: list[APIRouter] = [
     application_actions.router,
     applications.router,
     imports.router,
+    annulment.router,
     claim_codes.router,
     member_access.router,
     personal_data.router,

@@ -78,6 +78,7 @@ _LABELS = {
     "addendum correct_result": _lp("activity", "Corrected the result of a case"),
     "block_case_result": _lp("activity", "Withdrew the text of a result"),
     "reconsideration-request request_reconsideration": _lp("activity", "Appealed"),
+    "record_case_letter record_inspection_letter": _lp("activity", "Recorded a member’s letter"),
     "reopening reopen_case": _lp("activity", "Reopened a case"),
     "reconsideration reconsider_case": _lp("activity", "Decided an appeal"),
     "post_report_letter": _lp("activity", "Posted a letter to a complainant"),
@@ -88,6 +89,7 @@ _LABELS = {
     "take_back_recusal": _lp("activity", "Withdrew a conflict of interest"),
     "answer_oversight_report": _lp("activity", "Answered a sealed complaint"),
     "issue_clearance": _lp("activity", "Issued a certificate of compliance"),
+    "annul_imported_entries": _lp("activity", "Annulled entries made by mistake"),
     # The convention
     "import_text": _lp("activity", "Imported the convention"),
     "translate": _lp("activity", "Edited the translation"),

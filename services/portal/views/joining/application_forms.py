@@ -45,8 +45,9 @@ ACTIONS = {
     "approval": Action(
         _l("Approve the application"),
         _l(
-            "You confirm that the organization works in this industry and accepts the convention. It becomes a member "
-            "when it signs the instrument of accession. An approval cannot be undone."
+            "You confirm that the organization works in this industry and accepts the convention. It becomes a "
+            "member when it signs the instrument of accession. An approval cannot be undone. The applicant is "
+            "notified."
         ),
         _l("The application has been approved. The organization can now sign."),
     ),
@@ -73,9 +74,9 @@ ACTIONS = {
     "paper-signature": Action(
         _l("Record the signed paper"),
         _l(
-            "The organization becomes a member on the day this takes effect, whatever the date on the paper. With "
-            "two-person approval, a second registrar must confirm it first. The applicant is notified, and does not "
-            "become the legal representative."
+            "The organization becomes a member on the day this takes effect, whatever the date on the paper. With"
+            " two-person approval, a second registrar must confirm it first. The applicant is notified, and does "
+            "not become the legal representative. This cannot be undone."
         ),
         _l("Recorded. The organization is now a member of the convention."),
         button=_l("Record as signed"),
@@ -84,13 +85,16 @@ ACTIONS = {
         _l("Ask for another copy"),
         _l(
             "Use this if the paper lacks a signature or seal, or has not arrived. The applicant can read your "
-            "reasons, and gets a new deadline."
+            "reasons, and gets a new deadline. This cannot be undone."
         ),
         _l("The applicant has been asked for another copy."),
     ),
     "returning": Action(
         _l("Return for completion"),
-        _l("The applicant sees your list, adds what is missing, and resubmits the application."),
+        _l(
+            "The applicant sees your list, adds what is missing, and resubmits the application. This cannot be "
+            "undone."
+        ),
         _l("The application has been returned to the applicant."),
     ),
     "refusal": Action(
@@ -144,7 +148,7 @@ ACTIONS = {
         _l("Close as unauthorized"),
         _l(
             "Use this if the applicant is not authorized to act for the organization. It is not a refusal: the "
-            "organization can still apply. The applicant can read your reasons."
+            "organization can still apply. The applicant can read your reasons. This cannot be undone."
         ),
         _l("The application has been closed."),
         button=_l("Close the application"),

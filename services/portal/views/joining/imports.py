@@ -38,7 +38,7 @@ CONFLICTS = ("the unit has entered something else itself", "the register may hav
 
 
 class Preset(BaseModel):
-    """The options in a link to the form. ``checked`` means that the file has passed a check with these options."""
+    """The options in a link to the form."""
 
     has_changes: OptionalBool = None
     joins_today: OptionalBool = None
@@ -46,7 +46,6 @@ class Preset(BaseModel):
     sector: str = ""
     acceded_on: OptionalDate = None
     seen: str = ""
-    checked: OptionalBool = None
 
 
 class ImportForm(Form):
@@ -66,13 +65,23 @@ class ImportForm(Form):
             ),
         },
     )
-    joins_today = CheckboxField(
-        _l("These members join today"),
-        _l(
-            "For example, if they come from another association. All members get one message about them, and any "
-            "date in the list is kept as their original joining date. Untick this for existing members that are "
-            "missing from the register."
-        ),
+    joins_today = RadioField(
+        _l("When did these members join?"),
+        choices={
+            "false": Option(
+                _l("Earlier: they are members that are missing from the register"),
+                _l(
+                    "They get the joining dates in the list. No message is sent to the other members."
+                ),
+            ),
+            "true": Option(
+                _l("They join today"),
+                _l(
+                    "For example, if they come from another association. All members get one message about them, "
+                    "and any date in the list is kept as their original joining date."
+                ),
+            ),
+        },
         when=("has_changes", "false"),
     )
     sector = SelectField(
@@ -97,7 +106,7 @@ class ImportForm(Form):
         return ImportOptions(
             has_changes=self.has_changes.value == "true",
             with_extras=self.with_extras.value,
-            joins_today=self.joins_today.value,
+            joins_today=self.joins_today.value == "true",
             sector=self.sector.value or None,
             acceded_on=self.acceded_on.optional,
             seen=self.seen.value or None,
@@ -119,9 +128,7 @@ async def import_list(page: PublicPage, preset: Annotated[Preset, Query()]) -> R
         page.api.imports.listing(page.request.query_params.get("cursor")), _form(page, preset)
     )
     officers = await page.officer_names(one.requested_by.sub for one in imports.items)
-    return await page.render(
-        "imports/list.html", form=form, is_checked=False, imports=imports, officers=officers
-    )
+    return await page.render("imports/list.html", form=form, imports=imports, officers=officers)
 
 
 @router.api_route("/imports/new", methods=FORM)
@@ -130,12 +137,11 @@ async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Re
     form = await _form(page, preset)
     if await form.is_valid():
         with form.sending() as api:
-            dry_run = form.pressed != "import"
-            job = await api.imports.start(form.file.value.content, form.options, dry_run=dry_run)
+            job = await api.imports.start(form.file.value.content, form.options, dry_run=True)
             # An import does not report all its options, so the address keeps them for the next step.
             options = urlencode(form.options.model_dump(mode="json", exclude_none=True))
-            return page.redirect(f"imports/{job.id}?{options}" if dry_run else f"imports/{job.id}")
-    return await page.render("imports/new.html", form.status, form=form, is_checked=preset.checked)
+            return page.redirect(f"imports/{job.id}?{options}")
+    return await page.render("imports/new.html", form.status, form=form)
 
 
 @router.get("/imports/{id}")
@@ -159,7 +165,7 @@ async def continue_import(page: PublicPage, id: str) -> Response:
         answers = [answer for question in questions for answer in question.answers(form)]
         answers += ["invalid=leave_out"] if form.pressed == "skip" else []
         with form.sending() as api:
-            dry_run = form.pressed != "import"
+            dry_run = form.pressed != "import" or bool(questions)  # answers change who is imported
             started = await api.imports.proceed(id, answers, dry_run=dry_run)
             options = f"?{urlencode(_options_of(page, job))}" if dry_run else ""
             return page.redirect(f"imports/{started.id}{options}")
@@ -264,7 +270,7 @@ async def _form(page: Page, preset: Preset) -> ImportForm:
     form = await page.form(
         ImportForm,
         has_changes="true" if preset.has_changes or preset.seen else "false",
-        joins_today=preset.joins_today is not False and not preset.seen,
+        joins_today={True: "true", False: "false", None: ""}[preset.joins_today],
         with_extras=preset.with_extras is not False,
         sector=preset.sector,
         acceded_on=preset.acceded_on,

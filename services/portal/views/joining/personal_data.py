@@ -42,7 +42,10 @@ DELETION = Action(
 )
 CLOSING = Action(
     _l("Close without deleting"),
-    _l("Nothing is deleted. The person can read your reasons, and can make a new request."),
+    _l(
+        "Nothing is deleted. The person can read your reasons, and can make a new request. The answer is "
+        "final."
+    ),
     _l("The request has been closed. Nothing was deleted."),
 )
 WITHDRAWAL = Action(

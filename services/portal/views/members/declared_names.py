@@ -14,8 +14,9 @@ router = APIRouter(prefix="/declared-names")
 CHECK = Action(
     _l("Check a new name"),
     _l(
-        "The member has entered this name itself. Look up its credit code in the national register. "
-        "Until you decide, its certificates say that the name has not been checked."
+        "The member has entered this name itself. Look up its credit code in the national register. Until you"
+        " decide, its certificates say that the name has not been checked. The member is notified if you "
+        "reject the name. Your decision is final, but the name can be edited again."
     ),
     _l("Your decision has been saved."),
     button=_l("Save"),

@@ -25,7 +25,7 @@ ACTIONS = {
     "confirmation": Action(
         _l("Approve the termination"),
         _l(
-            "The membership ends when the time to object is over. A mistake can still be reversed afterwards."
+            "The membership ends on the date below. If that has passed, or after an objection, the time to object begins again and the members concerned are told the new date. A mistake can still be reversed afterwards."
         ),
         _l("The termination has been approved."),
     ),
@@ -148,7 +148,7 @@ async def keep_ending(page: CurrentPage, id: str) -> Response:
 
 def stages_of(ending: Ending) -> list[Stage]:
     """Only a termination that a registrar recorded, and that still stands, has stages."""
-    if not ending.evidence or ending.status == "called_off":
+    if not ending.evidence or ending.entered_by_mistake or ending.status == "called_off":
         return []
     labels = {
         "recorded": pgettext("termination", "Recording"),

@@ -16,7 +16,7 @@ from services.portal.views.members.member_context import (
 from services.portal.views.members.record import load_parts
 from services.portal.web.fields import DateField, TextField
 from services.portal.web.forms import FORM, Form
-from services.portal.web.i18n import _l
+from services.portal.web.i18n import _, _l
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import CurrentPage, Page
 
@@ -46,12 +46,36 @@ KIND_OF = {
 """The kind of termination that each action records."""
 
 
+class TerminationForm(Form):
+    """A termination that a registrar records. The API would silently move a date that is too early."""
+
+    effective_on: DateField
+
+    async def allow_from(self, page: Page, *, is_withdrawal: bool) -> None:
+        """Name the earliest possible date and its reason. Call this before ``is_valid``."""
+        dates = await page.api.endings.earliest()
+        earliest = dates.written_withdrawal_on if is_withdrawal else dates.merger_or_dissolution_on
+        day = page.formats.day(earliest)
+        if earliest > dates.merger_or_dissolution_on:
+            why = _(
+                "The earliest date is %(date)s, because the notice period runs from today.",
+                date=day,
+            )
+        else:
+            why = _(
+                "The earliest date is %(date)s, because a membership cannot end in the past, or before the member "
+                "has had time to object.",
+                date=day,
+            )
+        self.effective_on.description = _(
+            "%(why)s Leave blank for that date. A late approval can postpone it.", why=why
+        )
+        if self.effective_on.optional and self.effective_on.value < earliest:
+            self.effective_on.process_errors = [why]
+
+
 def _end_date() -> DateField:
-    return DateField(
-        _l("Membership ends on"),
-        _l("Leave blank for the earliest possible date, after the time to object."),
-        required=False,
-    )
+    return DateField(_l("Membership ends on"), required=False)
 
 
 def _official_document() -> TextField:
@@ -67,12 +91,25 @@ class WithdrawalForm(Form):
     )
 
 
-class WrittenWithdrawalForm(Form):
-    evidence = TextField(_l("The member’s letter"), _l("Its reference number or date."))
+class WrittenWithdrawalForm(TerminationForm):
+    evidence = TextField(_l("The member’s letter"), _l("Its title or reference number."))
+    letter_on = DateField(
+        _l("Date of the letter"),
+        _l("It is saved as a note, and can be in the past."),
+        required=False,
+    )
     effective_on = _end_date()
 
+    @property
+    def letter(self) -> str:
+        if not self.letter_on.optional:
+            return self.evidence.value
+        return _(
+            "%(letter)s (dated %(date)s)", letter=self.evidence.value, date=self.letter_on.value
+        )
 
-class MergerForm(Form):
+
+class MergerForm(TerminationForm):
     pointers: ClassVar = {"successor_member_id": "successor"}
 
     successor = MemberField(
@@ -83,7 +120,7 @@ class MergerForm(Form):
     effective_on = _end_date()
 
 
-class DissolutionForm(Form):
+class DissolutionForm(TerminationForm):
     evidence = _official_document()
     dissolved_on = DateField(
         _l("Date of dissolution"),
@@ -108,10 +145,11 @@ async def withdraw(page: CurrentPage, id: str) -> Response:
 async def record_withdrawal(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(WrittenWithdrawalForm, member, "written-withdrawal")
+    await form.allow_from(page, is_withdrawal=True)
     if await form.is_valid():
         with form.sending() as api:
             day = form.effective_on.optional
-            changed = await api.members.record_withdrawal(id, form.evidence.value, day)
+            changed = await api.members.record_withdrawal(id, form.letter, day)
             return _to_termination(page, changed, "written-withdrawal")
     return await _render_withdrawal(page, form, "written-withdrawal", member)
 
@@ -121,6 +159,7 @@ async def record_merger(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(MergerForm, member, "merger")
     form.successor.excluded = id
+    await form.allow_from(page, is_withdrawal=False)
     if await form.is_valid():
         with form.sending() as api:
             changed = await api.members.merge(
@@ -134,6 +173,7 @@ async def record_merger(page: CurrentPage, id: str) -> Response:
 async def record_dissolution(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(DissolutionForm, member, "dissolution")
+    await form.allow_from(page, is_withdrawal=False)
     if await form.is_valid():
         with form.sending() as api:
             changed = await api.members.dissolve(

@@ -19,6 +19,7 @@ ENDING_KINDS = {
     "cancelled": _lp("termination", "Expulsion"),
     "merged": _lp("termination", "Merger"),
     "dissolved": _lp("termination", "Dissolution"),
+    "mistake": _l("Entered by mistake"),
 }
 OUTCOMES = {
     "retracted": _l("It was withdrawn before it took effect."),

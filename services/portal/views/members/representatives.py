@@ -81,8 +81,8 @@ ACTIONS = {
     "revocation": Action(
         _l("Revoke the authorization"),
         _l(
-            "Use this if the person has left, and the member cannot remove them itself. "
-            "The member and the person are notified."
+            "Use this if the person has left, and the member cannot remove them itself. The member and the person"
+            " are notified. To undo this, the member adds the person again."
         ),
         _l("The authorization has been revoked."),
     ),
@@ -146,7 +146,9 @@ class AppointmentForm(InvitationForm):
         _l("The e-mail address or user name with which they sign in here. Ask them for it."),
     )
     valid_from = DateTimeField(
-        _l("Start of the authorization"), _l("Leave blank to start now."), required=False
+        _l("Start of the authorization"),
+        _l("It cannot start in the past. Leave blank to start now."),
+        required=False,
     )
     issuer = TextField(
         _l("Other sign-in service"),

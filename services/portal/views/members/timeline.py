@@ -51,6 +51,7 @@ def timeline(
                 [OUTCOMES.get(one.outcome, ""), _("The date shown is the one that had been set.")],
             )
             for one in (member.details.settled_endings if member.details else ())
+            if not one.entered_by_mistake
         ),
     ]
     return sorted(events, key=lambda event: event.on)[::-1]
@@ -59,6 +60,9 @@ def timeline(
 def _of_period(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
     joined, left = _("Joined the convention"), _("Membership ended")
     notes = []
+    if isinstance(period, FullPeriod) and period.entered_by_mistake:
+        yield Event(period.opened_on, _("Entered by mistake"), [period.evidence or ""])
+        return
     if isinstance(period, FullPeriod):
         joined, left = BASES.get(period.basis, joined), ENDINGS.get(period.ending or "", left)
         if successor := names.get(period.successor_member_id or ""):

@@ -49,6 +49,7 @@ RELATED: dict[str, tuple[str, tuple[str, ...]]] = {
     "convention": (_l("View the current convention"), ()),
     "days-off": (_l("View the public holidays"), ()),
     "deletion-requests": (_l("View the deletion request"), ("registrar",)),
+    "imports": (_l("View the import"), ("registrar",)),
     "interpretations": (_l("View the interpretations"), ()),
     "member-access": (_l("Member sign-in"), ("registrar",)),
     "members": (_l("View the member"), ()),
@@ -190,6 +191,8 @@ async def _render_form(
 def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
     links = []
     paths = approval.about[:1] if approval.about[0] == "member-access" else approval.about[1:]
+    if approval.about[0] == "imports":  # its members are listed on the page
+        paths = paths[:1]
     for path in (paths or approval.about) if page.visitor.roles else ():
         kind = path.partition("/")[0]
         label, roles = RELATED.get(kind, ("", ()))

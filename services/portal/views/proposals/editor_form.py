@@ -228,7 +228,8 @@ class EditorForm(Form):
     in_force_on = DateField(
         _lp("amendment", "Effective date"),
         _l(
-            "Members vote on this date too. Without it, the amendment takes effect when it is published."
+            "Members vote on this date too. Without it, the amendment takes effect when it is published. It is "
+            "postponed if the amendment builds on one that takes effect later."
         ),
         required=False,
     )

@@ -57,8 +57,8 @@ ACTIONS = {
     "extension": Action(
         _l("Extend the ballot"),
         _l(
-            "All members are notified of the new deadline, and can read your reason. "
-            "If you also represent a member, you can no longer cast its vote in this ballot."
+            "All members are notified of the new deadline, and can read your reason. If you also represent a "
+            "member, you can no longer cast its vote in this ballot. The ballot cannot be shortened again."
         ),
         _l("The ballot has been extended."),
     ),

@@ -144,7 +144,7 @@ async def test_a_former_member_rejoins_after_a_second_registrar_approves(
 async def test_the_import_after_a_check_has_the_same_options(registrar: PortalClient) -> None:
     options = {"sector": "product_maker", "acceded_on": "2019-05-06"}
     row = a_row()
-    file = {"file": ("名单.xlsx", workbook([row])), "joins_today": False}
+    file = {"file": ("名单.xlsx", workbook([row])), "joins_today": "false"}
     report = page_after(await registrar.submit("/imports", file | options))
 
     async def is_checked() -> bool:

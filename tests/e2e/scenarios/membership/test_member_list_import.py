@@ -66,8 +66,16 @@ async def import_list(suite: Suite, file: bytes, status: str = "done", **fields:
     """Upload a member list through the import page, wait for the import to finish, and return the report's path."""
     registrar = registrar_of(suite)
     form = await registrar.open_form("/imports")
-    usual = {"press": "import"} | dict.fromkeys(form.names & {"joins_today"}, False)
+    usual = dict.fromkeys(form.names & {"joins_today"}, "false")
     sent = await registrar.send(form, {"file": ("会员名单", file), **usual, **fields})
+    path, job = await finished(registrar, sent)
+    if job["status"] == "checked" and status != "checked" and job["rows_accepted"]:
+        path, job = await finished(registrar, await registrar.submit(path, {"press": "import"}))
+    assert job["status"] == status, await registrar.text(path)
+    return path
+
+
+async def finished(registrar: PortalClient, sent: Any) -> tuple[str, Row]:
     assert sent.status_code == 303, sent.text
     path = sent.headers["location"].removeprefix("/en").partition("?")[0]
 
@@ -75,8 +83,7 @@ async def import_list(suite: Suite, file: bytes, status: str = "done", **fields:
         return bool((await registrar.api.get(f"/v1{path}"))["finished_at"])
 
     await eventually(is_finished)
-    assert (await registrar.api.get(f"/v1{path}"))["status"] == status, await registrar.text(path)
-    return path
+    return path, await registrar.api.get(f"/v1{path}")
 
 
 async def member_of(suite: Suite, row: Row) -> Row:
@@ -225,7 +232,7 @@ async def test_import_during_ballot_sends_one_notice_and_adds_no_voters(
         before = await secretary.get(path)
         assert before["status"] == "open"
 
-        assert (await registrar_of(suite).open_form("/imports")).values["joins_today"] == ["true"]
+        assert not (await registrar_of(suite).open_form("/imports")).values.get("joins_today")
         rows = [a_row() | {"入会日期": date(2016, 5, 4)} for _ in range(20)]
         *earlier, last = (await secretary.get("/v1/register/growth"))["points"]
         await import_list(suite, workbook(rows), joins_today="true")

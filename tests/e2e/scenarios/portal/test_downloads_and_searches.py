@@ -78,7 +78,7 @@ async def test_the_register_comes_back_with_a_change(
     assert changes == [("contact_phone", "+86 10 1234 5678")]
     (job, *_) = (await registrar.api.get("/v1/imports"))["items"]
     page = await registrar.text(page_of(job), language)
-    assert ("去正式导入" if language == "zh" else "Continue to the import") in page
+    assert ("该文件已不再保存" if language == "zh" else "The file is no longer stored") in page
     assert f"{heading} {heading}" not in page
     assert not re.search("名册记录|do not change", " ".join(job["left_out"]))
     assert heading not in rows_of(await sheet_on(PortalClient(suite), "/members", language))[0]

@@ -1,0 +1,60 @@
+"""Annulling imported entries that were made by mistake."""
+
+from dataclasses import replace
+from functools import partial
+
+from fastapi import APIRouter, Response
+
+from services.portal.client.endpoints import all_pages
+from services.portal.views.members.member_context import needs_approval
+from services.portal.web.fields import TextField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Back, CurrentPage
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter()
+
+ANNUL = Action(
+    _l("Annul entries made by mistake"),
+    _l(
+        "The register then lists these organizations on no date, and their access and certificates end. Each is told "
+        "by e-mail, and published membership changes are corrected. Other members get no message. You can restore an "
+        "entry under “Terminations”."
+    ),
+    _l("The entries have been annulled as entered by mistake."),
+    button=_l("Annul the entries"),
+)
+
+
+class AnnulmentForm(Form):
+    reason = TextField(_l("What was the mistake?"), _l("The organizations can read this."))
+
+
+@router.get("/members/{id}/annulment")
+async def annul_member(page: CurrentPage, id: str) -> Response:
+    page.require("registrar")
+    imports = await page.api.imports.of_member(id)
+    if not imports.items:
+        raise ActionUnavailable(None)
+    return page.redirect(f"imports/{imports.items[0].id}/annulment?member={id}")
+
+
+@router.api_route("/imports/{id}/annulment", methods=FORM)
+async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Response:
+    page.require("registrar")
+    form, path = await page.form(AnnulmentForm), f"members/{member}" if member else f"imports/{id}"
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.imports.annul(id, member, form.reason.value)
+            return page.redirect(path, ANNUL.done)
+    entries = await all_pages(partial(page.api.imports.entries, id, member))
+    await page.load_pending("membership", f"imports/{id}")
+    return await page.render_form(
+        form,
+        replace(ANNUL, button=_("Submit for approval")) if await needs_approval(page) else ANNUL,
+        Back(path, entries[0].name if member and entries else _("Import members")),
+        "imports/annulment.html",
+        annullable=[one for one in entries if not one.barred_because],
+        barred=[one for one in entries if one.barred_because],
+    )

@@ -1,0 +1,94 @@
+"""A defence that comes by post, and a wrong list that was imported, in Chromium on the Chinese pages."""
+
+from datetime import timedelta
+
+import pytest
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT
+from deploy.demo.member_list import invented_member_list
+from shared.kernel.actor import Role
+from tests.e2e.pages.visitor import Visitor, visiting
+from tests.support.portal_client import page_of
+from tests.support.violation_case import ANY_VERSION, DECISION, FINDINGS, STATEMENT
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+DEFENCE = "相关数据均来自公开渠道，我单位未向第三方提供。"
+
+
+async def go(they, person, path):
+    await they.become(person)
+    await they.page.goto(f"{they.url}/zh{path}")
+
+
+async def text_on(they):
+    return await they.page.inner_text("main")
+
+
+async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, office):
+    async def count():
+        return (await office.public().get("/v1/register"))["members_count"]
+
+    before = await count()
+    async with visiting(browser, suite, Visitor) as they:
+        await go(they, "registrar", "/imports")
+        await they.page.get_by_label("此前已加入").check()
+        await they.attach(
+            "先检查名单", "意向单位.csv", "text/csv", invented_member_list(8, seed=94)
+        )
+        await they.sees("导入8家成员单位")
+        assert await count() == before
+        await they.do("导入8家成员单位")
+        await they.sees("撤销误录入的记录")
+        assert await count() == before + 8
+
+        await they.do("撤销误录入的记录", {"reason": "误将意向单位名单导入。"})
+        await go(they, "registrar-2", they.page.url.partition("/zh")[2])
+        await they.sees("撤销误录入的8家单位")
+        await they.do("审批通过")
+        assert await count() == before
+        assert (await office.public().get("/v1/members?status=ceased"))["total"] == 0
+
+        await go(they, "registrar", "/endings")
+        await they.follow_first(".row")
+        ending = they.page.url.partition("/zh")[2]
+        await they.follow_first(".details")
+        assert "误录入" in await text_on(they)
+        assert "退出" not in await text_on(they)
+        await they.follow("恢复成员资格")
+        await they.do("恢复成员资格", {"evidence": "入会批复"})
+        await go(they, "registrar-2", ending)
+        await they.do("同意恢复成员资格")
+        assert await count() == before + 1
+
+
+async def test_a_posted_defence_is_quoted_in_the_decision(browser, suite, office, screenshots):
+    address = {"name_zh": "云川市互联网行业协会", "office_address": "云川市文华路1号"}
+    await office.with_role(Role.SECRETARY).put("/v1/association", address)
+    opening = {**STATEMENT, "respondent": office.units[0], "allegations": [CONDUCT]}
+    case = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
+
+    async def act(number, action, body):
+        path = f"/v1/violation-cases/{case['id']}/{action}"
+        return await office.officer(number).post(path, body, headers=ANY_VERSION)
+
+    await act(1, "assignment", {"capacity": "investigator", **NO_CONFLICT})
+    await act(1, "service", STATEMENT)
+    await suite.advance(20)
+    async with visiting(browser, suite, Visitor) as they:
+        day = await they.today() - timedelta(days=10)
+        await go(they, "case_officer", page_of(case))
+        letter = {"received_on": str(day), "text": DEFENCE, "documents": "答辩书.pdf"}
+        await they.do("登记来函（答辩或陈述）", letter)
+        await they.sees("来函已在期限内收到，事后补登。")
+
+        await act(1, "findings", FINDINGS)
+        await suite.advance(20)
+        await act(2, "assignment", {"capacity": "decider", **NO_CONFLICT})
+        decided = await act(2, "decision", DECISION)
+        await go(they, "case_officer", f"{page_of(case)}/letters/{decided['version']}")
+        printed = await text_on(they)
+        assert f"{day.month}月{day.day}日收到，未超过期限）中陈述：“{DEFENCE}”" in printed
+        assert "云川市文华路1号" in printed
+        if screenshots:
+            await they.page.pdf(path=screenshots / "decision.pdf")
