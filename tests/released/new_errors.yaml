@@ -183,3 +183,14 @@ reasons:
       Only for a reply with `seen_answered_at`, which no release had.
     codes:
       outdated: [enter_reply, reply_to_notice]
+
+  - reason: >-
+      An approval repeats the errors of the approved request. This one belongs to an annulment, which no release could request.
+    codes:
+      nothing_to_annul: [agree_in_membership]
+
+  - reason: >-
+      Only for a request with `year`, which no release had.
+    codes:
+      invalid_request: [suggest_number_for_cases, suggest_number_for_circulars, suggest_number_for_promulgations,
+        suggest_number_for_results]

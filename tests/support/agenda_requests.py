@@ -40,11 +40,16 @@ def agenda_requests(service: str) -> Iterator[tuple[str, Factory]]:
     async def read_figures(_: World) -> Request:
         return Request("GET", f"/v1/{service}-figures", Who.SECRETARY)
 
+    async def read_overdue(_: World) -> Request:
+        return Request("GET", f"/v1/{service}-figures/overdue", Who.SECRETARY)
+
     async def read_personal_data(_: World) -> Request:
         return Request("GET", f"/v1/{service}-personal-data", Who.FULL)
 
     yield f"read_{service}_personal_data", read_personal_data
     yield f"read_{service}_figures", read_figures
+    if service != "notifications":
+        yield f"read_{service}_overdue", read_overdue
     yield f"read_{service}_agenda", read
     yield f"open_{service}_calendar", open_calendar
     yield f"end_{service}_calendar", end_calendar

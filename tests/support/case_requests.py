@@ -221,6 +221,24 @@ async def file_assessment(world: World) -> Request:
     return Request("POST", path, Who.FULL, STATEMENT)
 
 
+async def _a_letter(world: World) -> dict[str, Any]:
+    scan = await world.as_(Who.CASE_OFFICER).post("/v1/documents", content=b"1", expect=201)
+    today = (await world.as_(Who.PUBLIC).get("/v1/register"))["as_of"]
+    return {**STATEMENT, "documents": [{"id": scan["id"], "title": "来函"}], "received_on": today}
+
+
+async def record_case_letter(world: World) -> Request:
+    path = f"{path_of(await served_by_officer(world))}/incoming-letter"
+    return Request("POST", path, Who.CASE_OFFICER, {**await _a_letter(world), "action": "response"})
+
+
+async def record_inspection_letter(world: World) -> Request:
+    path = f"{path_of(await an_inspection(world))}/incoming-letter"
+    return Request(
+        "POST", path, Who.CASE_OFFICER, {**await _a_letter(world), "member_id": world.own}
+    )
+
+
 async def upload_document(_: World) -> Request:
     return Request("POST", "/v1/documents", Who.FULL, content=b"%PDF-1.7")
 
@@ -337,6 +355,8 @@ CASE_REQUESTS = (
     open_violation_case,
     open_inspection,
     file_assessment,
+    record_case_letter,
+    record_inspection_letter,
     upload_document,
     download_document,
     erase_document,

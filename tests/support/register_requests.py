@@ -110,6 +110,20 @@ async def list_import_rows(world: World) -> Request:
     return get(f"{(await read_import(world)).path}/rows", Who.REGISTRAR)
 
 
+async def list_imported_entries(world: World) -> Request:
+    await world.imported_member()
+    return get(f"/v1/imports/{world.import_id}/entries", Who.REGISTRAR)
+
+
+async def annul_imported_entries(world: World) -> Request:
+    json = {"reason": "误将意向单位名单导入。", "member_id": await world.imported_member()}
+    return post(f"/v1/imports/{world.import_id}/annulment", Who.REGISTRAR, json)
+
+
+async def read_earliest_endings(_: World) -> Request:
+    return get("/v1/endings/earliest-dates", Who.REGISTRAR)
+
+
 async def continue_import(world: World) -> Request:
     content = invented_member_list(1)
     check = post("/v1/imports?dry_run=true&ask=true", Who.REGISTRAR, content=content, headers=CSV)
@@ -147,4 +161,7 @@ REGISTER_REQUESTS = (
     read_import,
     list_import_rows,
     continue_import,
+    list_imported_entries,
+    annul_imported_entries,
+    read_earliest_endings,
 )

@@ -240,9 +240,13 @@ async def list_imports(
     ] = None,
 ) -> Page[ImportOut]:
     """List the member imports of all registrars, newest first."""
-    found = store.IMPORTS_OF_MEMBER if member_id else store.ALL_IMPORTS
-    filters = {"member_id": member_id} if member_id else {}
-    return await pager.page(ctx.db, found, lambda row: _import(row, ctx.url), **filters)
+    filters: dict[str, Any] = {"member_id": member_id} if member_id else {}
+    return await pager.page(
+        ctx.db,
+        store.IMPORTS_OF_MEMBER if member_id else store.ALL_IMPORTS,
+        lambda row: _import(row, ctx.url),
+        **filters,
+    )
 
 
 @router.get("/{import_id}", summary="Get a member import")

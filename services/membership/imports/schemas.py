@@ -10,7 +10,7 @@ from services.membership.imports.domain.annulment import AnnulmentBar
 from shared.contracts.base import MemberId
 from shared.http.list_warnings import ListWarningOut
 from shared.http.strict import Body, Line
-from shared.http.views import SubjectOut, View, request_example
+from shared.http.views import MEMBER_ID, SubjectOut, View, request_example, response_example
 from shared.lists.doubts import CHOICES, Choice
 
 MAX_ANSWERS = 15_000
@@ -190,6 +190,17 @@ class ImportRowOut(View):
 class ImportedEntryOut(View):
     """A membership that an import opened. It can be annulled unless `barred_because` is set."""
 
+    model_config = response_example(
+        {
+            "member_id": MEMBER_ID,
+            "legal_name_zh": "示例科技有限公司",
+            "legal_name_en": "Example Technology Ltd",
+            "has_email": True,
+            "annullable_until": "2026-04-09",
+            "barred_because": None,
+        }
+    )
+
     member_id: str
     legal_name_zh: str
     legal_name_en: str
@@ -213,5 +224,7 @@ class AnnulEntries(Body):
 
 class EntriesAnnulledOut(View):
     """The number of entries that were annulled."""
+
+    model_config = response_example({"annulled": 12})
 
     annulled: int
