@@ -124,7 +124,7 @@ class Association:
     ) -> Matter:
         """Take a violation case through its investigation, up to the hearing. The respondent submits no response."""
         await self.assign(officer, case, "investigator")
-        request_body = {"text": "请陈述意见。Please answer."}
+        request_body = {"text": "请答辩。Please answer."}
         await self.officer(officer).act(case, "service", request_body)
         await self.advance_days(RESPONSE_DAYS)
         body = {

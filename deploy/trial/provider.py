@@ -31,6 +31,7 @@ PEOPLE: Sequence[tuple[str, str, str]] = (
     ("ballot_officer", "表决管理员", "the ballot officer"),
     ("case_officer", "案件调查人", "the case investigator"),
     ("case_officer-2", "案件决定人", "the case adjudicator"),
+    ("case_officer-3", "案件复核人", "the appeal officer"),
     ("mediator", "调解员", "the mediator"),
     ("authority", "主管部门", "the supervising authority"),
     ("operator", "系统管理员", "the system administrator"),

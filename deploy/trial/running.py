@@ -64,14 +64,13 @@ def run(
         (data / "url").write_text(suite.url)
 
         async def serve() -> None:
-            if folder.ids:
-                await folder.resume_clock(suite.services)
-                suite.example.update(folder.ids)
+            await _resume_example(folder, suite)
             async with AsyncExitStack() as stack:
                 server, processes = await _start(stack, suite, data, nginx, console)
-                if folder.is_marked and not folder.ids:
+                if suite.is_loading.is_set():
                     console.print("Preparing an example association. This takes up to a minute.")
                     folder.mark(await fill_example(suite, console, data / "keys", convention))
+                    suite.is_loading.clear()
                 watch = _supervise(processes, suite, console)
                 await _print_startup_message(suite, data, console, is_demo=is_demo)
                 while not server.done():
@@ -81,6 +80,14 @@ def run(
                     await asyncio.wait([server], timeout=RESTART_SECONDS)
 
         _until_stopped(serve(), console)
+
+
+async def _resume_example(folder: ExampleFolder, suite: EmbeddedSuite) -> None:
+    if folder.ids:
+        await folder.resume_clock(suite.services)
+        suite.example.update(folder.ids)
+    elif folder.is_marked:
+        suite.is_loading.set()
 
 
 async def _start(

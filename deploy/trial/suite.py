@@ -52,6 +52,7 @@ class EmbeddedSuite:
     """An embedded installation that is ready to start: services with migrated databases, a token issuer and a socket.
 
     ``example`` holds the ids of the example association by name once it is fully loaded, and is empty otherwise.
+    ``is_loading`` is set until then.
     """
 
     services: Sequence[Service]
@@ -59,6 +60,7 @@ class EmbeddedSuite:
     url: str
     listener: socket.socket
     example: dict[str, str] = field(default_factory=dict)
+    is_loading: asyncio.Event = field(default_factory=asyncio.Event)
 
     def client(self) -> httpx.AsyncClient:
         """Return an HTTP client for the running installation."""
@@ -76,7 +78,7 @@ class EmbeddedSuite:
         return Trial(
             [
                 *clock_routes(clock, tokens),
-                *try_routes(example, clock, api, self.issuer),
+                *try_routes(example, self.is_loading.is_set, clock, api, self.issuer),
             ],
             DemonstrationProvider(self.issuer, self.services[0].suite, api, example),
             people,

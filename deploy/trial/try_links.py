@@ -1,13 +1,13 @@
 """The example's "Try this" links, such as ``/en/try/vote``. Their URLs are the same in every example installation."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from datetime import datetime, timedelta
 from urllib.parse import urlencode
 
 import httpx
 from starlette.requests import Request
-from starlette.responses import RedirectResponse, Response
+from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 
 from deploy.clock import ClockError, TestClock
@@ -26,19 +26,30 @@ TRY_LINKS = {
 }
 """For each "Try this" link, the login hint of the user to sign in as and the portal section of the target page."""
 
+LOADING = {
+    "zh": "示例正在加载，最多需要一分钟。加载完成后，本页会自动跳转。",
+    "en": "The example is still loading, which takes up to a minute. This page continues by itself.",
+}
 COUNTING_DELAY = timedelta(minutes=1)
 
 
 def try_routes(
-    example: Mapping[str, str], clock: TestClock, http: httpx.AsyncClient, issuer: DevelopmentIssuer
+    example: Mapping[str, str],
+    is_loading: Callable[[], bool],
+    clock: TestClock,
+    http: httpx.AsyncClient,
+    issuer: DevelopmentIssuer,
 ) -> list[Route]:
     """Return the routes of the "Try this" links.
 
-    ``example`` holds the ids of the example's records by name. While it is empty, the links redirect to the home page.
+    ``example`` holds the ids of the example's records by name. While it is loading, the links wait. Without an example, they redirect to the home page.
     """
 
     async def lead(request: Request) -> Response:
         language, name = request.url.path[1:3], request.path_params["name"]
+        if is_loading():
+            headers = {"Refresh": "3", "Retry-After": "3", "Cache-Control": "no-store"}
+            return PlainTextResponse(LOADING[language], 503, headers)
         if name not in TRY_LINKS or name not in example:
             return RedirectResponse(f"/{language}/", 303)
         person, section = TRY_LINKS[name]

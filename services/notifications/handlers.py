@@ -28,7 +28,9 @@ from services.notifications.mail.usecases.officer_emails import follow_officer
 from services.notifications.notices.domain.announcement import Announcement, TemplateTexts
 from services.notifications.notices.store.background import (
     explanation_of,
+    find_circular,
     find_description,
+    step_of,
     title_of_proposal,
 )
 from services.notifications.notices.store.mergers import save_mergers
@@ -55,7 +57,7 @@ from shared.contracts.amendments import (
     RulebookInForce,
 )
 from shared.contracts.base import Event
-from shared.contracts.cases import MatterExplained, MatterUpdated, ResultPublished
+from shared.contracts.cases import MatterExplained, MatterStepNamed, MatterUpdated, ResultPublished
 from shared.contracts.catalog import CATALOG
 from shared.contracts.membership import (
     BulletinPublished,
@@ -133,13 +135,17 @@ async def _announcement_of(
 ) -> Announcement:
     """Render the notice text for an event, using the operator's custom wording if there is any."""
     own = await own_words(tx, event.type)
-    ballot = version = None
+    ballot = version = entry = step = circular = None
     if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
         version = await find_description(tx, event.convention_id, event.version)
     if isinstance(event, ProposalReminderDue | ProposalVotesCast):
         ballot = await title_of_proposal(tx, event.proposal_id)
-    entry = await explanation_of(tx, tx.event_id) if isinstance(event, MatterUpdated) else None
-    background = NoticeRenderData(await rulebook_in_force(tx), ballot, version, entry)
+    if isinstance(event, MatterUpdated):
+        entry, step = await explanation_of(tx, tx.event_id), await step_of(tx, tx.event_id)
+    if event.aggregate == "circular":
+        circular = await find_circular(tx, event.aggregate_id)
+    rulebook = await rulebook_in_force(tx)
+    background = NoticeRenderData(rulebook, ballot, version, entry, step, circular)
     try:
         return render_announcement(event, tx.zone, own, background)
     except Exception:
@@ -283,6 +289,7 @@ def handlers(
         MemberEndingRetracted: [_WEBHOOKS],
         ContactsAnnounced: [save_contacts(sender)],
         DataDeleted: [each(delete_copies)],
+        MatterStepNamed: [EventHandler(_keep, at_once=True)],
         MatterExplained: [EventHandler(_keep, at_once=True)],
         OfficerChanged: [notify_of_officer_change(issuer), each(follow_officer)],
         RulebookInForce: [each(save_rulebook_copy)],

@@ -80,16 +80,21 @@ async def release_number(tx: Transaction, about_id: str) -> None:
     await tx.run("DELETE FROM document_numbers WHERE about_id = :about_id", about_id=about_id)
 
 
-async def next_number(db: Reader, series: Series) -> str | None:
-    """Suggest this year's next number, in the form of the series' latest one. Return None if the series is empty."""
+async def next_number(db: Reader, series: Series, year: int | None = None) -> str | None:
+    """Suggest the next number of ``year``, by default this year, in the form of the series' latest one.
+
+    Return None if the series is empty, or if it is unclear how its numbers restart in a new year.
+    """
     latest = await db.value(
         "SELECT text FROM document_numbers WHERE series = :series ORDER BY position DESC LIMIT 1",
         series=series.value,
     )
     if latest is None:
         return None
-    number = DocumentNumber.parse(latest)
-    return await _next_like(db, number, (await db.read_today()).year if number.year else 0)
+    number, year = DocumentNumber.parse(latest), year or (await db.read_today()).year
+    if not number.year and number.named_year not in (None, year):
+        return None
+    return await _next_like(db, number, year if number.year else 0)
 
 
 async def _next_like(db: Reader, number: DocumentNumber, year: int) -> str:

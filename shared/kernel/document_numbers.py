@@ -16,6 +16,7 @@ POINTER = "/document_number"
 
 _DIGITS = re.compile(r"[0-9]+")
 _YEAR = re.compile(r"(?:19|20|21)[0-9]{2}")
+_JOINED_YEAR = re.compile(r"(20[0-9]{2})[0-9]{2,}")
 _MAX_SERIAL_DIGITS = 9
 _CHINESE_FORM = re.compile(
     r"([^\x00-\x7f]+?) ?[\[(【〔] ?([0-9]{4}) ?[\])】〕] ?(第?) ?([0-9]+) ?号"
@@ -69,6 +70,12 @@ class DocumentNumber:
         rest = _replace(text, [(serial, ""), (year, "")])
         prefix = "".join(c for c in rest.casefold() if c.isalnum() and c not in "年第号")
         return cls(text, prefix, int(year[0]) if year else 0, int(serial[0]))
+
+    @property
+    def named_year(self) -> int | None:
+        """The year that the number names, even if it is joined to the serial number, as in SX2026015."""
+        joined = _JOINED_YEAR.fullmatch(str(self.serial))
+        return self.year or (int(joined[1]) if joined else None)
 
     def renumbered(self, year: int, serial: int) -> str:
         """Return a number of the same form with another year and serial number. Leading zeros are preserved."""

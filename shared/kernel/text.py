@@ -129,3 +129,10 @@ def around_items(wording: str) -> tuple[list[str], list[str]]:
     leading = [at for at, text in enumerate(paragraphs, start=1) if text.endswith(("：", ":"))]
     at = leading[-1] if leading else len(paragraphs)
     return paragraphs[:at], paragraphs[at:]
+
+
+def quoted_title(title: str, language: str) -> str:
+    """Put a title in quotation marks. Within Chinese title marks, those of another title become 〈 and 〉."""
+    if language != "zh":
+        return f"“{title}”"
+    return f"《{title.replace('《', '〈').replace('》', '〉')}》"

@@ -45,6 +45,7 @@ notices = Table(
     Column("about_id", IdText, nullable=False),
     Column("occasion", String(64), nullable=False, server_default=""),
     Column("topic", String(32), nullable=False, server_default=""),
+    Column("step", String(40)),
     Column("category", EnumText(NoticeCategory), nullable=False),
     Column("number", String(20)),
     Column("title", ValueJson(Wording), nullable=False),
@@ -97,7 +98,7 @@ notice_readings = Table(
 )
 """Read and acknowledgement markers for notices. For an officer, ``member_id`` is the ``digest_of`` their subject.
 
-Only the first releases write a role there, which applies to all officers with that role.
+A role there applies to all officers with that role. It marks outdated daily reminders, and the first releases wrote it.
 """
 
 mergers = Table(

@@ -174,8 +174,8 @@ class CircularsApi(Endpoints):
     async def act(self, id: str, action: Literal["unscheduling", "discarding", "reminder"]) -> None:
         await self._request("POST", "circulars", id, action)
 
-    async def next_number(self) -> NextNumber:
-        return await self._get(NextNumber, "circulars", "next-document-number")
+    async def next_number(self, year: int | None = None) -> NextNumber:
+        return await self._get(NextNumber, "circulars", "next-document-number", year=year)
 
     async def issue(
         self, id: str, number: str, files: Sequence[str], register_version: int | None

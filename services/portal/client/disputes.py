@@ -9,6 +9,7 @@ from services.portal.client.matters import Commitment, Conflict, Entry, Matter, 
 from services.portal.client.models import Listing, Model, Subject
 from services.portal.client.violation_cases import CaseFilter, Statement
 from shared.http.paging import MAX_PAGE_SIZE
+from shared.kernel.dated_lines import Line
 
 StatementAction = Literal["response", "session", "withdrawal", "ending"]
 PlainAction = Literal["mediation-consent", "mediation-refusal", "challenge"]
@@ -41,6 +42,13 @@ class Dispute(Matter):
         return next((one.subject for one in current), None)
 
 
+class ChosenDate(Model):
+    """A term of an offer of which its author wants everybody to be reminded."""
+
+    due_on: date
+    text: str
+
+
 class Details(Model):
     """The fields of a docket entry that depend on its action. ``offer`` is the number of an offer's entry."""
 
@@ -49,6 +57,7 @@ class Details(Model):
     broken_terms: list[str] = []
     to: list[str] | None = None
     settles: str = "all"
+    commitments: list[ChosenDate] = []
     offer: int | None = None
     taken_over_from: Subject | None = None
     taken_over_by: Subject | None = None
@@ -91,10 +100,16 @@ class DisputesApi(Endpoints):
         return await self._send("POST", Dispute, "disputes", id, action)
 
     async def make_offer(
-        self, id: str, terms: Statement, to: Sequence[str], settles: Literal["all", "part"]
+        self,
+        id: str,
+        terms: Statement,
+        to: Sequence[str],
+        settles: Literal["all", "part"],
+        commitments: Sequence[Line],
     ) -> None:
         """An empty ``to`` addresses all other parties."""
-        body = dict(terms) | given(to=to or None, settles=settles)
+        tracked = [{"due_on": one.due_on, "text": one.words} for one in commitments]
+        body = dict(terms) | given(to=to or None, settles=settles, commitments=tracked or None)
         await self._request("POST", "disputes", id, "offer", body=body)
 
     async def answer_offer(self, id: str, action: OfferAction, offer: int, text: str) -> Dispute:

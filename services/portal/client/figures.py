@@ -1,9 +1,10 @@
 """The statistics for the board and the supervising authority."""
 
 from datetime import date
+from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.models import Listing, Model, Service
+from services.portal.client.models import Listing, Model, Service, Subject
 from shared.http.paging import MAX_PAGE_SIZE
 
 
@@ -16,6 +17,19 @@ class Figures(Model):
     from_day: date
     to_day: date
     figures: list[Figure]
+
+
+class OverdueTotal(Model):
+    kind: str
+    role: str
+    officer: Subject | None
+    count: int
+    longest_days: int
+
+
+class Overdue(Model):
+    totals: list[OverdueTotal]
+    suspended_cases: int
 
 
 class ReportedChange(Model):
@@ -34,6 +48,9 @@ class ReportedChange(Model):
 class FiguresApi(Endpoints):
     async def get(self, service: Service, from_day: date | None, to_day: date | None) -> Figures:
         return await self._get(Figures, f"{service}-figures", from_day=from_day, to_day=to_day)
+
+    async def overdue(self, service: Literal["membership", "cases", "amendments"]) -> Overdue:
+        return await self._get(Overdue, f"{service}-figures", "overdue")
 
     async def member_changes(
         self, from_day: date, to_day: date, cursor: str | None = None

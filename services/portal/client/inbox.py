@@ -28,6 +28,7 @@ class Heading(Record):
     is_overdue: bool
     issued_at: datetime
     acknowledged_at: datetime | None
+    step: str | None = None
 
 
 class Message(Heading):

@@ -8,8 +8,15 @@ from services.portal.client.circulars import Circular, Question
 from services.portal.client.circulars import Document as Attachment
 from services.portal.client.notices import MemberWithoutEmail
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
-from services.portal.documents.office import Office, enclosures, letter_text, salutation, written
-from services.portal.web.i18n import _, localized, pgettext
+from services.portal.documents.office import (
+    Office,
+    enclosures,
+    letter_text,
+    quoted,
+    salutation,
+    written,
+)
+from services.portal.web.i18n import _, current_language, localized, pgettext
 
 CELL_LENGTH = 18
 """The number of Chinese characters that fit on a line of an answer."""
@@ -63,20 +70,18 @@ class CircularPapers:
         circular = self.circular
         title = localized(circular.title)
         if circular.corrects:
-            title = _("Correction: %(title)s", title=title)
+            title = _title_of_correction(title)
         links = [
             Link(one.title, f"/files/circulars/{circular.id}/documents/{one.id}")
             for one in self.attachments
         ]
         links += [Link(pgettext("reply sheet", "Reply slip"), "")] if self.has_slip else []
         number = circular.document_number or circular.number or ""
-        has_both = circular.document_number and circular.number
         return replace(
             self.office.official(title, self.day, self._body(member), number),
             address=_address_of(member) if member else (),
             remark=self._remark(),
             enclosures=enclosures(links),
-            note=_("(Reference: %(number)s)", number=circular.number) if has_both else "",
         )
 
     def _remark(self) -> str:
@@ -88,7 +93,7 @@ class CircularPapers:
 
     def _body(self, member: MemberWithoutEmail | None) -> Iterator[Block]:
         text = letter_text(self.circular.body)
-        if text and text[0].style == "flush":
+        if text and isinstance(text[0], Paragraph) and text[0].style == "flush":
             yield text.pop(0)
         elif member:
             yield salutation(localized(member.name))
@@ -97,8 +102,8 @@ class CircularPapers:
         else:
             yield Paragraph(_("To the members concerned:"), "flush")
         yield from self._correction()
-        has_closing = bool(text) and text[-1].text.startswith(CLOSING)
-        closing = text[-1:] if has_closing else []
+        last = text[-1].text if text and isinstance(text[-1], Paragraph) else ""
+        closing = text[-1:] if last.startswith(CLOSING) else []
         yield from text[: len(text) - len(closing)]
         if self.due_on and self.is_answerable:
             day = self.office.day(self.due_on)
@@ -106,18 +111,15 @@ class CircularPapers:
                 yield Paragraph(_("Please return the reply slip by %(date)s.", date=day))
             else:
                 yield Paragraph(_("Please confirm receipt of this circular by %(date)s.", date=day))
-        elif text and len(text[-1].text) > MAX_LAST_PARAGRAPH:
+        elif text and not 0 < len(last) <= MAX_LAST_PARAGRAPH:
             closing.append(Paragraph(_("Thank you for your attention.")))
         yield from closing
 
     def _correction(self) -> Iterator[Paragraph]:
         if (old := self.corrected) and old.issued_at:
-            title, number = localized(old.title), old.document_number or old.number
-            cited = (
-                _("“%(title)s” (%(number)s)", title=title, number=number)
-                if number
-                else _("“%(title)s”", title=title)
-            )
+            cited = quoted(localized(old.title))
+            if number := old.document_number or old.number:
+                cited = _("%(label)s (%(name)s)", label=cited, name=number)
             day = self.office.day(old.issued_at)
             yield Paragraph(
                 _("This circular replaces %(circular)s of %(date)s.", circular=cited, date=day)
@@ -156,6 +158,14 @@ class CircularPapers:
             if self.attachments
             else pgettext("label", "Attachment"),
         )
+
+
+def _title_of_correction(title: str) -> str:
+    if current_language.get() != "zh":
+        return f"Correction: {title}"
+    if title.startswith("关于") and title.endswith("的通知"):
+        return f"{title.removesuffix('通知')}更正通知"
+    return f"关于{quoted(title)}的更正通知"
 
 
 def _address_of(member: MemberWithoutEmail) -> list[str]:

@@ -1,5 +1,6 @@
 """The description of a document. All its texts are plain text, and already translated."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -30,16 +31,21 @@ class Paragraph:
 class Table:
     """A table with borders. An empty cell is filled in by hand.
 
-    Without ``headings``, each row is a label and its value.
+    Without ``headings``, each row is a label and its value. The columns of a list are as wide as their texts, and it
+    can continue on the next page.
     """
 
     kind: ClassVar = "table"
 
     rows: Sequence[Sequence[str]]
     headings: Sequence[str] = ()
+    is_list: bool = False
 
 
 Block = Paragraph | Table
+
+_OTHER_TITLE = "《[^《》]{,18}》|〈[^〈〉]{,18}〉"
+"""A title within a title, if it fits on one line."""
 
 
 @dataclass(frozen=True)
@@ -58,7 +64,7 @@ class Document:
         title: The title.
         day: The date of the document, for the properties of a Word file.
         body: The paragraphs and tables. A signed document ends with a paragraph, which stays with the signature.
-        unbroken: A name in the title that should not be split between lines.
+        unbroken: The names that should not be split between lines, if the title has them.
         address: The postal address of one recipient.
         remark: A line in the top corner, such as “Draft”.
         label: The line that marks the document as an attachment of the one before it.
@@ -75,7 +81,7 @@ class Document:
     title: str
     day: date
     body: Sequence[Block]
-    unbroken: str = ""
+    unbroken: Sequence[str] = ()
     address: Sequence[str] = ()
     remark: str = ""
     label: str = ""
@@ -87,3 +93,10 @@ class Document:
     signers: Sequence[Sequence[str]] = ()
     note: str = ""
     imprint: tuple[str, str] | None = None
+
+    @property
+    def title_parts(self) -> list[str]:
+        """The title, split where a line should break: around known names, and around other titles in 《》."""
+        names = sorted(filter(None, self.unbroken), key=len, reverse=True)
+        whole = "|".join([_OTHER_TITLE, *(f"《?{re.escape(name)}" for name in names)])
+        return list(filter(None, re.split(f"({whole})", self.title)))

@@ -4,16 +4,21 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from itertools import groupby
 
 from services.portal.client.lookups import Association, Convention
 from services.portal.client.models import Text
-from services.portal.documents.model import Block, Document, Issuer, Link, Paragraph
+from services.portal.documents.model import Block, Document, Issuer, Link, Paragraph, Table
 from services.portal.web.citations import Citation
 from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, current_language, localized, pgettext
+from shared.kernel.text import quoted_title
 
 _HAN = re.compile("[\u4e00-\u9fff]")
 _HEADING = re.compile("[一二三四五六七八九十]+、[^。]{1,24}")
+_EXTENSION = re.compile(
+    r"(?<=.)\.(pdf|ofd|docx?|xlsx?|pptx?|wps|et|csv|txt|zip|rar|jpe?g|png)$", re.I
+)
 _MAX_SALUTATION_LENGTH = 40
 _NUMERALS = "零一二三四五六七八九"
 
@@ -35,7 +40,7 @@ class Office:
 
     def document(self, title: str, at: date, body: Iterable[Block]) -> Document:
         """Start a document that has no letterhead and no signature."""
-        return Document(title, self.formats.local_date(at), list(body))
+        return Document(title, self.formats.local_date(at), list(body), unbroken=[self.name])
 
     def letter(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
         """Start a letter to one party, with the association's name above its title."""
@@ -86,16 +91,39 @@ def _is_chinese(line: str) -> bool:
     return len(_HAN.findall(line)) > len(re.findall("[A-Za-z]+", line))
 
 
-def letter_text(text: Text) -> list[Paragraph]:
-    """Split a whole letter into paragraphs, and recognize its salutation and headings such as 一、时间."""
-    paragraphs = written(text)
-    for number, one in enumerate(paragraphs):
+def letter_text(text: Text) -> list[Block]:
+    """Split a whole letter into blocks, and recognize its salutation, headings such as 一、时间, and pasted tables."""
+    blocks: list[Block] = []
+    for has_tabs, group in groupby(localized(text).splitlines(), lambda line: "\t" in line.strip()):
+        lines = list(group)
+        blocks += [_pasted(lines)] if has_tabs and len(lines) > 1 else written("\n".join(lines))
+    for number, one in enumerate(blocks):
+        if isinstance(one, Table):
+            continue
         is_short = len(one.text) < _MAX_SALUTATION_LENGTH
+        introduces_table = any(isinstance(block, Table) for block in blocks[1:2])
         if _HEADING.fullmatch(one.text.rstrip("：:")):
-            paragraphs[number] = replace(one, style="heading")
-        elif number == 0 and is_short and one.text.endswith(("：", ":", ",")):
-            paragraphs[number] = replace(one, style="flush")
-    return paragraphs
+            blocks[number] = replace(one, style="heading")
+        elif (
+            number == 0
+            and is_short
+            and one.text.endswith(("：", ":", ","))
+            and not introduces_table
+        ):
+            blocks[number] = replace(one, style="flush")
+    return blocks
+
+
+def _pasted(lines: Sequence[str]) -> Table:
+    """Make a table of rows that were pasted from a spreadsheet. The first row holds the headings."""
+    rows = [[cell.strip() for cell in line.rstrip().split("\t")] for line in lines]
+    width = max(map(len, rows))
+    headings, *body = ([*row, *[""] * (width - len(row))] for row in rows)
+    return Table(body, headings, is_list=True)
+
+
+def quoted(title: str) -> str:
+    return quoted_title(title, current_language.get())
 
 
 def salutation(name: str) -> Paragraph:
@@ -107,10 +135,10 @@ def closing_formula(words: str) -> list[Paragraph]:
     return [Paragraph(words)] if _in_chinese() else []
 
 
-def sections(*parts: tuple[str, Sequence[Block]]) -> Iterator[Block]:
+def sections(*parts: tuple[str, Sequence[Block]], are_numbered: bool = True) -> Iterator[Block]:
     """Number the sections, each given as its heading and content. Empty ones are left out."""
     for number, (heading, blocks) in enumerate((part for part in parts if part[1]), start=1):
-        yield Paragraph(numbered(number, heading), "heading")
+        yield Paragraph(numbered(number, heading) if are_numbered else heading, "heading")
         yield from blocks
 
 
@@ -138,7 +166,8 @@ def _numeral(number: int) -> str:
 def enclosures(links: Sequence[Link]) -> list[Paragraph]:
     """List the attachments, numbered if there are several. A link without ``href`` is only named."""
     lines = []
-    for number, link in enumerate(links, start=1):
+    for number, file in enumerate(links, start=1):
+        link = replace(file, words=_EXTENSION.sub("", file.words))
         line = f"{number}. {link.words}" if len(links) > 1 else link.words
         if len(links) == 1 or (number == 1 and _in_chinese()):
             line = _("Attachment: %(title)s", title=line)
@@ -154,4 +183,4 @@ def title_of(convention: Convention | None) -> str:
     title = localized(convention.titles) if convention else ""
     if not title:
         return pgettext("title", "convention")
-    return f"《{title}》" if _in_chinese() and not title.startswith("《") else title
+    return quoted(title) if _in_chinese() and not title.startswith("《") else title

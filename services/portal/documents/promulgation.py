@@ -12,6 +12,7 @@ from services.portal.documents.model import Block, Document, Paragraph
 from services.portal.documents.office import (
     Office,
     closing_formula,
+    quoted,
     sections,
     sub_numbered,
     title_of,
@@ -41,8 +42,8 @@ class Promulgation:
     def document(self) -> Document:
         convention, office = title_of(self.convention), self.office
         opening = _(
-            "The amendment “%(title)s” to the %(convention)s has been adopted, and is hereby published.",
-            title=localized(self.proposal.title),
+            "The amendment %(title)s to the %(convention)s has been adopted, and is hereby published.",
+            title=quoted(localized(self.proposal.title)),
             convention=convention,
         )
         effect = [
@@ -70,7 +71,6 @@ class Promulgation:
             office.official(title, self.promulgated_at, body, number),
             letterhead=pgettext("letterhead of an announcement", "%(name)s", name=office.name),
             imprint=None,
-            unbroken=convention,
         )
 
     def _changes(self) -> Iterator[Paragraph]:

@@ -59,7 +59,7 @@ class SanctionNotice:
         number = result.document_number or result.reference
         notice = self.office.official(title, result.published_at, body, number)
         remark = "" if self.is_current else _("Replaced by a later edition")
-        return replace(notice, unbroken=self.company, note=note, remark=remark)
+        return replace(notice, unbroken=[self.company], note=note, remark=remark)
 
     def _replaces(self) -> list[Paragraph]:
         if self.previous is None:

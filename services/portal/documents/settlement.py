@@ -12,6 +12,15 @@ from services.portal.web.i18n import _, current_language, localized, pgettext
 _CHINESE_LETTERS = "甲乙丙丁戊己庚辛壬癸"
 
 
+def party_labels(parties: Sequence[str], claimant: str | None) -> dict[str, str]:
+    """Call all parties of a dispute 甲方, 乙方 and so on, by id. The claimant is the first."""
+    ids = sorted(set(parties), key=lambda party: (party != claimant, party))
+    letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
+    if len(ids) > len(letters):
+        return {id: _("Party %(number)d", number=n) for n, id in enumerate(ids, 1)}
+    return {id: _("Party %(letter)s", letter=one) for id, one in zip(ids, letters, strict=False)}
+
+
 @dataclass(frozen=True)
 class Settlement:
     """An accepted offer.
@@ -28,6 +37,7 @@ class Settlement:
     consents: Mapping[str, DisputeEntry]
     parties: Sequence[MemberName]
     mediator: str | None
+    labels: Mapping[str, str]
 
     def document(self) -> Document:
         is_mediated = self.mediator is not None
@@ -51,12 +61,8 @@ class Settlement:
         )
 
     def _labelled(self) -> list[tuple[str, MemberName]]:
-        """Call the parties 甲方, 乙方 and so on."""
-        letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
-        if len(self.parties) > len(letters):
-            return [(_("Party %(number)d", number=n), one) for n, one in enumerate(self.parties, 1)]
-        labels = (_("Party %(letter)s", letter=letter) for letter in letters)
-        return list(zip(labels, self.parties, strict=False))
+        by_id = {party.id: party for party in self.parties}
+        return [(label, by_id[id]) for id, label in self.labels.items() if id in by_id]
 
     def _body(self) -> Iterator[Block]:
         for label, party in self._labelled():
@@ -88,6 +94,7 @@ class Settlement:
             ),
             (pgettext("document", "Agreed terms"), written(self.offer.text)),
             (pgettext("document", "Acceptance"), list(self._acceptance())),
+            are_numbered=False,  # the clauses have their own numbers
         )
 
     def _acceptance(self) -> Iterator[Block]:

@@ -20,6 +20,8 @@ from services.portal.documents.word_styles import (
     add_character_property,
     blank_file,
     element,
+    keep_on_one_page,
+    move_to_foot_of_page,
 )
 from services.portal.languages import LANGUAGES
 from shared.kernel.text import shortened
@@ -136,14 +138,17 @@ class _Writer:
             self._write(document.number, "Number")
 
     def _title(self, document: Document) -> None:
-        """Break a long Chinese title after the name in it, or else into lines of equal length."""
+        """Break a long Chinese title between its parts, or else into lines of equal length."""
         title, limit = document.title, TITLE_LENGTH
         if self._language != "zh" or len(title) <= limit:
             self._write(title, "Title")
             return
-        start, name, rest = title.partition(document.unbroken or "\n")
-        if name and max(len(start + name), len(rest)) <= limit:
-            self._write(f"{start}{name}\n{rest}", "Title")
+        if max(map(len, document.title_parts)) <= limit:
+            lines = [""]
+            for part in document.title_parts:
+                lines += [""] if len(lines[-1] + part) > limit else []
+                lines[-1] += part
+            self._write("\n".join(lines), "Title")
             return
         length = math.ceil(len(title) / math.ceil(len(title) / limit)) + 1
         layout = self._write(title, "Title").paragraph_format
@@ -155,7 +160,7 @@ class _Writer:
         """A Chinese letterhead stays on one line: its characters get narrower, and then smaller."""
         paragraph = self._write(document.letterhead, "Letterhead")
         is_chinese, is_first = self._language == "zh", not (document.address or document.remark)
-        paragraph.paragraph_format.space_before = Mm((30 if is_first else 15) if is_chinese else 5)
+        paragraph.paragraph_format.space_before = Mm((30 if is_first else 12) if is_chinese else 5)
         size = LETTERHEAD_SIZE["zh"]
         share = 0.97 * TYPE_WIDTH.pt / (size * len(document.letterhead))
         if is_chinese and share < 1:
@@ -169,6 +174,11 @@ class _Writer:
         if self._last is not None and self._last.text:
             self._last.paragraph_format.space_after = Mm(2.5)
         shares = [1 / count] * count if table.headings else [_LABEL_SHARE, 1 - _LABEL_SHARE]
+        if table.is_list:
+            lengths = [
+                min(max(map(_width_of, column)), 20) + 2 for column in zip(*rows, strict=True)
+            ]
+            shares = [length / sum(lengths) for length in lengths]
         widths = [Emu(int(TYPE_WIDTH * share)) for share in shares]
         grid = self._file.add_table(0, count, self._styles["Table Grid"])
         grid.autofit = False
@@ -176,14 +186,17 @@ class _Writer:
             column.width = width
         for number, texts in enumerate(rows, start=1):
             row = grid.add_row()
-            row.height = Mm(11)
+            row.height = Mm(8 if table.is_list else 11)
+            keep_on_one_page(row.cells[0].paragraphs[0])
             for cell, text in zip(row.cells, texts, strict=True):
                 cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
                 paragraph = cell.paragraphs[0]
                 paragraph.style = self._styles["Table Text"]
                 is_heading = texts is table.headings
                 paragraph.add_run(_NOT_IN_XML.sub("", text)).bold = is_heading or None
-                paragraph.paragraph_format.keep_with_next = number < len(rows)
+                paragraph.paragraph_format.keep_with_next = (
+                    is_heading if table.is_list else number < len(rows)
+                )
         self._write("", "Gap")  # without it, Word joins two tables
 
     def _closing(self, document: Document) -> None:
@@ -202,4 +215,10 @@ class _Writer:
         if document.note:
             self._append(document.note, "Body Text")
         if document.imprint:
-            self._append("\t".join(document.imprint), "Imprint")
+            imprint = self._append("\t".join(document.imprint), "Imprint")
+            move_to_foot_of_page(imprint)
+            self._append("", "Anchor")  # a frame belongs to the page of the next paragraph
+
+
+def _width_of(text: str) -> float:
+    return sum(0.5 if character.isascii() else 1 for character in text)

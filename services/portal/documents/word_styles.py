@@ -15,6 +15,7 @@ from docx.oxml.xmlchemy import BaseOxmlElement
 from docx.shared import Mm, Pt, RGBColor
 from docx.styles.style import ParagraphStyle
 from docx.styles.styles import Styles
+from docx.text.paragraph import Paragraph
 
 TYPE_WIDTH = Mm(156)
 LETTERHEAD_SIZE = {"zh": 42, "en": 22}
@@ -44,12 +45,42 @@ def add_character_property(properties: BaseOxmlElement, tag: str, value: int) ->
     properties.insert_element_before(element(tag, val=value), *_AFTER_SCALE)
 
 
+def move_to_foot_of_page(paragraph: Paragraph) -> None:
+    """Put a paragraph into a frame. LibreOffice ignores a frame that is part of a style."""
+    frame = element(
+        "w:framePr",
+        w=TYPE_WIDTH.twips,
+        wrap="notBeside",
+        hAnchor="margin",
+        vAnchor="margin",
+        yAlign="bottom",
+    )
+    paragraph.paragraph_format.element.pPr.insert_element_before(
+        frame, "w:widowControl", "w:pBdr", *_AFTER_BORDERS
+    )
+
+
+def keep_on_one_page(cell_text: Paragraph) -> None:
+    """Keep the table row of this paragraph from being split."""
+    (row,) = cell_text.paragraph_format.element.xpath("ancestor::w:tr")
+    row.get_or_add_trPr().insert(0, element("w:cantSplit"))
+
+
+def _use_current_word(settings: BaseOxmlElement) -> None:
+    """python-docx's template is for Word 2010, with Japanese as its East Asian language."""
+    for mode in settings.xpath("//w:compatSetting[@w:name='compatibilityMode']"):
+        mode.set(qn("w:val"), "15")
+    for languages in settings.xpath("w:themeFontLang"):
+        languages.set(qn("w:eastAsia"), "zh-CN")
+
+
 @cache
 def blank_file(language: str) -> bytes:
     file = docx.Document()
     for style in list(file.styles):
         if style.name not in _KEPT_STYLES:
             style.delete()
+    _use_current_word(file.settings.element)
     section = file.sections[0]
     section.page_width, section.page_height = Mm(210), Mm(297)
     section.top_margin, section.bottom_margin = Mm(37), Mm(35)
@@ -132,13 +163,11 @@ class _Styles:
         self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._size * 1.25)
         self._add("Remark", font="黑体", align=WD_ALIGN_PARAGRAPH.RIGHT).font.bold = not is_chinese
         self._add("Label", font="黑体")
-        letterhead = self._add(
-            "Letterhead", font="宋体", align=centre, after=2 if is_chinese else 1
-        )
+        letterhead = self._add("Letterhead", font="宋体", align=centre, after=1)
         size = LETTERHEAD_SIZE[self._language]
         letterhead.font.size, letterhead.paragraph_format.line_spacing = Pt(size), Pt(size * 1.3)
         letterhead.font.bold, letterhead.font.color.rgb = True, RGBColor.from_string(RED)
-        _add_borders(self._add("Letterhead Number", align=centre, after=1.5), RED, 12, "bottom")
+        _add_borders(self._add("Letterhead Number", align=centre, after=1), RED, 12, "bottom")
         self._add("Issuer", scale=1.125, font="宋体", align=centre).font.bold = True
         self._add("Title", scale=1.375, font="宋体", align=centre, after=0.7).font.bold = True
         self._add("Number", align=centre, after=0.7)
@@ -147,9 +176,10 @@ class _Styles:
         signature = self._add("Signature Line", align=WD_ALIGN_PARAGRAPH.RIGHT)
         signature.paragraph_format.right_indent = Pt(2 * self._size)
         self._add("Signing Space", before=0.6)
-        imprint = self._add("Imprint", scale=0.875, before=1.5)
+        imprint = self._add("Imprint", scale=0.875)
         imprint.paragraph_format.tab_stops.add_tab_stop(TYPE_WIDTH, WD_TAB_ALIGNMENT.RIGHT)
         _add_borders(imprint, "000000", 8, "top", "bottom")
+        self._add("Anchor").paragraph_format.line_spacing = Pt(1)
         self._add("Footer", scale=0.875, font="宋体")
 
 

@@ -4,7 +4,7 @@ The files are plain Markdown. Bold text is reserved for the pages' labels, which
 """
 
 import re
-from collections.abc import Set
+from collections.abc import Iterator, Set
 from dataclasses import dataclass
 from functools import cache
 
@@ -76,6 +76,15 @@ def chapters(language: str) -> dict[str, Chapter]:
     """Return the chapters by path."""
     texts = re.split(r"(?m)^# ", source(language))[1:]
     return {path: _render(text) for path, text in zip(CHAPTERS, texts, strict=True)}
+
+
+def passages(language: str) -> Iterator[tuple[str, str, str]]:
+    """Yield the address, the title and the plain text of each section."""
+    for path, chapter in chapters(language).items():
+        _, *bodies = re.split("<h[2-6] ", chapter.body)
+        for number, (title, body) in enumerate(zip(chapter.sections, bodies, strict=True), start=1):
+            text = Markup(body.partition("</h")[2].partition(">")[2]).striptags()  # noqa: S704 - our own files
+            yield f"{path[1:]}#section-{number}", title, text
 
 
 def _render(text: str) -> Chapter:

@@ -54,7 +54,10 @@ class NextNumberOut(View):
 
     object: Literal["next_document_number"] = "next_document_number"
     document_number: Annotated[
-        str | None, Field(description="Null until a first document of this kind has a number.")
+        str | None,
+        Field(
+            description="Null until a first document of this kind has a number, and in a new year if the last number had its year joined to its serial number."
+        ),
     ]
 
 
@@ -68,10 +71,18 @@ def next_number_router(prefix: str, series: Series, access: Access, tag: str) ->
         summary=f"Suggest the document number for {_DOCUMENTS[series]}",
         dependencies=[Depends(access)],
     )
-    async def suggest_number(db: CurrentReader) -> NextNumberOut:
-        """Returns the next free number of the current year, in the same form as the number that was entered last. The
+    async def suggest_number(
+        db: CurrentReader,
+        year: Annotated[
+            int | None,
+            Query(
+                ge=1900, le=2199, description="The document's year. Defaults to the current one."
+            ),
+        ] = None,
+    ) -> NextNumberOut:
+        """Returns the next free number of the year, in the same form as the number that was entered last. The
         number is not reserved.
         """
-        return NextNumberOut(document_number=await next_number(db, series))
+        return NextNumberOut(document_number=await next_number(db, series, year))
 
     return router

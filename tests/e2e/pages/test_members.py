@@ -209,6 +209,7 @@ async def restore_a_membership(they: CoveringVisitor, member: str) -> None:
     await they.open("/bulletins")
     await they.click(they.links_in("row")[-1])
     await they.keep_snapshot("with changes")
+    await they.follow_download("Download as Word")
     await they.do("Publish a correction", {"correction_zh": "本期退出单位应为1家。"})
     await they.keep_snapshot("correction")
 

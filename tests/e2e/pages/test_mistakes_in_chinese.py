@@ -79,7 +79,7 @@ async def test_a_posted_defence_is_quoted_in_the_decision(browser, suite, office
         day = await they.today() - timedelta(days=10)
         await go(they, "case_officer", page_of(case))
         letter = {"received_on": str(day), "text": DEFENCE, "documents": "答辩书.pdf"}
-        await they.do("登记来函（答辩或陈述）", letter)
+        await they.do("登记来函（答辩或陈述申辩）", letter)
         await they.sees("来函已在期限内收到，事后补登。")
 
         await act(1, "findings", FINDINGS)

@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from services.cases.docket.domain.watched_days import parse_dated_lines
 from services.portal.client.disputes import Details, Dispute, DisputeEntry
 from services.portal.client.matters import Participant
 from services.portal.languages import LANGUAGES
 from services.portal.views.disputes.offers import Offer, commitment_line, offers_in
 from services.portal.web.i18n import using_language
+from shared.kernel.dated_lines import parse_dated_lines
 
 NOW = datetime(2027, 1, 1, tzinfo=UTC)
 Event = tuple[str, str | None, dict[str, Any]]

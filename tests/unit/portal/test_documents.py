@@ -1,14 +1,17 @@
 """The description of a document, and its two renderings: the page and the Word file."""
 
+import re
 from dataclasses import replace
 from datetime import date
+from io import BytesIO
+from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
 import pytest
 
 from services.portal.client.models import Text
 from services.portal.documents.model import Document, Issuer, Link, Paragraph, Table
-from services.portal.documents.office import letter_text, numbered
+from services.portal.documents.office import enclosures, letter_text, numbered, quoted
 from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
 from services.portal.web.i18n import using_language
@@ -29,7 +32,7 @@ def with_every_part(text):
         letterhead=next(parts),
         number=next(parts),
         title=next(parts),
-        unbroken=text,
+        unbroken=[text],
         day=date(2027, 3, 1),
         body=[
             Paragraph(next(parts), "heading"),
@@ -106,3 +109,39 @@ def test_a_longer_circular_has_fewer_copies_in_a_print_job():
     assert copies_per_job([PLAIN]) == MAX_COPIES
     assert copies_per_job([replace(PLAIN, body=[Paragraph("长" * 28_000)])]) == 14
     assert copies_per_job([replace(PLAIN, body=[Paragraph("行")] * 25_000)]) == 1
+
+
+def test_pasted_rows_become_a_table():
+    text = Text(zh="会议日程如下：\n时间\t内容\t地点\n9:00\t签到\n9:30\t选举\t三楼\n\t请准时参加。")
+    with using_language("zh"):
+        before, table, after = letter_text(text)
+    assert (before.style, after.text) == ("text", "请准时参加。")
+    assert [table.headings, *table.rows] == [
+        ["时间", "内容", "地点"],
+        ["9:00", "签到", ""],
+        ["9:30", "选举", "三楼"],
+    ]
+
+
+def test_a_title_breaks_around_names_and_other_titles():
+    document = replace(
+        PLAIN, title="云川市协会关于修订《自律公约》的通知", unbroken=["云川市协会", ""]
+    )
+    assert document.title_parts == ["云川市协会", "关于修订", "《自律公约》", "的通知"]
+    with using_language("zh"):
+        assert quoted("关于修订《自律公约》的通知") == "《关于修订〈自律公约〉的通知》"
+
+
+def test_attachments_are_listed_without_their_file_extension():
+    with using_language("zh"):
+        listed = enclosures([Link("交通指南.PDF", ""), Link("章程 V1.2", "")])
+    assert [one.text.strip() for one in listed] == ["附件：1. 交通指南", "2. 章程 V1.2"]
+
+
+def test_a_word_file_is_in_the_current_mode_and_has_its_imprint_at_the_foot():
+    content = word_file([replace(PLAIN, imprint=("秘书处", "印发"))], "zh")
+    settings = ZipFile(BytesIO(content)).read("word/settings.xml").decode()
+    assert re.findall(r'"compatibilityMode"[^>]*w:val="(\d+)"', settings) == ["15"]
+    assert re.findall(r'<w:themeFontLang[^>]*w:eastAsia="([\w-]+)"', settings) == ["zh-CN"]
+    parts = ZipFile(BytesIO(content))
+    assert b'w:yAlign="bottom"' in parts.read("word/document.xml") + parts.read("word/styles.xml")

@@ -44,10 +44,10 @@ async def test_the_withdrawal_form_opens_and_says_what_is_missing(member: httpx.
     assert "Confirm the withdrawal" in page.text
 
 
-async def test_the_record_marks_each_table_that_could_not_be_loaded(member: httpx.AsyncClient):
+async def test_the_record_says_once_which_tables_could_not_be_loaded(member: httpx.AsyncClient):
     page = html.fromstring((await member.get("/en/members/mem_1/record")).text)
-    incomplete = page.xpath("//main//div[@id][contains(., 'There may be more')]/@id")
-    assert incomplete == ["open", "votes", "results", "circulars", "certificates", "acts"]
+    (note,) = page.xpath("//main//p[contains(., 'may be')]/text()")
+    assert note.partition(":")[2].count(",") == 5
 
 
 async def test_an_incomplete_record_cannot_be_downloaded(member: httpx.AsyncClient):

@@ -91,11 +91,20 @@ class DisputeFiling(ActionInput):
 
 
 @dataclass(frozen=True, slots=True)
+class Commitment:
+    """A term of an offer that is tracked once the offer is accepted, although its line does not begin with a date."""
+
+    due_on: date
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
 class Offer(ActionInput):
     """Payload of a settlement offer in a dispute. ``to`` lists the parties that must accept; None means all others."""
 
     to: Sequence[str] | None = None
     settles: Literal["all", "part"] = "all"
+    commitments: Sequence[Commitment] = ()
 
 
 @dataclass(frozen=True, slots=True)

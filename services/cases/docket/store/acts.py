@@ -10,6 +10,7 @@ from services.cases.docket.domain.acts import (
     Answer,
     Conduct,
     Decision,
+    Offer,
     Reconsideration,
     Statement,
 )
@@ -22,6 +23,7 @@ _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
     Reconsideration: ("findings", "measure", "effective_on"),
+    Offer: ("commitments",),
     Statement: ("received_on",),
 }
 """Payload fields that are omitted from the JSON when empty.

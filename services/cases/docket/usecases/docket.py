@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, get_args
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
@@ -30,8 +30,8 @@ from services.cases.docket.domain.notice_details import deadline_name_of, outcom
 from services.cases.docket.domain.reporters import addresses_to_notify
 from services.cases.docket.domain.rules import Act, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
+from services.cases.docket.domain.settlement import concludes_dispute
 from services.cases.docket.domain.suspension import resumption_date
-from services.cases.docket.domain.watched_days import parse_dated_lines
 from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, WrongCapacity
 from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json
@@ -45,15 +45,18 @@ from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.contracts.cases import (
     DocketSealed,
     MatterExplained,
+    MatterStepNamed,
     MatterUpdated,
     Recipient,
     ReporterAddressed,
+    Step,
 )
 from shared.db.document_numbers import claim_number
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Actor, Subject
 from shared.kernel.chain import EMPTY_HEAD
+from shared.kernel.dated_lines import parse_dated_lines
 from shared.kernel.document_numbers import Series
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
@@ -241,7 +244,7 @@ async def record_action(
     await sync_cancellation(tx, before, matter, rulebook, action)
     if in_dispute and DISPUTE.is_final(matter.status):
         await matters.delete_participant(tx, matter.id, matters.POOL)
-    await _publish(tx, matter, readers, changed, content.letter)
+    await _publish(tx, matter, readers, changed, content)
     return matter
 
 
@@ -273,7 +276,7 @@ async def _publish(
     matter: Matter,
     readers: frozenset[Capacity],
     changed: list[Deadline],
-    letter: Letter | None,
+    content: Content[ActionInput],
 ) -> None:
     """Publish the events for the latest docket entry, and notify the units and private reporters among its
     ``readers``.
@@ -286,10 +289,13 @@ async def _publish(
         await _alert_to_submission(tx, matter)
     for address in addresses_to_notify(matter, readers, entry.subject):
         await tx.publish(ReporterAddressed(matter_id=matter.id, email=address))
-    if recipients := matter.recipients_of(readers, None if letter else entry.member_id):
+    if recipients := matter.recipients_of(readers, None if content.letter else entry.member_id):
         payload = entry.payload
         reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
-        await notify_units(tx, matter, recipients, payload, changed, reminder)
+        step = "letter" if content.letter else entry.action.value
+        step = "commitment" if "watched_day" in content.more else step
+        announced = [] if concludes_dispute(matter) else changed
+        await notify_units(tx, matter, recipients, step, payload, announced, reminder)
 
 
 async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
@@ -310,14 +316,17 @@ async def notify_units(
     tx: Transaction,
     matter: Matter,
     recipients: Sequence[str],
+    step: str,
     payload: ActionInput,
     changed: list[Deadline],
     reminder: Due | None,
 ) -> None:
     """Notify units of a new docket entry.
 
-    If the entry has an outcome or concerns a deadline, an event with those details is published first.
+    Events with the step's name, and with its outcome or deadline, are published first.
     """
+    if step in get_args(Step):
+        await tx.publish(MatterStepNamed(matter_id=matter.id, step=step))
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
     outcome, term = outcome_of(payload), deadline_name_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:

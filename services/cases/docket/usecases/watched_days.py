@@ -12,7 +12,6 @@ from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity, Ru
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.watched_days import (
     closing_capacities,
-    parse_dated_lines,
     reporting_capacities,
     settlements_known_to,
 )
@@ -35,6 +34,7 @@ from services.cases.docket.usecases.docket import (
 )
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
+from shared.kernel.dated_lines import MAX_WATCHED_LINES, Line, parse_dated_lines
 from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day
 
@@ -50,6 +50,8 @@ async def watch_settlement_terms(tx: Transaction, matter: Matter, offer: int) ->
     """
     offered_on = civil_day(matter.entries[offer - 1].entered_at, tx.zone)
     lines = parse_dated_lines(await text_of(tx, matter.id, offer), offered_on)
+    chosen = matter.entries[offer - 1].payload.commitments
+    lines = [*lines, *(Line(one.due_on, one.text) for one in chosen)][:MAX_WATCHED_LINES]
     await watch_lines(tx, matter.id, matter.version, lines, await rulebook_of(tx, matter))
 
 
@@ -124,7 +126,9 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
         units.update(u for u in members if matter.entries[day.number - 1].entered_at <= left[u])
     for due_on, units in units_by_date.items():
         if units:
-            await notify_units(tx, matter, sorted(units), NOTHING, [], Due(due_on=due_on))
+            await notify_units(
+                tx, matter, sorted(units), "commitment", NOTHING, [], Due(due_on=due_on)
+            )
 
 
 async def with_earlier_settlements(

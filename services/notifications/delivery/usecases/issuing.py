@@ -11,6 +11,9 @@ from services.notifications.notices.store import log_entries, notices
 from shared.db.transaction import Transaction
 from shared.kernel.ids import new_id
 
+DAILY_REMINDER = "cases.work.waits.v1"
+"""Each of these notices makes the earlier ones pointless."""
+
 
 async def give_notice_of_announcement(
     tx: Transaction, announcement: Announcement, event_id: str, digest: str
@@ -23,6 +26,8 @@ async def give_notice_of_announcement(
     about = announcement.kind, announcement.about_id
     if await notices.has_notice(tx, *about, event_id, digest):
         return
+    if announcement.kind == DAILY_REMINDER:
+        await notices.mark_earlier_read(tx, announcement.kind, str(announcement.audience.role))
     number = announcement.number
     if announcement.series:
         number = await _next_number(tx, announcement.series)

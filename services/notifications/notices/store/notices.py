@@ -6,6 +6,7 @@ from typing import Any
 from sqlalchemy import ARRAY, Text, any_, bindparam, func, select
 from sqlalchemy.dialects.postgresql import insert
 
+from services.notifications.circulars.tables import circulars
 from services.notifications.notices.domain.notice import (
     Audience,
     Notice,
@@ -133,7 +134,22 @@ async def add_notice(tx: Transaction, notice: Notice) -> None:
     await tx.add(notice_addressees, *named)
 
 
-_NOTICE = select(notices).where(notices.c.id == bindparam("id"))
+async def mark_earlier_read(tx: Transaction, kind: str, role: str) -> None:
+    """Mark the notices of one kind as read for all officers with ``role``."""
+    await tx.run(
+        """
+        INSERT INTO notice_readings (notice_id, member_id, read_at)
+        SELECT id, role, :now FROM notices WHERE kind = :kind AND role = :role ON CONFLICT DO NOTHING
+        """,
+        kind=kind,
+        role=role,
+    )
+
+
+_DOCUMENT_NUMBER = select(circulars.c.document_number).where(circulars.c.id == notices.c.about_id)
+_NOTICE = select(notices, _DOCUMENT_NUMBER.scalar_subquery().label("document_number")).where(
+    notices.c.id == bindparam("id")
+)
 
 
 async def read_notice(db: Reader, notice_id: str) -> Notice:

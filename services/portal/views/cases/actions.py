@@ -199,6 +199,23 @@ ACTIONS = {
     ),
 }
 
+COMMENTS = Action(
+    _lp("hearing", "Write your response"),
+    _lp(
+        "hearing",
+        "The association’s case officers read your response. You can send several before the deadline, but you "
+        "cannot edit them.",
+    ),
+    _lp("hearing", "Your response has been sent."),
+    button=_lp("hearing", "Send the response"),
+)
+"""The action ``response`` after the findings. Chinese has another term for it than for the answer to the allegations."""
+
+
+def actions_in(status: str) -> dict[str, Action]:
+    return ACTIONS | {"response": COMMENTS} if status == "hearing" else ACTIONS
+
+
 APPROVAL = Action(
     _l("Approve the text of the result"),
     _l("A colleague has written this text. Once you approve it, all members can read it."),

@@ -12,7 +12,7 @@ from services.portal.client.models import Subject
 from services.portal.client.violation_cases import Case, CaseFilter
 from services.portal.documents.case_letters import TITLES
 from services.portal.views.cases import labels
-from services.portal.views.cases.actions import ACTIONS, APPROVAL, LETTER
+from services.portal.views.cases.actions import ACTIONS, APPROVAL, LETTER, actions_in
 from services.portal.views.cases.case_file import CaseFile
 from services.portal.views.cases.loading import can_absorb, load_case, other_cases
 from services.portal.views.cases.opening import OPENING
@@ -88,7 +88,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         proof=proof,
         usual=usual,
         rare=rare,
-        actions=ACTIONS,
+        actions=actions_in(file.case.status),
         approval=APPROVAL,
         letter=LETTER.get(file.letter_action) if page.has_role("case_officer") else None,
         labels=labels,

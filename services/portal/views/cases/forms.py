@@ -29,6 +29,10 @@ from services.portal.web.i18n import _l, _lp
 DATED_LINES = _l(
     "A line that starts with a date, such as “2027-05-06 submit a report”, is tracked as a commitment with reminders."
 )
+READ_BY_ALL = _l(
+    "All members will read this in the published result. State the facts in the third person, without addressing "
+    "the member."
+)
 REASONS = _lp("case", "Reasons")
 SANCTIONS = {
     "circular": Option(
@@ -162,7 +166,7 @@ class DecisionForm(EntryForm):
     effective_on = _effective_on_field()
     text = TextAreaField(
         _l("Decision and reasons"),
-        _l("This is also the draft of the result that all members will read."),
+        READ_BY_ALL,
         rows=8,
     )
     documents = files_field()
@@ -194,7 +198,7 @@ class AppealDecisionForm(EntryForm):
         },
     )
     readmitted_from = DateField(_l("Member again from"), when=("cancellation", "readmitted"))
-    text = TextAreaField(_l("Decision and reasons"), rows=8)
+    text = TextAreaField(_l("Decision and reasons"), READ_BY_ALL, rows=8)
     documents = files_field()
     document_number = case_number_field()
     findings = findings_field()

@@ -7,7 +7,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.matters import Deadline
 from services.portal.client.violation_cases import StatementAction
-from services.portal.views.cases.actions import ACTIONS
+from services.portal.views.cases.actions import ACTIONS, COMMENTS, actions_in
 from services.portal.views.cases.case_file import HEARING, OFFICERS, RESPONSE, SUSPENSION
 from services.portal.views.cases.forms import (
     DATED_LINES,
@@ -30,7 +30,7 @@ from services.portal.views.cases.loading import (
 )
 from services.portal.web.fields import Option, RadioField
 from services.portal.web.forms import FORM, Form
-from services.portal.web.i18n import _, _l
+from services.portal.web.i18n import _, _l, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.refusals import ActionUnavailable
 from shared.kernel.ids import short_id
@@ -87,13 +87,16 @@ async def _respond(
         form = await page.form(ResponseForm, file.case, action)
     else:
         form = await page.form(AppealForm, file.case, action)
+    words = actions_in(file.case.status)[action]
+    if words is COMMENTS:
+        form.text.label.text = pgettext("hearing", "Your response")
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.respond(
                 id, action, form.statement, complete=form.complete.value
             )
-            return page.redirect(file.path, ACTIONS[action].done)
-    return await render_form(page, file, form, action, "response")
+            return page.redirect(file.path, words.done)
+    return await render_form(page, file, form, words, "response")
 
 
 @router.api_route("/{id}/challenge", methods=FORM)

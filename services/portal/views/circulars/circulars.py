@@ -268,6 +268,10 @@ async def schedule_circular(page: CurrentPage, id: str) -> Response:
     form = await page.form(
         ScheduleForm, circular, "scheduling", issue_at=at, document_number=number
     )
+    if form.is_posted and form.issue_at.data:
+        form.document_number.year = year = form.issue_at.value.year
+        following = await Optionals()(page.api.circulars.next_number(year))
+        form.document_number.suggestion = following.document_number if following else None
     if await form.is_valid():
         with form.sending() as api:
             at = form.issue_at.value.replace(tzinfo=page.site.zone)

@@ -80,6 +80,7 @@ MARKS = {
         _l("You have confirmed receipt."),
     ),
 }
+DAILY_REMINDER = "cases.work.waits.v1"
 _MUTABLE = {name: MESSAGE_CATEGORIES[name] for name in ("register", "proposal")}
 
 
@@ -126,10 +127,13 @@ async def _nothing() -> None:
 
 
 def threads_of(messages: Sequence[Heading]) -> list[list[Heading]]:
-    """Group the messages by topic. The latest of each group comes first."""
+    """Group the messages by topic. The latest of each group comes first. Of the daily reminders, only it is shown."""
     threads: dict[str, list[Heading]] = {}
     for message in messages:
-        threads.setdefault(message.topic or message.id, []).append(message)
+        if message.kind == DAILY_REMINDER:
+            threads.setdefault(message.kind, [message])
+        else:
+            threads.setdefault(message.topic or message.id, []).append(message)
     return list(threads.values())
 
 

@@ -1,9 +1,11 @@
 """The actions in a dispute, and their forms."""
 
 from collections.abc import Mapping
+from datetime import date
 
 from services.portal.client.disputes import StatementAction
 from services.portal.client.violation_cases import Statement
+from services.portal.views.cases.forms import fingerprint
 from services.portal.views.cases.opening import files_field
 from services.portal.views.disputes.matters import Step
 from services.portal.views.disputes.offers import commitment_line
@@ -18,9 +20,11 @@ from services.portal.web.fields import (
     TextAreaField,
     TextField,
 )
+from services.portal.web.formats import Formats
 from services.portal.web.forms import Action, Form, Row, RowsField
-from services.portal.web.i18n import _l, _lp
+from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.member_field import MemberField
+from shared.kernel.dated_lines import Line, mentioned_dates
 
 NEW = Action(
     _l("Open a dispute"),
@@ -193,8 +197,18 @@ class CommitmentRow(Row):
     due_on = DateField(_l("By when?"), _l("On a day off, it is due on the next working day."))
 
 
+class DatesField(CheckboxesField):
+    @property
+    def only_asks(self) -> bool:
+        return True
+
+
 class OfferForm(Form):
+    """``dates_seen`` identifies the dates in the text that the author has been asked about."""
+
+    dates_seen = HiddenField()
     text = TextAreaField(_l("Terms of the offer"))
+    tracked = DatesField(_l("Remind all parties of these dates"), required=False)
     commitments = RowsField(
         CommitmentRow,
         _l("Commitment with a deadline"),
@@ -214,6 +228,22 @@ class OfferForm(Form):
         _l("Leave all unticked to address it to all other parties."),
         required=False,
     )
+
+    def chosen_dates(self, today: date, formats: Formats) -> list[Line] | None:
+        """Return the dates in the text that the author has ticked, or ask about them and return None."""
+        found = {
+            fingerprint(one.due_on, one.words): one
+            for one in mentioned_dates(self.text.value, today)
+        }
+        self.tracked.is_omitted = not found
+        self.tracked.choices = {
+            key: Option(formats.day(one.due_on), one.words) for key, one in found.items()
+        }
+        if self.dates_seen.value == " ".join(found) or not found:
+            return [one for key, one in found.items() if key in self.tracked.data]
+        self.tracked.data, self.dates_seen.data = list(found), " ".join(found)
+        self.tracked.add_error(_("Untick any date that is not a deadline."))
+        return None
 
     @property
     def terms(self) -> Statement:

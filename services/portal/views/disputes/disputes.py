@@ -20,6 +20,7 @@ from services.portal.client.disputes import (
 from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
 from services.portal.client.violation_cases import CaseFilter
+from services.portal.documents.settlement import party_labels
 from services.portal.views.disputes import dispute_forms as forms
 from services.portal.views.disputes import offers
 from services.portal.views.disputes.dispute_forms import ACTIONS
@@ -130,10 +131,23 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
     form.to.choices = {party: localized(file.names[party]) for party in others}
     form.to.is_omitted = len(others) < 2
     dates = (row.due_on for row in form.commitments.rows)
-    if await form.is_valid() and await _are_not_past(page, dates):
+    claimant = next((one.member_id for one in file.docket if one.action == "filing"), None)
+    labels = party_labels([one.member_id or "" for one in file.dispute.parties], claimant)
+    form.text.description = _(
+        "The agreement calls the parties: %(parties)s",
+        parties=_(", ").join(
+            _("%(label)s (%(name)s)", label=label, name=localized(file.names[party]))
+            for party, label in labels.items()
+        ),
+    )
+    form.omit(form.tracked)
+    is_valid, chosen = await form.is_valid() and await _are_not_past(page, dates), None
+    if form.is_posted:
+        chosen = form.chosen_dates((await page.api.public.register()).as_of, page.formats)
+    if is_valid and chosen is not None:
         with form.sending() as api:
             await api.disputes.make_offer(
-                id, form.terms, form.to.value, "part" if form.is_partial.value else "all"
+                id, form.terms, form.to.value, "part" if form.is_partial.value else "all", chosen
             )
             return page.redirect(file.path, ACTIONS["offer"].done)
     return await _render_form(page, form, ACTIONS["offer"], file, "disputes/offer.html")

@@ -59,7 +59,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     letter = CaseLetter(
         office,
         await page.optional(page.site.texts.convention(version)),
-        short_id(id),
+        short_id(id).removeprefix("#"),
         respondent=members[respondents[0]],
         successor=next((members[one] for one in current if one), None),
         names={one.id: localized(one.name) for one in members.values()},

@@ -7,7 +7,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.endpoints import all_pages
 from services.portal.client.matters import Participant
-from services.portal.documents.settlement import Settlement
+from services.portal.documents.settlement import Settlement, party_labels
 from services.portal.views.documents.responses import (
     members_at,
     not_found,
@@ -51,12 +51,13 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     office, members = await asyncio.gather(office_at(page, at), members_at(page, consents, at))
     settlement = Settlement(
         office,
-        short_id(id),
+        short_id(id).removeprefix("#"),
         claim,
         offer,
         conclusion,
         consents,
-        parties=sorted(members.values(), key=lambda one: (one.id != claim.member_id, one.id)),
+        parties=list(members.values()),
+        labels=party_labels([one.member_id or "" for one in dispute.parties], claim.member_id),
         mediator=await _name_of(page, mediator) if mediator or offer.member_id is None else None,
     )
     back = Back(f"disputes/{id}", _("Dispute %(reference)s", reference=short_id(id)))

@@ -19,9 +19,10 @@ from services.portal.views.home.task_sources import (
     other_members,
     read_tasks,
 )
-from services.portal.views.home.tasks import in_order, news_in, reference_of
+from services.portal.views.home.tasks import headline_of, in_order, news_in
 from services.portal.views.members.actions import ACTIONS as MEMBER_ACTIONS
 from services.portal.views.members.growth import growth_chart
+from services.portal.views.office.overdue import read_overdue
 from services.portal.web.citations import full_labels
 from services.portal.web.menu import STAFF
 from services.portal.web.page import CurrentPage, Page, PublicPage
@@ -67,6 +68,7 @@ async def home(page: CurrentPage) -> Response:
     circulars, proposals, applications, cases, disputes = in_progress
     if is_guest:
         tasks, applications = [*application_tasks(applications), *tasks], applications[:ROWS]
+    overdue = await read_overdue(page) if page.has_role("secretary") else None
     steps = []
     if register and text and page.has_role("secretary", "registrar"):
         steps = await first_steps.association_steps(page, register, text, circulars)
@@ -82,9 +84,10 @@ async def home(page: CurrentPage) -> Response:
         waiting=in_order(task for task in tasks if task.is_waiting),
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
         steps=steps,
-        news=[(message, reference_of(message.link)) for message in news_in(unread)],
+        news=[(message, headline_of(message)) for message in news_in(unread)],
         deletions=[one for one in deletions if _is_recent(page, one, register)],
         mailbox=mailbox,
+        overdue=overdue,
         circulars=[circular for circular in circulars if circular.status != "discarded"],
         proposals=proposals,
         applications=applications,

@@ -92,3 +92,38 @@ def consequence_of(due: Due) -> str:
     if {"registrar", "secretary"}.isdisjoint(due.binds):
         return _("This is no longer possible after the deadline.")
     return _("It can still be done late.")
+
+
+HEADLINES = {
+    "service": _l("The association is investigating your organization"),
+    "findings": _l("The findings of the investigation have been recorded"),
+    "circular": _l("Decision: internal circular"),
+    "cancellation": _l("Decision: membership cancelled"),
+    "no_measure": _l("Decision: no sanction"),
+    "discontinued": _l("Case discontinued"),
+    "confirmed": _l("Decision upheld"),
+    "replaced": _l("Decision changed"),
+    "annulled": _l("Decision set aside"),
+    "reopening": _l("Case reopened"),
+    "effect": _l("The membership has ended"),
+    "publication": _lp("case event", "Result published"),
+    "letter": _l("Your letter has been recorded"),
+    "missed": _l("Deadline missed"),
+    "filing": _l("A dispute has been opened"),
+    "response": _l("A statement has been added"),
+    "offer": _l("A settlement has been offered"),
+    "offer-refusal": _l("An offer has been refused"),
+    "acceptance": _l("An offer has been accepted"),
+    "settlement": _l("The dispute has been settled"),
+    "partial-settlement": _l("The dispute has been partly settled"),
+    "mediation": _l("Mediation has begun"),
+    "ending": _l("The dispute has ended without a settlement"),
+    "opening": _l("Your complaint is being investigated"),
+    "joining": _l("Your complaint is being investigated"),
+    "refusal": _l("Your complaint will not be investigated"),
+    "question": _l("The association has asked about your complaint"),
+    "answer": _l("Your complaint has been answered"),
+    "returning": _l("The matter has been returned for more work"),
+    "review": _l("Self-assessment accepted"),
+}
+"""What happened in a matter, by a message's ``step``. Unlike its title, this asks for nothing that may be done by now."""

@@ -1,15 +1,18 @@
-"""One search over members, circulars, messages, requests, applications, documents with a number, and the convention."""
+"""One search over pages, Help, members, circulars, messages, requests, applications, documents with a number, and the convention."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Collection
 from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.lookups import Convention
 from services.portal.client.models import Items
+from services.portal.views.office.officers import ROLE_NAMES
 from services.portal.web.citations import Citation, citations_of
-from services.portal.web.menu import STAFF
+from services.portal.web.i18n import _
+from services.portal.web.manual import passages
+from services.portal.web.menu import MENU, STAFF
 from services.portal.web.page import CurrentPage
 from shared.kernel.text import normal_form
 
@@ -58,6 +61,8 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         "home/search.html",
         q=q,
         pages=[link for link in links.values() if words and _matches(words, str(link.label))],
+        others_pages=_pages_of_others(words, links) if words and page.visitor.roles else [],
+        help_sections=help_with(words, page.language)[:MAX_HITS] if words else [],
         members=(members + former)[:MAX_HITS],
         applications=applications,
         circulars=circulars,
@@ -68,6 +73,23 @@ async def search(page: CurrentPage, q: str = "") -> Response:
         proposals=proposals,
         provisions=provisions_with(words, text)[:MAX_HITS] if text and words else [],
     )
+
+
+def _pages_of_others(words: list[str], own: Collection[str]) -> list[tuple[str, str]]:
+    """Find the pages that the visitor cannot open, each with the staff who can."""
+    links = (link for section in MENU for link in section.links if link.path not in own)
+    found = ((str(link.label), sorted(link.roles & ROLE_NAMES.keys())) for link in links)
+    return [
+        (label, _(", ").join(str(ROLE_NAMES[role]) for role in roles))
+        for label, roles in found
+        if roles and _matches(words, label)
+    ]
+
+
+def help_with(words: list[str], language: str) -> list[tuple[str, str, str]]:
+    """Find the sections of Help that have all the words. Those with the words in their title come first."""
+    found = (one for one in passages(language) if _matches(words, f"{one[1]} {one[2]}"))
+    return sorted(found, key=lambda one: not _matches(words, one[1]))
 
 
 def provisions_with(words: list[str], convention: Convention) -> list[Citation]:

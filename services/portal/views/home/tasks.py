@@ -8,12 +8,13 @@ from services.portal.client.agenda import Agenda, Due
 from services.portal.client.endpoints import path_of
 from services.portal.client.inbox import Heading
 from services.portal.client.models import Text
-from services.portal.views.home.labels import TASKS, WAITING_FOR, deadline_name
-from services.portal.web.i18n import _, pgettext
+from services.portal.views.home.labels import HEADLINES, TASKS, WAITING_FOR, deadline_name
+from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.agenda import WAITING
 from shared.kernel.ids import short_id
 
 MAX_NEWS = 5
+MATTER_UPDATED = "cases.matter.updated.v1"
 _MATTERS = ("dsp_", "rpt_", "cas_", "ins_", "asm_")
 
 CALLS_TO_ACT = (
@@ -109,10 +110,21 @@ def in_order(tasks: Iterable[Task]) -> list[Task]:
     )
 
 
+def headline_of(message: Heading) -> str:
+    if not (reference := reference_of(message.link)) or message.kind != MATTER_UPDATED:
+        return localized(message.title)
+    if headline := HEADLINES.get(message.step or ""):
+        return f"{headline} {reference}"
+    return _("Update on %(reference)s", reference=reference)
+
+
 def news_in(unread: Iterable[Heading]) -> list[Heading]:
     """Return the latest unread message on each topic, without those that only repeat a task."""
     latest: dict[str, Heading] = {}
     for message in unread:
-        if not message.acknowledge_by and not message.kind.endswith(CALLS_TO_ACT):
-            latest.setdefault(message.topic or message.link, message)
+        is_task = message.kind.endswith(CALLS_TO_ACT) or message.step == "reminder"
+        if not (message.acknowledge_by or is_task):
+            # The publication follows the decision, and must not hide it.
+            topic = message.id if message.step == "publication" else message.topic or message.link
+            latest.setdefault(topic, message)
     return list(latest.values())[:MAX_NEWS]

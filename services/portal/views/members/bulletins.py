@@ -2,6 +2,8 @@
 
 from fastapi import APIRouter, Response
 
+from services.portal.documents.bulletin import bulletin_document
+from services.portal.views.documents.responses import is_staff, office_at, send_word
 from services.portal.web.fields import TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
@@ -33,9 +35,15 @@ async def bulletin_list(page: PublicPage, cursor: str | None = None) -> Response
 
 
 @router.get("/{number}")
+@router.get("/{number}.docx")
 async def bulletin_page(page: PublicPage, number: int) -> Response:
     bulletin = await page.api.bulletins.get(number)
-    return await page.render("bulletins/bulletin.html", bulletin=bulletin, correct=CORRECT)
+    document = bulletin_document(await office_at(page, bulletin.published_at), bulletin)
+    if page.path.endswith(".docx"):
+        return await send_word(page, [document], is_allowed=is_staff(page))
+    return await page.render(
+        "bulletins/bulletin.html", bulletin=bulletin, document=document, correct=CORRECT
+    )
 
 
 @router.api_route("/{number}/errata", methods=FORM)

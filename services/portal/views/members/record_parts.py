@@ -80,12 +80,16 @@ class Line(NamedTuple):
 
 
 class Part(NamedTuple):
-    """A table. ``note`` prevents wrong conclusions, above all from a table that is empty."""
+    """A table. ``note`` prevents wrong conclusions, above all from a table that is empty.
+
+    ``remark`` is the part of the note that does not say whether the table is complete.
+    """
 
     key: str
     lines: list[Line]
     is_complete: bool
     note: str
+    remark: str = ""
 
 
 @dataclass(frozen=True)
@@ -168,7 +172,11 @@ class Tables:
     def _periods(self) -> Iterator[Line]:
         """There is a third column if the visitor may see how a membership ended."""
         details = self.sources.member.details
-        endings = [period.ending for period in details.periods] if details else []
+        endings = (
+            ["mistake" if one.entered_by_mistake else one.ending for one in details.periods]
+            if details
+            else []
+        )
         for position, period in enumerate(self.sources.history.periods):
             cells = [
                 self.day(period.opened_on),
@@ -249,7 +257,7 @@ def _part(key: str, lines: Iterable[Line], lists: Sequence[object], note: str = 
     else:
         state = "" if listed else _("There are none.")
     separator = " " if current_language.get() == "en" else ""
-    return Part(key, listed, is_complete, separator.join(filter(None, (state, note))))
+    return Part(key, listed, is_complete, separator.join(filter(None, (state, note))), note)
 
 
 def _joined(lists: Iterable[list[T] | None]) -> list[T]:

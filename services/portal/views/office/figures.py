@@ -10,6 +10,8 @@ from fastapi import APIRouter, Response
 from services.portal.client.endpoints import all_pages
 from services.portal.client.figures import Figures, ReportedChange
 from services.portal.client.models import Service
+from services.portal.views.members.growth import growth_chart
+from services.portal.views.office.overdue import read_overdue
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext
 from services.portal.web.page import CurrentPage, Page
 from services.portal.web.params import OptionalDate
@@ -40,10 +42,36 @@ LABELS = {
     "results_cleared": _lp("figure", "Cases in which the member was cleared"),
     "results_discontinued": _lp("figure", "Cases ended without a decision, such as settled ones"),
     "disputes_opened": _lp("figure", "Disputes opened"),
+    "reports_received": _lp("figure", "Complaints received"),
+    "reports_late_now": _lp("figure", "Complaints that are late now"),
     "circulars_issued": _lp("figure", "Circulars issued"),
     "acknowledgements_asked": _lp("figure", "Confirmations of receipt requested"),
     "acknowledgements_given": _lp("figure", "Confirmations of receipt given"),
 }
+_EVERYBODY, _IN_CASES = ("signed-in",), ("case_officer", "authority")
+LISTS = {
+    "members_count": ("members?as_of={to_day}", _EVERYBODY),
+    "members_joined": ("members?sort=-member_since", _EVERYBODY),
+    "members_ceased": ("members?status=ceased", _EVERYBODY),
+    "applications_open_now": ("applications", ("registrar",)),
+    "applications_late_now": ("applications?status=submitted", ("registrar",)),
+    "ballots_adopted": ("proposals", _EVERYBODY),
+    "ballots_rejected": ("proposals?status=rejected", _EVERYBODY),
+    "ballots_open_now": ("proposals?status=open", _EVERYBODY),
+    "promulgations_late_now": ("proposals?status=adopted", _EVERYBODY),
+    "cases_opened": ("violation-cases", _IN_CASES),
+    "cases_open_now": ("violation-cases", _IN_CASES),
+    "cases_late_now": ("violation-cases?overdue=true", _IN_CASES),
+    "results_published": ("case-results", _IN_CASES),
+    "results_cleared": ("case-results", _IN_CASES),
+    "results_discontinued": ("case-results", _IN_CASES),
+    "reports_received": ("reports", _IN_CASES),
+    "reports_late_now": ("reports?overdue=true", _IN_CASES),
+    "circulars_issued": ("circulars?status=issued", ("secretary",)),
+    "acknowledgements_asked": ("notices", ("secretary",)),
+    "acknowledgements_given": ("notices", ("secretary",)),
+}
+"""The list behind each figure, and the roles that may open it."""
 
 COLUMNS = {
     "on": _lp("report", "Day"),
@@ -75,7 +103,8 @@ async def figures_page(
         return await page.render("figures/restricted.html")
     read = partial(page.api.figures.get, from_day=from_day, to_day=to_day)
     first, *others = SECTIONS
-    register, period, rest = await asyncio.gather(
+    overdue, register, period, rest = await asyncio.gather(
+        read_overdue(page),
         page.api.public.register(),
         read(first),
         asyncio.gather(*(page.optional(read(service)) for service in others)),
@@ -84,8 +113,10 @@ async def figures_page(
         "figures/figures.html",
         today=register.as_of,
         period=period,
+        overdue=overdue,
+        chart=await growth_chart(page, register.as_of, register.members_count),
         sections=[
-            (title, _rows([part]))
+            (title, _linked_rows(page, part))
             for title, part in zip(SECTIONS.values(), [period, *rest], strict=True)
             if part
         ],
@@ -126,6 +157,15 @@ async def _read_all(page: Page, from_day: date | None, to_day: date | None) -> l
 
 def _rows(parts: Sequence[Figures]) -> list[tuple[str, int]]:
     return [(str(LABELS.get(one.name, one.name)), one.count) for p in parts for one in p.figures]
+
+
+def _linked_rows(page: Page, part: Figures) -> list[tuple[str, int, str]]:
+    """Return each figure with the path of its list, or with an empty one if the visitor may not open that."""
+    lists = (LISTS.get(one.name, ("", ())) for one in part.figures)
+    return [
+        (label, count, path.format(to_day=part.to_day) if count and page.has_role(*roles) else "")
+        for (label, count), (path, roles) in zip(_rows([part]), lists, strict=True)
+    ]
 
 
 def _period(figures: Figures) -> str:

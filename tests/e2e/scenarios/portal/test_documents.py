@@ -70,9 +70,8 @@ async def test_a_circular_on_paper_has_its_lines_the_last_day_and_a_slip(work):
     ]
     assert_in_order(
         file.text,
-        "1. 议程.pdf",
+        "1. 议程\n",
         NAME,
-        circular["number"],
         "回执",
         "是否参加\n□ 参加\u3000□ 不参加\n姓名",
     )
@@ -177,7 +176,7 @@ def parts_of_letters(due):
             "复核决定书",
             "案〔2027〕2号",
             texts.FACTS,
-            "不构成违反",
+            "未违反",
             texts.APPEAL,
             texts.REVIEW,
             "撤销原决定",

@@ -7,11 +7,11 @@ import pytest
 
 from deploy.demo.association import NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller
-from services.cases.docket.domain.watched_days import Line
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.watched_days import move_days
 from services.cases.overview.usecases import replace_by_successor
 from shared.kernel.actor import Role
+from shared.kernel.dated_lines import Line
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import Term
 from tests.integration.cases.overview.test_agenda import calendar_of

@@ -105,3 +105,17 @@ async def test_search_finds_a_number_only_for_those_who_can_read_the_circular(of
             assert await found(office.as_member(addressee), path, q) == [named["url"]]
             assert await found(office.as_member(other), path, q) == []
     assert await found(office.secretary, "/v1/circulars", "〔〕") == []
+
+
+async def test_a_later_year_restarts_unless_the_year_is_joined_to_the_serial_number(office):
+    await office.add_member()
+    _, year = await clock(office)
+
+    async def suggestions():
+        answers = [await office.secretary.get(f"{NEXT}?year={one}") for one in (year, year + 1)]
+        return [one["document_number"] for one in answers]
+
+    await issue(office, f"云互协〔{year}〕40号")
+    assert await suggestions() == [f"云互协〔{year}〕41号", f"云互协〔{year + 1}〕1号"]
+    await issue(office, f"SX{year}015")
+    assert await suggestions() == [f"SX{year}016", None]

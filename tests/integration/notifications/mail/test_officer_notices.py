@@ -44,10 +44,12 @@ async def test_marking_all_as_read_does_not_affect_colleagues(
     for _ in range(2):
         await notify_officers(office, Role.CASE_OFFICER)
     await li.post("/v1/inbox/read")
-    assert (await unread(li), await unread(wang)) == (0, 2)
+    assert (await unread(li), await unread(wang)) == (0, 1), "only the latest reminder is unread"
     assert await morning_email_recipients(office, mail_server, 1) == [WANG]
-    await wang.post(f"/v1/inbox/{(await wang.list_all('/v1/inbox'))[0]['id']}/read")
-    assert await unread(wang) == 1
+    listed = await wang.list_all("/v1/inbox")
+    assert [one["read_at"] is None for one in listed] == [True, False, False]
+    await wang.post(f"/v1/inbox/{listed[0]['id']}/read")
+    assert await unread(wang) == 0
 
 
 async def test_morning_email_follows_role_and_address_changes_and_respects_opt_out(

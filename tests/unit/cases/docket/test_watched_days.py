@@ -5,12 +5,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from services.cases.docket.domain.watched_days import (
-    MAX_WATCHED_LINE_LENGTH,
-    Line,
-    parse_dated_lines,
-    reminders_before,
-)
+from services.cases.docket.domain.watched_days import reminders_before
+from shared.kernel.dated_lines import MAX_WATCHED_LINE_LENGTH, Line, parse_dated_lines
 
 FIRST_ON, MARCH = date(2026, 10, 1), date(2027, 3, 1)
 

@@ -215,7 +215,7 @@ def test_issued_circular_has_no_preview() -> None:
         issued().preview(register_version=48, reach=7, rulebook=REFERENCE_RULEBOOK, today=TODAY)
 
 
-def test_title_of_a_correction_has_the_corrected_number() -> None:
+def test_title_of_a_correction_has_the_date_of_the_corrected_circular() -> None:
     circular = issued()
     correction = circular.open_correction("cir_2", NOW, ZONE)
     assert (correction.corrects, correction.status) == ("cir_1", CircularStatus.DRAFT)
@@ -223,15 +223,15 @@ def test_title_of_a_correction_has_the_corrected_number() -> None:
     notice = issue(correction, number=NUMBER.next())
     assert notice.number == "C-2026-032"
     assert notice.title == Wording(
-        "更正C-2026-031：关于用户信息保护的通知",
-        "Correction of C-2026-031: On the protection of users' information",
+        "更正2026年3月10日的通知：关于用户信息保护的通知",
+        "Correction of the circular of 10 March 2026: On the protection of users' information",
     )
 
 
 def test_correction_of_an_untranslated_title_is_untranslated() -> None:
     circular = issued(replace(CONTENT, title=Wording("通知", None)))
     assert circular.open_correction("cir_2", NOW, ZONE).notice_title == Wording(
-        "更正C-2026-031：通知", None
+        "更正2026年3月10日的通知：通知", None
     )
 
 

@@ -37,6 +37,7 @@ def email_of(notice: Notice, part_of: MailingList | None = None) -> EmailMessage
 def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
     notice = replace(
         issue(draft()),
+        kind="cases.result.published.v1",
         category=NoticeCategory.CASE,
         number="V-000001",
         title=Wording("案件结果", "Result"),
@@ -85,10 +86,10 @@ def test_mailing_list_email_has_list_id_and_list_unsubscribe_headers() -> None:
 )
 def test_subject_survives_header_encoding(title: str) -> None:
     """The header must also comply with RFC 2047, because some servers reject overlong or unseparated encoded words."""
-    notice = replace(issue(draft()), number="C-2027-031", title=Wording(title, None))
+    notice = replace(issue(draft()), document_number="SX-2027-31", title=Wording(title, None))
     header = content_of(notice).partition(b"\r\nFrom")[0]
     assert max(map(len, header.split(b"\r\n"))) <= 78
     assert max(map(len, ENCODED_WORD.findall(header)), default=0) <= 75
     assert b"?==?" not in header
     email = email_of(notice)
-    assert (email["Subject"], email["Bcc"]) == (" ".join(f"C-2027-031 {title}".split()), None)
+    assert (email["Subject"], email["Bcc"]) == (" ".join(f"SX-2027-31 {title}".split()), None)

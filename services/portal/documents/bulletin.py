@@ -1,0 +1,71 @@
+"""A bulletin of membership changes (成员变动公告), or its correction (Art. 28)."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from services.portal.client.bulletins import Bulletin, Movement
+from services.portal.documents.model import Block, Document, Paragraph, Table
+from services.portal.documents.office import Office, closing_formula, sections, written
+from services.portal.web.i18n import _, localized, pgettext
+
+
+def bulletin_document(office: Office, bulletin: Bulletin) -> Document:
+    title = _("Announcement of membership changes")
+    if bulletin.erratum_of:
+        title = _("Correction of membership changes No. %(number)s", number=bulletin.erratum_of)
+    number = _("No. %(number)s", number=bulletin.number)
+    corrections = _(", ").join(map(str, bulletin.errata))
+    return replace(
+        office.official(title, bulletin.published_at, _body(office, bulletin), number),
+        remark=corrections and _("Corrected in No. %(number)s", number=corrections),
+    )
+
+
+def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
+    first, last = office.day(bulletin.from_day), office.day(bulletin.to_day)
+    if bulletin.correction:
+        yield from written(bulletin.correction)
+    elif bulletin.movements:
+        yield Paragraph(
+            _(
+                "The membership changed as follows from %(first)s to %(last)s.",
+                first=first,
+                last=last,
+            )
+        )
+    else:
+        yield Paragraph(
+            _(
+                "No member joined, left or changed its name from %(first)s to %(last)s.",
+                first=first,
+                last=last,
+            )
+        )
+    yield from sections(
+        (pgettext("bulletin", "Joined"), _table(office, bulletin, "joined")),
+        (pgettext("bulletin", "Left"), _table(office, bulletin, "ceased")),
+        (pgettext("bulletin", "Renamed"), _table(office, bulletin, "renamed")),
+    )
+    if any(one.is_late for one in bulletin.movements):
+        yield Paragraph(_("Changes with an earlier date were recorded in this period."))
+    count = bulletin.members_count
+    yield Paragraph(_("Number of members on %(date)s: %(count)s.", date=last, count=count))
+    yield from closing_formula("特此公告。")
+
+
+def _table(office: Office, bulletin: Bulletin, kind: str) -> list[Table]:
+    listed = [one for one in bulletin.movements if one.kind == kind]
+    rows = [(str(n), _name_of(one), office.day(one.on)) for n, one in enumerate(listed, start=1)]
+    headings = (
+        pgettext("row", "No."),
+        pgettext("register", "Organization"),
+        pgettext("report", "Day"),
+    )
+    return [Table(rows, headings, is_list=True)] if rows else []
+
+
+def _name_of(movement: Movement) -> str:
+    name, former = localized(movement.name), movement.former_name
+    if not (former.zh or former.en):
+        return name
+    return f"{name}\n{_('Formerly %(name)s', name=localized(former))}"

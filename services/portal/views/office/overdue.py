@@ -1,0 +1,57 @@
+"""What the association is late with, for the home page and the statistics."""
+
+import asyncio
+from dataclasses import dataclass
+
+from services.portal.views.office.officers import ROLE_NAMES
+from services.portal.web.i18n import _, _l
+from services.portal.web.page import Page
+
+KINDS = {
+    "application": (_l("Applications"), "applications?status=submitted", ("registrar",)),
+    "deletion_request": (_l("Deletion requests"), "deletion-requests", ("registrar",)),
+    "report": (_l("Complaints"), "reports?overdue=true", ("case_officer", "authority")),
+    "violation_case": (
+        _l("Violation cases"),
+        "violation-cases?overdue=true",
+        ("case_officer", "authority"),
+    ),
+    "promulgation": (_l("Amendments to publish"), "proposals?status=adopted", ("signed-in",)),
+}
+"""Each kind's name, its list, and the roles that may open the list."""
+
+
+@dataclass(frozen=True)
+class LateWork:
+    """``path`` is empty if the visitor may not open the list."""
+
+    kind: str
+    path: str
+    responsible: str
+    count: int
+    longest_days: int
+
+
+@dataclass(frozen=True)
+class OverdueWork:
+    rows: list[LateWork]
+    suspended_cases: int
+
+
+async def read_overdue(page: Page) -> OverdueWork:
+    """Return the totals of the services that are available, with the longest delay first."""
+    read, optional = page.api.figures.overdue, page.optional
+    answers = await asyncio.gather(
+        optional(read("membership")), optional(read("cases")), optional(read("amendments"))
+    )
+    parts = [one for one in answers if one]
+    totals = sorted((one for p in parts for one in p.totals), key=lambda one: -one.longest_days)
+    accounts = [one.officer.sub for one in totals if one.officer]
+    names, rows = await page.officer_names(accounts) if accounts else {}, []
+    for one in totals:
+        kind, path, roles = KINDS.get(one.kind, (one.kind, "", ()))
+        unassigned = _("%(role)s (nobody assigned)", role=ROLE_NAMES.get(one.role, one.role))
+        responsible = names[one.officer.sub] if one.officer else unassigned
+        path = path if page.has_role(*roles) else ""
+        rows.append(LateWork(kind, path, responsible, one.count, one.longest_days))
+    return OverdueWork(rows, sum(one.suspended_cases for one in parts))

@@ -1,0 +1,109 @@
+"""Home pages and messages say what has happened, and what is late."""
+
+import re
+
+import pytest
+import pytest_asyncio
+from lxml import html
+
+from deploy.demo.caller import path_of
+from shared.kernel.actor import Role
+from tests.support.eventually import eventually
+from tests.support.html_form import HtmlForm
+from tests.support.paperwork import OTHER, REPORTER, RESPONDENT, Paperwork
+from tests.support.portal_client import PortalClient, main_of, page_of, text_of
+from tests.support.world import a_circular
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def work(suite):
+    return await Paperwork.start(suite)
+
+
+def member(work, place):
+    return PortalClient.of_unit(work.suite, work.scenario.units[place])
+
+
+def secretary(work):
+    return PortalClient(work.suite, "li", Role.SECRETARY)
+
+
+async def home_with(reader, words):
+    async def shown():
+        return words in (text := await reader.text("/")) and text
+
+    return await eventually(shown)
+
+
+async def test_a_members_home_page_names_each_step_of_its_case(work):
+    accused, case = member(work, RESPONDENT), await work.served_case()
+    await home_with(accused, "The association is investigating your organization")
+    await work.decide(case)
+    await work.publish(case)
+    assert "Respond by" not in await home_with(accused, "Decision: internal circular")
+    titles = [
+        one["title"]["zh"] for one in await work.scenario.inbox(RESPONDENT, "cases.matter.updated")
+    ]
+    assert [one for one in titles if "通报" in one] == [], "a title is also an e-mail's subject"
+
+
+async def test_a_settled_dispute_says_so_and_announces_no_deadline(work):
+    scenario, author, other = work.scenario, member(work, REPORTER), member(work, OTHER)
+    dispute = await scenario.dispute(REPORTER, OTHER)
+    form = await author.open_form(f"{page_of(dispute)}/offer", "zh")
+    asked = await author.send(form, {"text": "乙方于2190年7月15日前付款。"})
+    assert "甲方（云川青禾网络科技有限公司）" in text_of(asked)
+    assert len(await scenario.docket(author.api, dispute)) == 1, "nothing is sent before the choice"
+    await author.follow(await author.send(HtmlForm(asked)))
+    assert "banner" not in main_of(await other.get_page(page_of(dispute)))
+
+    await scenario.do(other.api, dispute, "acceptance", offer=2)
+    await home_with(author, "The dispute has been settled")
+    link, inbox = path_of(dispute), await scenario.inbox(REPORTER)
+    titles = [one["title"]["zh"] for one in inbox if one["link"].endswith(link)]
+    assert any(title.startswith("争议已达成和解") for title in titles)
+    assert not any("截止" in title for title in titles[:2])
+    (watched,) = (await author.api.get(link))["watched_days"]
+    assert watched["due_on"] == "2190-07-15"
+
+
+async def test_a_reminder_names_the_circular_and_asks_for_the_reply(work):
+    circular = await work.circular("云互协〔2027〕8号")
+    await work.secretary.act(circular, "reminder")
+    kind = "notifications.circular.acknowledgement_due"
+    (reminder,) = await eventually(lambda: work.scenario.inbox(OTHER, kind))
+    assert reminder["title"]["zh"] == "请填写回执：《关于召开会员大会的通知》（云互协〔2027〕8号）"
+
+
+async def test_the_form_asks_before_it_accepts_a_number_of_another_year(work):
+    reader, draft = secretary(work), await work.secretary.post("/v1/circulars", a_circular(), 201)
+    number = {"document_number": "云互协〔2019〕1号"}
+    asked = await reader.submit(f"{page_of(draft)}/issue", number)
+    assert "This number is of 2019" in text_of(asked)
+    kept = await reader.send(HtmlForm(asked), {"document_number:keep": number["document_number"]})
+    assert number["document_number"] in text_of(await reader.follow(kept))
+
+
+async def test_search_finds_help_and_says_who_can_open_a_page(work):
+    found = await secretary(work).html("/search?q=inspection")
+    assert "Case officer" in found
+    assert "/en/help" in found
+
+
+async def test_the_secretary_sees_what_is_late_but_no_single_matter(work):
+    await work.application("dev:applicant")
+    report = await work.scenario.report(REPORTER, OTHER, "请调查。")
+    await work.scenario.advance_days(70)
+    for path in ("/", "/figures"):
+        page = await secretary(work).get_page(path)
+        assert "Applications: 1 overdue" in text_of(page)
+        assert re.search(r"Complaints: \d overdue", text_of(page))
+        assert report["id"] not in page.text
+        assert "/en/reports" not in main_of(page)
+    authority = PortalClient(work.suite, "liu", Role.AUTHORITY)
+    for reader in (secretary(work), authority):
+        links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
+        assert len(links) > 5
+        assert [link for link in links if (await reader.get(link)).status_code != 200] == []
