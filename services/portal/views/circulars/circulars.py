@@ -64,8 +64,8 @@ ACTIONS = {
     "correction": Action(
         _l("Send a correction"),
         _l(
-            "You get a draft with the same content, to edit and send. Once it is sent, all recipients of the "
-            "original are told, even those that have left, and the original needs no more replies."
+            "You get a draft with the same text, to edit and send. It does not keep the date for replies, so enter "
+            "that again. Once it is sent, all recipients of the original are told, even those that have left, and the original needs no more replies."
         ),
         _l("The correction is a draft. You must still edit and send it."),
         button=_l("Create the draft"),
