@@ -39,7 +39,7 @@ async def test_a_member_verifies_a_message_and_a_dispute_with_the_command_shown(
         await they.sees("关于日志的通知")
         await sign_checkpoint(suite, postgres)
         await they.follow("关于日志的通知")
-        await they.sees("Download the proof")
+        await they.page.get_by_text("Data for verification").click()
         await save(they, "Download the proof", tmp_path)
         await save(they, "Download the original", tmp_path)
         await they.follow("How to check")

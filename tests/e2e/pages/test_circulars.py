@@ -233,5 +233,5 @@ async def test_a_file_that_the_server_would_refuse_is_taken_out_at_once(browser,
         field = page.get_by_label("Attachments")
         await field.evaluate("input => input.dataset.maxBytes = 3")
         await field.set_input_files(FilePayload(name="a.mp4", mimeType="video/mp4", buffer=b"1234"))
-        await expect(page.get_by_role("alert")).to_contain_text("larger than 20 MB")
+        await expect(page.get_by_role("alert")).to_contain_text("more than 20 MB")
         assert await field.input_value() == ""

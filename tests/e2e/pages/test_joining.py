@@ -228,6 +228,7 @@ SAME_FOR_EVERYBODY = "Anybody who is signed in gets the same form, which another
 EXEMPT = {
     "member /applications/new": SAME_FOR_EVERYBODY,
     "registrar /applications/new": SAME_FOR_EVERYBODY,
+    "/members/{id}/annulment": "It only redirects to the form of the member's import.",
     "guest /claims/new": SAME_FOR_EVERYBODY,
     "registrar /claims/new": SAME_FOR_EVERYBODY,
     "/member-access/invitations": "It needs sign-in by e-mail: see test_first_setup.py.",

@@ -107,7 +107,7 @@ async def cite_all(page: Page, provisions: Iterable[str | None]) -> dict[str, Ci
 
 async def name_of_member(page: Page, id: str) -> str:
     """Return the name with which a link prefills a member field, or an empty string if ``id`` is unknown."""
-    names = await page.member_names([id] if id and page.formdata is None else [])
+    names = await page.member_names([id] if id else [])
     return localized(names[id]) if id in names else ""
 
 
