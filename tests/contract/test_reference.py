@@ -5,10 +5,17 @@ from collections import Counter
 import pytest
 from jsonschema import Draft202012Validator
 
-from shared.http.docs.audiences import SIGNED_IN_AUDIENCES, Audience, for_audience
+from shared.http.docs.audiences import (
+    SIGNED_IN_AUDIENCES,
+    STAFF_ACTIONS_IN_MATTERS,
+    Audience,
+    for_audience,
+)
 from shared.http.docs.descriptions import EVERY_SCHEMA, field_glossary
 from shared.http.docs.examples import recorded_examples
 from shared.http.docs.json_schema import objects_in, ref_name, schemas_of
+from shared.kernel.actor import TOKEN_ROLES
+from tests.integration.http.case_authority import CASE_AUTHORITY
 from tests.support.openapi_checks import merged_document
 
 
@@ -32,6 +39,21 @@ def test_each_operation_is_in_a_view_and_each_view_has_the_public_ones(views):
     assert operations(views["public"]).keys() == public
     assert all(public <= operations(view).keys() for view in views.values())
     assert {id for view in views.values() for id in operations(view)} == operations().keys()
+
+
+def test_the_members_view_has_no_action_in_a_matter_that_only_staff_can_take(views):
+    for_staff = {
+        id
+        for id, row in CASE_AUTHORITY.items()
+        if all(who in TOKEN_ROLES for who, status in row.items() if status < 400)
+    }
+    assert for_staff & operations(views["members"]).keys() == set()
+    assert for_staff >= STAFF_ACTIONS_IN_MATTERS
+
+
+def test_a_dispute_s_operations_show_a_dispute():
+    media = operations()["file_dispute"]["responses"]["201"]["content"]["application/json"]
+    assert media["example"]["object"] == "dispute"
 
 
 @pytest.mark.parametrize(
@@ -105,7 +127,7 @@ def test_the_glossary_and_the_examples_name_only_what_exists():
     assert [
         (name, field) for name, own in glossary for field in own if field not in fields[name]
     ] == []
-    assert recorded_examples().keys() <= schemas.keys() | operations().keys()
+    assert {key.split()[0] for key in recorded_examples()} <= schemas.keys() | operations().keys()
 
 
 def test_free_form_fields_keep_their_types_and_list_their_values():

@@ -577,7 +577,7 @@ AddresseeStatus = Annotated[
 
 @notices_router.get(
     "/{notice_id}/addressees",
-    summary="List a notice's addressees with proof of delivery",
+    summary="List who has and has not acknowledged or answered a circular",
     dependencies=[Depends(ReleasedColumns(*AddresseeOut.model_fields))],
 )
 @declares(RosterNotReady)

@@ -51,11 +51,23 @@ SIGNED_IN_AUDIENCES = {
 }
 """The audiences of the operations that every signed-in caller may call, which their access rule cannot tell."""
 
+STAFF_ACTIONS_IN_MATTERS = frozenset(
+    """
+    take_mediation record_session end_dispute open_case_from_report join_report refuse_report ask_reporter
+    open_violation_case assign_case_officer serve_allegations record_case_letter record_hearing add_note make_findings
+    return_case decide_case discontinue_case join_cases publish_result correct_result reopen_case reconsider_case
+    review_line reject_challenge confirm_entries extend_case refuse_time open_inspection close_inspection list_unanswered
+    record_inspection_letter return_assessment review_assessment erase_document""".split()  # noqa: SIM905 - shorter
+)
+"""Operations whose access rule admits the parties, and which the matter's lifecycle then refuses to them."""
+
 
 def audiences_of(rule: Access, method: str, operation_id: str) -> list[str]:
     """Return the audiences of an operation, for ``x-audiences``."""
     if rule.public:
         found = {*Audience}
+    elif operation_id in STAFF_ACTIONS_IN_MATTERS:
+        found = {Audience.STAFF}
     elif rule.signed_in:
         found = SIGNED_IN_AUDIENCES.get(operation_id, {*Audience} - {Audience.PUBLIC})
     else:

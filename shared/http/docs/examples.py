@@ -1,7 +1,8 @@
 """Gives each response of the merged document an example.
 
 A model's own example comes first. ``examples.json`` has shortened responses of the example association for the other
-schemas, by schema name, and for responses that are not JSON, by operation id. A page gets its item's example.
+schemas, by schema name, and for responses that are not JSON, by operation id. A page gets its item's example. A key
+such as ``MatterOut of disputes`` replaces the schema's example under the path ``/v1/disputes``.
 """
 
 import json
@@ -11,7 +12,7 @@ from functools import cache
 from importlib import resources
 from typing import Any
 
-from shared.http.docs.json_schema import Schema, ref_name
+from shared.http.docs.json_schema import Schema, objects_in, ref_name
 from shared.http.problems import MEDIA_TYPE
 
 _FIRST_ERROR = re.compile(r"- `(\w+)`: (.*)")
@@ -46,6 +47,19 @@ def add_examples(operations: Iterable[Schema], schemas: Mapping[str, Schema], ur
                 elif example := recorded_examples().get(operation.get("operationId", "")):
                     media.setdefault("example", example)
     return dict(sorted(errors.items()))
+
+
+def add_examples_by_path(paths: Mapping[str, Schema]) -> None:
+    """Give a schema that serves several kinds of resource the example of the kind that each path returns."""
+    for path, item in paths.items():
+        kind = (
+            "assessments"
+            if path.endswith("/assessments")
+            else path.removeprefix("/v1/").partition("/")[0]
+        )
+        for media in (one for one in objects_in(item) if "schema" in one):
+            if example := recorded_examples().get(f"{ref_name(media['schema'])} of {kind}"):
+                media["example"] = example
 
 
 def _problem(status: str, description: str, url: str) -> Schema:

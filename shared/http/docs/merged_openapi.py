@@ -8,7 +8,7 @@ support.
 from collections.abc import Mapping
 
 from shared.http.docs.descriptions import describe_fields, describe_operations
-from shared.http.docs.examples import add_examples
+from shared.http.docs.examples import add_examples, add_examples_by_path
 from shared.http.docs.json_schema import (
     NULL,
     SCHEMAS,
@@ -24,8 +24,12 @@ from shared.http.docs.tags import tag_fields
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
-DESCRIPTION = """The [quick start](/docs) shows how to get an access token and generate a client, and the \
+DESCRIPTION = """## Sign in: login and access tokens
+
+The [quick start](/docs) shows how to get an access token and generate a client, and the \
 [walkthroughs](/docs/walkthroughs) follow a dispute, a case, a vote and a circular.
+
+## Compatibility
 
 Later releases may add fields, enum values and error codes. Response schemas therefore allow unknown fields, and list the current enum values in \
 `x-extensible-enum`. For Go, run openapi-generator with `-p disallowAdditionalPropertiesIfNotPresent=false`."""
@@ -49,6 +53,7 @@ def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
     describe_fields(used)
     describe_operations(dict(zip(documents, parts, strict=True)))
     examples = add_examples(operations, used, parts[0].get("servers", [{}])[0].get("url", ""))
+    add_examples_by_path(paths)
     of_responses = referenced_schemas([operation["responses"] for operation in operations], used)
     for name, schema in used.items():
         used[name] = transform_objects(

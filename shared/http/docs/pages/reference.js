@@ -19,6 +19,8 @@ window.Scalar.createApiReference(reference, {
   mcp: { disabled: true },
   showDeveloperTools: "never",
   hideClientButton: true,
+  // Each operation shows its schemas. As entries of their own, they crowd the operations out of a search.
+  hideModels: true,
   // On localhost, Scalar advertises its vendor's SDK service, and has no option against it.
   customCss: ".generate-sdk-button, button[aria-haspopup=dialog].scalar-button-gradient { display: none !important }",
   hideDarkModeToggle: true,
