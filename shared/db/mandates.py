@@ -115,6 +115,8 @@ async def find_represented_members(
     held = await db.rows(
         _HELD_MANDATES, member_id=member_id, subject=subject, earlier=earlier, **grant_params(scope)
     )
+    if held:
+        db.known_today = held[0].today
     members = [row.member_id for row in held if row.left_at is None]
     if after_exit is not None and len(members) < len(held):
         term = (await rulebook_in_force(db)).term(after_exit)

@@ -53,9 +53,12 @@ class Reader:
     A statement is a SQL string or a Core expression. Pass its parameters (``:name`` or ``bindparam``) as keyword
     arguments; ``now`` and ``zone`` are supplied automatically. Note that in a Core UPDATE or INSERT, SQLAlchemy writes
     any parameter named like a column to that column.
+
+    A query that also returns the current date can store it in ``known_today``, which saves ``read_today`` a statement.
     """
 
     now: datetime | None = None
+    known_today: date | None = None
 
     def __init__(self, connection: AsyncConnection, zone: ZoneInfo) -> None:
         self._connection = connection
@@ -81,8 +84,9 @@ class Reader:
         return None if row is None else row[0]
 
     async def read_today(self) -> date:
-        """Query the database clock for the current date in the association's time zone."""
-        today: date = await self.value(_TODAY)
+        """Return the database clock's date in the association's time zone. It is read once for each reader."""
+        today: date = self.known_today or await self.value(_TODAY)
+        self.known_today = today
         return today
 
     async def _execute(

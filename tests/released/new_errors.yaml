@@ -190,7 +190,7 @@ reasons:
       nothing_to_annul: [agree_in_membership]
 
   - reason: >-
-      Only for a request with `year`, which no release had.
+      Only for a request with `year` or `summary`, which no release had.
     codes:
-      invalid_request: [suggest_number_for_cases, suggest_number_for_circulars, suggest_number_for_promulgations,
+      invalid_request: [read_me, suggest_number_for_cases, suggest_number_for_circulars, suggest_number_for_promulgations,
         suggest_number_for_results]

@@ -183,10 +183,5 @@ class DashboardApi(Endpoints):
     async def mailbox(self) -> Mailbox:
         return await self._get(Mailbox, "mailbox")
 
-    async def people(
-        self, member_id: str, kind: Literal["representatives", "invitations"]
-    ) -> Listing[Identified]:
-        return await self._get(Listing[Identified], "members", member_id, kind, limit=2)
-
     async def webhooks(self) -> Listing[Webhook]:
         return await self._get(Listing[Webhook], "webhook-endpoints", limit=5)

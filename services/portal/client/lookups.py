@@ -24,9 +24,18 @@ class OwnMandate(Named):
     valid_until: datetime | None
 
 
+class OwnSummary(Model):
+    today: date
+    has_applications: bool
+    has_deletion_requests: bool
+    has_appointed_case: bool
+    alone_for: list[str]
+
+
 class Me(Model):
     name: str | None
     mandates: list[OwnMandate]
+    summary: OwnSummary | None = None
 
 
 class InboxCounts(Model):
@@ -160,8 +169,8 @@ class LookupsApi(Endpoints):
     async def report_sign_in(self) -> None:
         await self._request("POST", "me", "sign-in")
 
-    async def me(self) -> Me:
-        return await self._get(Me, "me")
+    async def me(self, *, summary: bool = False) -> Me:
+        return await self._get(Me, "me", summary=summary or None)
 
     async def inbox_counts(self) -> InboxCounts:
         return await self._get(InboxCounts, "inbox", "counts")

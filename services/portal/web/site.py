@@ -3,7 +3,7 @@
 import time
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 from zoneinfo import ZoneInfo
@@ -13,7 +13,7 @@ from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, KnownAssociation
-from services.portal.client.lookups import Convention, LookupsApi, Rulebook
+from services.portal.client.lookups import Association, Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
 from services.portal.client.violation_cases import Allegation, Standing
 from services.portal.officers import KnownOfficers
@@ -24,7 +24,7 @@ from shared.http.export_cache import ExportCache
 T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]
 
-MAX_CHARTS = 32
+MAX_CHARTS, MAX_LETTERS = 32, 256
 CITATION_RETRY_SECONDS = 2
 """How long a text that could not be read is not requested for citations. A list would request it for each row."""
 
@@ -147,3 +147,6 @@ class Site:
         self.texts = PublicTexts(self.http)
         self.exports = ExportCache()
         self.charts: TTLCache[tuple[date, int], Any] = TTLCache(MAX_CHARTS, CACHE_SECONDS)
+        # All recipients of a circular need these two public facts: its letterhead, and that the log has it.
+        self.letterheads: TTLCache[datetime, Association] = TTLCache(MAX_LETTERS, CACHE_SECONDS)
+        self.logged: TTLCache[str, bool] = TTLCache(MAX_LETTERS, CACHE_SECONDS)

@@ -1,12 +1,10 @@
 """Builds an association with a history, through the API."""
 
-import sys
 from collections.abc import Mapping
 from functools import partial
 
 from deploy.demo.example import ASSOCIATION
 from shared.service import ALL_PARTS
-from tests.bench.goal import BRIEFLY
 from tests.bench.growth import ballots, matters, members, notices
 from tests.bench.growth.installation import running
 from tests.bench.growth.office import Office
@@ -15,10 +13,12 @@ from tests.support.webhook_receiver import echo_challenge, running_receiver
 CALENDAR_SECRET = "a" * 43
 
 
-async def build(urls: Mapping[str, str], member_count: int, scale: int) -> list[str]:
+async def build(
+    urls: Mapping[str, str], member_count: int, scale: int, *, has_history: bool = True
+) -> list[str]:
     """Fill the empty databases at ``urls``, and return the paths of the sample records.
 
-    With ``--briefly``, only members and circulars are added.
+    Without ``has_history``, only members and circulars are added.
     """
     async with (
         running(urls, ALL_PARTS) as installation,
@@ -44,7 +44,7 @@ async def build(urls: Mapping[str, str], member_count: int, scale: int) -> list[
         )
         await members.import_members(office, member_count)
         await office.pause_emails()
-        for step in (*(() if BRIEFLY in sys.argv else history), notices.send_circulars):
+        for step in (*(history if has_history else ()), notices.send_circulars):
             await step(office)
         await office.settle()
         await office.vacuum()

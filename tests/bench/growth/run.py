@@ -49,7 +49,9 @@ async def measure(servers: Servers) -> Measured:
     is_brief, built = BRIEFLY in sys.argv, []
     for scale in SCALES[:1] if is_brief else SCALES:
         urls = {one.name: await servers.migrated(one.name, one.migrations) for one in services()}
-        built.append(Data(urls, await build(urls, MEMBERS * scale, scale)))
+        built.append(
+            Data(urls, await build(urls, MEMBERS * scale, scale, has_history=not is_brief))
+        )
     async with comparing(built) as comparison:
         named = await named_costs(comparison)
         pages = all_pages(comparison.usual.installation.apps)

@@ -1,15 +1,17 @@
 """Routes under ``/v1/me``: the caller's identity and permissions."""
 
 from collections.abc import Sequence
+from datetime import date
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Depends
+from fastapi import APIRouter, Depends, Query
 from pydantic import Field
 
 from services.membership.mandates import store
 from services.membership.mandates.domain import Office
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
+from services.membership.overview.store import own_records
 from services.membership.register.domain.mandate import effective_scopes
 from shared.http.access import SIGNED_IN
 from shared.http.route import ServiceRoute
@@ -53,13 +55,41 @@ class OwnMandateOut(MandateOut):
     ] = None
 
 
+class OwnSummaryOut(View):
+    """What a home page needs in order to skip the lists that are empty."""
+
+    today: Annotated[date, Field(description="The date in the association's time zone.")]
+    has_applications: Annotated[
+        bool, Field(description="Whether you are a party to an application.")
+    ]
+    has_deletion_requests: Annotated[
+        bool, Field(description="Whether there is a request to delete your personal data.")
+    ]
+    has_appointed_case: Annotated[
+        bool, Field(description="Whether you were appointed from outside to decide a case.")
+    ]
+    alone_for: Annotated[
+        list[str],
+        Field(
+            description="The ids of the members that you represent in all matters, and that have never had another representative and have no open invitation."
+        ),
+    ]
+
+
 class MeOut(View):
     """The caller's identity, roles and mandates. Each operation's `x-access` states the role or scope that it
     requires.
     """
 
     model_config = response_example(
-        {"object": "me", "subject": {**SUBJECT}, "name": "张磊", "roles": [], "mandates": [_UNIT]}
+        {
+            "object": "me",
+            "subject": {**SUBJECT},
+            "name": "张磊",
+            "roles": [],
+            "mandates": [_UNIT],
+            "summary": None,
+        }
     )
 
     object: Literal["me"] = "me"
@@ -72,10 +102,16 @@ class MeOut(View):
     ]
     roles: Annotated[Sequence[Role], Field(description="Your roles as an officer.")]
     mandates: Sequence[OwnMandateOut]
+    summary: Annotated[OwnSummaryOut | None, Field(description="Null without `summary=true`.")] = (
+        None
+    )
 
 
 @router.get("", dependencies=[Depends(SIGNED_IN)], summary="Get your identity and permissions")
-async def read_me(ctx: CurrentContext) -> MeOut:
+async def read_me(
+    ctx: CurrentContext,
+    summary: Annotated[bool, Query(description="Also return `summary`.")] = False,
+) -> MeOut:
     """Returns your name, officer roles and mandates, for example for a portal's home page.
 
     The actions that you can currently take on a specific object are listed in that object's `allowed_actions`.
@@ -84,7 +120,10 @@ async def read_me(ctx: CurrentContext) -> MeOut:
     held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
     office = await store.read_office(ctx.db, me)
     names = [office.name, *(row.name for row in reversed(held))]
+    records = await own_records(ctx.db, ctx.actor) if summary else None
     return MeOut(
+        summary=records
+        and OwnSummaryOut.from_row(records, has_appointed_case=office.only_case is not None),
         subject=SubjectOut.of(me),
         name=next(filter(None, names), None),
         roles=sorted(ctx.actor.roles),

@@ -104,11 +104,14 @@ async def message_list(
     api = page.api.inbox
     if page.has_role("guest"):
         return await page.render("inbox/none.html")
-    messages, owed, reminder = await asyncio.gather(
+    messages, reminder = await asyncio.gather(
         api.listing(cursor, unread=unread, unacknowledged=unacknowledged, q=q),
-        page.optional.items(api.deadlines()) if page.has_role("member") else _nothing(),
         page.optional(api.email()) if page.has_role(*STAFF) else _nothing(),
     )
+    can_owe = page.has_role("member") and any(one.acknowledge_by for one in messages.items)
+    owed = await page.optional.items(api.deadlines()) if can_owe else []
+    if not (cursor or q) and unread is not False and unacknowledged is None:
+        page.count_unread_in(messages)
     return await page.render(
         "inbox/list.html",
         threads=threads_of(messages.items),
@@ -116,7 +119,7 @@ async def message_list(
         unacknowledged=unacknowledged,
         has_unread=any(one.status == "unread" for one in messages.items),
         next_cursor=messages.next_cursor,
-        to_reply={one.url for one in owed or () if one.rule == "circular.reply"},
+        to_reply={one.url for one in owed if one.rule == "circular.reply"},
         reminder=reminder,
         category_of=category_of,
     )

@@ -25,7 +25,9 @@ def is_staff(page: Page) -> bool:
 
 async def office_at(page: Page, at: datetime | None) -> Office:
     """Read the association as it was at the time ``at``. Without a time, or if that fails, as it is today."""
-    then = await page.optional(page.api.public.association(at)) if at else None
+    then = page.site.letterheads.get(at) if at else None
+    if at and not then and (then := await page.optional(page.api.public.association(at))):
+        page.site.letterheads[at] = then
     if then is None:
         await page.site.association.refresh()
     return Office(then or page.association, page.formats, page.site.url)

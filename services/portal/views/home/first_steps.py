@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from services.portal.client.circulars import ListedCircular
 from services.portal.client.dashboard import OwnMember
-from services.portal.client.lookups import Convention, Register
+from services.portal.client.lookups import Convention, OwnSummary, Register
 from services.portal.views.members.member_context import lacks_second_registrar
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
@@ -81,18 +81,13 @@ async def association_steps(
     return _unless_done(page, steps)
 
 
-async def member_steps(page: Page, register: Register, member: OwnMember) -> list[Step]:
+async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> list[Step]:
     """An imported member counts as new from the day of the import."""
     since = max(page.formats.local_date(member.created_at), member.member_since)
-    if member.status != "member" or register.as_of - since > NEW_FOR or not page.may("all"):
+    if member.status != "member" or summary.today - since > NEW_FOR or not page.may("all"):
         return []
-    api, path = page.api.dashboard, f"members/{member.id}"
-    people, invitations, webhooks = await asyncio.gather(
-        page.optional.items(api.people(member.id, "representatives")),
-        page.optional.items(api.people(member.id, "invitations")),
-        page.optional.items(api.webhooks()),
-    )
-    has_colleague = len(people) > 1 or bool(invitations)
+    path, has_colleague = f"members/{member.id}", member.id not in summary.alone_for
+    webhooks = await page.optional.items(page.api.dashboard.webhooks())
     has_webhook = any(not one.target_url.startswith("mailto:") for one in webhooks)
     steps = [
         Step(

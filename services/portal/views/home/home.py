@@ -2,12 +2,13 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import TypeVar
 
 from fastapi import APIRouter, Response
 
 from services.portal.client.dashboard import Application, DeletionRequest, OwnMember
+from services.portal.client.inbox import Heading
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
@@ -46,13 +47,11 @@ async def home(page: CurrentPage) -> Response:
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
     (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
         asyncio.gather(
-            page.optional(page.api.lookups.register()),
+            _register(page),
             _own_member(page),
             read_tasks(page, text),
-            _list_for(
-                page, {"member", *STAFF}, lambda: page.api.inbox.listing(unread=True, limit=30)
-            ),
-            _list_for(page, {"member", "guest"}, api.latest_deletion_request),
+            _list_for(page, {"member", *STAFF}, lambda: _unread(page)),
+            _deletion_requests(page),
         ),
         asyncio.gather(
             _list_for(page, {"secretary"}, lambda: api.circulars(ROWS, counts=True)),
@@ -69,14 +68,16 @@ async def home(page: CurrentPage) -> Response:
     if is_guest:
         tasks, applications = [*application_tasks(applications), *tasks], applications[:ROWS]
     overdue = await read_overdue(page) if page.has_role("secretary") else None
+    today = register.as_of if register else page.summary.today if page.summary else None
     steps = []
     if register and text and page.has_role("secretary", "registrar"):
         steps = await first_steps.association_steps(page, register, text, circulars)
-    elif register and member:
-        steps = await first_steps.member_steps(page, register, member)
+    elif page.summary and member:
+        steps = await first_steps.member_steps(page, page.summary, member)
     return await page.render(
         "home/dashboard.html",
         register=register,
+        today=today,
         member=member,
         member_actions=MEMBER_ACTIONS,
         sectors=await page.site.texts.sectors() if member else {},
@@ -85,14 +86,14 @@ async def home(page: CurrentPage) -> Response:
         members_left_out=max(0, len(other_members(page)) - (MAX_MEMBERS - 1)),
         steps=steps,
         news=[(message, headline_of(message)) for message in news_in(unread)],
-        deletions=[one for one in deletions if _is_recent(page, one, register)],
+        deletions=[one for one in deletions if _is_recent(page, one, today)],
         mailbox=mailbox,
         overdue=overdue,
         circulars=[circular for circular in circulars if circular.status != "discarded"],
         proposals=proposals,
         applications=applications,
         has_applied=any(one.status in IN_PROGRESS for one in applications),
-        decided=[one for one in applications if _is_news(page, one, register)],
+        decided=[one for one in applications if _is_news(page, one, today)],
         cases=cases,
         case_statuses=CASE_STATUSES,
         disputes=disputes,
@@ -135,6 +136,25 @@ async def _current_text(page: Page) -> Convention | None:
     return text
 
 
+async def _register(page: Page) -> Register | None:
+    """A member's page shows nothing of the register but the date, which the summary has."""
+    if page.company and page.summary:
+        return None
+    return await page.optional(page.api.lookups.register())
+
+
+async def _unread(page: Page) -> Items[Heading]:
+    messages = await page.api.inbox.listing(unread=True, limit=30)
+    page.count_unread_in(messages)
+    return messages
+
+
+async def _deletion_requests(page: Page) -> list[DeletionRequest]:
+    if page.summary and not page.summary.has_deletion_requests:
+        return []
+    return await _list_for(page, {"member", "guest"}, page.api.dashboard.latest_deletion_request)
+
+
 async def _own_member(page: Page) -> OwnMember | None:
     if page.has_role("member") and page.visitor.member:
         return await page.optional(page.api.dashboard.own_member(page.visitor.member))
@@ -147,14 +167,14 @@ async def _list_for(
     return await page.optional.items(read()) if page.has_role(*roles) else []
 
 
-def _is_news(page: Page, application: Application, register: Register | None) -> bool:
+def _is_news(page: Page, application: Application, today: date | None) -> bool:
     if not page.has_role("guest") or application.status in (*IN_PROGRESS, "retracted"):
         return False
     decided_on = page.formats.local_date(application.updated_at)
-    return register is None or register.as_of - decided_on <= ANSWER_SHOWN_FOR
+    return today is None or today - decided_on <= ANSWER_SHOWN_FOR
 
 
-def _is_recent(page: Page, request: DeletionRequest, register: Register | None) -> bool:
-    if not (request.ended_at and register):
+def _is_recent(page: Page, request: DeletionRequest, today: date | None) -> bool:
+    if not (request.ended_at and today):
         return True
-    return register.as_of - page.formats.local_date(request.ended_at) <= ANSWER_SHOWN_FOR
+    return today - page.formats.local_date(request.ended_at) <= ANSWER_SHOWN_FOR

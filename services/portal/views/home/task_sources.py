@@ -98,6 +98,8 @@ def _is_crowded(agenda: Agenda | None) -> bool:
 
 
 async def _own_applications(page: Page) -> list[Task]:
+    if page.summary and not page.summary.has_applications:
+        return []
     return application_tasks(await page.optional.items(page.api.dashboard.applications(MAX_TASKS)))
 
 
@@ -241,7 +243,8 @@ async def _for_operators(page: Page) -> list[Task]:
 
 async def _outside_case(page: Page) -> list[Task]:
     """The case for which the visitor was appointed from outside. A representative judges it in person."""
-    if page.has_role("case_officer", "authority"):
+    is_ruled_out = page.summary and not page.summary.has_appointed_case
+    if is_ruled_out or page.has_role("case_officer", "authority"):
         return []
     api = Client(page.connection.acting_for(NO_MEMBER))
     cases = await page.optional.items(api.dashboard.matters("violation-cases", 1))

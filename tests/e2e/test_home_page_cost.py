@@ -1,0 +1,50 @@
+"""Each role's home page stays within its number of API calls and SQL statements."""
+
+import asyncio
+from functools import partial
+
+import pytest
+
+from deploy.service_definitions import services
+from shared.db.migrations import upgrade
+from tests.bench.growth.data import build
+from tests.bench.growth.meter import ROLES
+from tests.bench.growth.run import Data, comparing
+
+LIMITS = {
+    "public": (3, 4),
+    "guest": (6, 14),
+    "member": (9, 22),
+    "authority": (10, 23),
+    "ballot_officer": (8, 10),
+    "case_officer": (11, 24),
+    "mediator": (9, 15),
+    "operator": (10, 25),
+    "registrar": (20, 52),
+    "secretary": (20, 35),
+}
+"""The most calls and statements for a returning visitor, while the first steps are still shown."""
+
+
+def _migrate(service, url):
+    upgrade(url, service.migrations)
+
+
+@pytest.mark.timeout(300)
+async def test_no_home_page_exceeds_its_calls_and_statements(postgres):
+    urls = {
+        one.name: await asyncio.to_thread(postgres.clone, one.name, partial(_migrate, one))
+        for one in services()
+    }
+    found = {}
+    async with comparing([Data(urls, await build(urls, 6, 1, has_history=False))]) as comparison:
+        for role in ROLES:
+            for _ in range(2):  # the first visit fills the caches
+                response, cost = await comparison.usual.open("/zh/", role)
+            assert response.status_code == 200
+            found[role] = (cost.calls, cost.statements)
+    assert {
+        role: (calls, statements)
+        for role, (calls, statements) in found.items()
+        if calls > LIMITS[role][0] or statements > LIMITS[role][1]
+    } == {}
