@@ -13,7 +13,8 @@ from deploy.service_definitions import services
 from shared.http.bodies import LARGE_BODY_BYTES
 from shared.kernel.actor import Role
 from tests.bench.apps import issuer, load, running_app
-from tests.bench.everyday import POST, REGISTER, fill
+from tests.bench.everyday import POST
+from tests.bench.everyday_data import REGISTER, fill
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.rosters import MEMBER
 from tests.bench.servers import Servers

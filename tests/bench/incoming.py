@@ -1,13 +1,8 @@
-"""Handling incoming events, compared with a typical consumer."""
+"""Handling incoming events, compared with a consumer that writes in batches."""
 
 import asyncio
-import time
 from collections.abc import Sequence
 from datetime import UTC, datetime
-
-import aio_pika
-from aio_pika.abc import AbstractIncomingMessage
-from sqlalchemy import select
 
 from shared.contracts.base import Envelope
 from shared.db.database import Database
@@ -16,14 +11,16 @@ from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import EventHandler, EventHandlers
 from shared.messaging.rabbit import RabbitBus
-from tests.bench import textbook
+from tests.bench.cpu import PER_CPU_SECOND, CpuTime
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.parts import LISTENER, consumer, in_background
+from tests.bench.peers import consumer as peer_consumer
+from tests.bench.peers.database import pool_with
 from tests.bench.servers import Servers, open_database
 from tests.support.eventually import eventually
 from tests.support.register import FakeRegister
 
-OURS, TEXTBOOK = size(6_000, 100), size(250, 10)
+EVENTS = size(6_000, 100)
 CHANGES_OF_A_MEMBER = 2
 PUBLISHED_AT_ONCE = 500
 DUPLICATES = 10
@@ -38,7 +35,7 @@ Names = dict[str, tuple[str, str]]
 
 
 async def measure(servers: Servers) -> Measured:
-    """Events handled per second. Checks afterwards that the duplicates had no effect."""
+    """Events handled per CPU second. Checks afterwards that the duplicates had no effect."""
     bus = RabbitBus(servers.broker)
     counts: list[Count] = []
 
@@ -48,7 +45,7 @@ async def measure(servers: Servers) -> Measured:
         counts.append(Count(f"{whose}: members", len(workload.names), len(found)))
 
     async def ours() -> float:
-        workload = Workload(OURS)
+        workload = Workload(EVENTS)
         await servers.listening_queue(LISTENER)
         await workload.publish(bus)
         database = open_database(await servers.new_database())
@@ -57,34 +54,35 @@ async def measure(servers: Servers) -> Measured:
             async with database.begin() as tx:
                 return (await watermark(tx)).version == len(workload.sent)
 
-        begun = time.perf_counter()
-        async with in_background(*consumer(database, bus, ROSTER_HANDLERS, lambda *_: None)):
-            await eventually(has_all, within=TIMEOUT_SECONDS)
-            elapsed = time.perf_counter() - begun
+        await has_all()  # opens a connection, as the peer's pool does
+        with CpuTime() as used:
+            async with in_background(*consumer(database, bus, ROSTER_HANDLERS, lambda *_: None)):
+                await eventually(has_all, within=TIMEOUT_SECONDS)
         compare("roster", await _roster(database), workload)
         await database.close()
-        return len(workload.sent) / elapsed
+        return len(workload.sent) / used.seconds
 
     async def peer() -> float:
-        workload = Workload(TEXTBOOK)
+        workload = Workload(EVENTS)
         queue = await servers.listening_queue(LISTENER)
         copies = await workload.publish(bus)
-        async with textbook.opened(await servers.new_database()) as sessions:
-            elapsed = await _consume(servers.broker, queue, sessions, copies)
-            async with sessions() as session:
-                members = (await session.scalars(select(textbook.Member))).all()
-        compare("textbook", {m.id: (m.name_zh, m.name_en) for m in members}, workload)
-        return len(workload.sent) / elapsed
+        async with pool_with(await servers.new_database(), peer_consumer.TABLES) as pool:
+            with CpuTime() as used:
+                async with asyncio.timeout(TIMEOUT_SECONDS):
+                    await peer_consumer.consume(servers.broker, queue, pool, copies)
+            members = await pool.fetch("SELECT id, name_zh, name_en FROM members")
+        compare("peer", {id: (zh, en) for id, zh, en in members}, workload)
+        return len(workload.sent) / used.seconds
 
     our_figures, peers = await interleaved(ours, peer)
     await bus.close()
     ratio = Ratio(
-        what="incoming: events handled",
-        unit="/s",
+        what="events handled",
+        unit=PER_CPU_SECOND,
         ours=our_figures,
-        peer="textbook consumer",
+        peer="one statement for each batch",
         peers=peers,
-        at_least=20,
+        at_least=0.8,
     )
     return Measured([ratio], counts)
 
@@ -120,27 +118,3 @@ async def _roster(database: Database) -> Names:
         known = await watermark(tx)
         rows = await tx.rows(members_at(known.version))
         return {row.member_id: (row.legal_name_zh, row.legal_name_en) for row in rows}
-
-
-async def _consume(
-    broker: str, queue_name: str, sessions: textbook.Sessions, messages: int
-) -> float:
-    """Run the typical consumer for ``messages`` messages. Returns the seconds that it takes."""
-    left, done = messages, asyncio.Event()
-
-    async def handle(message: AbstractIncomingMessage) -> None:
-        nonlocal left
-        await textbook.handle(sessions, message)
-        left -= 1
-        if not left:
-            done.set()
-
-    begun = time.perf_counter()
-    connection = await aio_pika.connect(broker)
-    async with connection:
-        channel = await connection.channel()
-        await channel.set_qos(prefetch_count=1)
-        queue = await channel.get_queue(queue_name)
-        await queue.consume(handle)
-        await asyncio.wait_for(done.wait(), TIMEOUT_SECONDS)
-        return time.perf_counter() - begun

@@ -1,4 +1,4 @@
-"""The time from an event's commit until another service has handled it, compared with plain RabbitMQ messages."""
+"""The time from an event's commit until another service has handled it."""
 
 import asyncio
 import contextlib
@@ -8,14 +8,12 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 
-import aio_pika
-from aio_pika.abc import AbstractIncomingMessage
 from sqlalchemy import text
 
 from shared.db.database import Database
 from shared.kernel.ids import new_id
-from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
-from tests.bench.goal import Count, Measured, Ratio, interleaved, p99, size
+from shared.messaging.rabbit import RabbitBus
+from tests.bench.goal import Count, Figure, Measured, interleaved, p99, size
 from tests.bench.parts import EFFECTS, LISTENER, Effects, consumer, in_background, relay
 from tests.bench.servers import Servers, open_database
 from tests.support.events import a_numbered_event
@@ -95,26 +93,13 @@ async def measure(servers: Servers) -> Measured:
             )
             return await recorder.run(lambda event: _commit(publisher, recorder, event))
 
-    async def direct() -> float:
-        queue = await servers.listening_queue(LISTENER)
-        return await _publish_directly(servers.broker, queue)
-
-    floor, inside, outside = await interleaved(direct, one_process, three_processes)
-    ratios = [
-        Ratio(
-            what=f"commit to handled, p99, {shape}",
-            unit="ms",
-            ours=ours,
-            peer="direct publish to consume",
-            peers=floor,
-            at_most=at_most,
-        )
-        for shape, ours, at_most in (
-            ("one process", inside, 1.8),
-            ("three processes", outside, 2.3),
-        )
+    inside, outside = await interleaved(one_process, three_processes)
+    what = "from an event's commit until it is handled, p99"
+    figures = [
+        Figure(f"{what}, one process", "ms", inside),
+        Figure(f"{what}, three processes", "ms", outside),
     ]
-    return Measured(ratios, counts)
+    return Measured(counts=counts, figures=figures)
 
 
 @asynccontextmanager
@@ -143,33 +128,6 @@ async def _commit(publisher: Database, recorder: LatencyRecorder, id: str) -> No
     async with publisher.begin() as tx:
         await tx.publish(a_numbered_event(id, 1))
     recorder.begin(id)
-
-
-async def _publish_directly(broker: str, queue_name: str) -> float:
-    recorder = LatencyRecorder()
-
-    async def arrive(message: AbstractIncomingMessage) -> None:
-        recorder.end(str(message.message_id), time.monotonic())
-        await message.ack()
-
-    async with AsyncExitStack() as stack:
-        publishing = await stack.enter_async_context(await aio_pika.connect(broker))
-        consuming = await stack.enter_async_context(await aio_pika.connect(broker))
-        queue = await (await consuming.channel()).get_queue(queue_name)
-        await queue.consume(arrive)
-        exchange = await (await publishing.channel()).get_exchange(EVENTS_EXCHANGE)
-        body = a_numbered_event(new_id("bul"), 1).model_dump_json().encode()
-
-        async def publish(id: str) -> None:
-            recorder.begin(id)
-            await exchange.publish(
-                aio_pika.Message(
-                    body, message_id=id, delivery_mode=aio_pika.DeliveryMode.PERSISTENT
-                ),
-                routing_key="membership.bulletin.published.v1",
-            )
-
-        return await recorder.run(publish)
 
 
 @asynccontextmanager

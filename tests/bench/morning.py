@@ -1,35 +1,43 @@
-"""Load test of ``gongyue serve``: the representatives of all members sign in by e-mail and read a circular.
+"""Load test of ``gongyue serve``: representatives sign in by e-mail and read a circular.
 
-They arrive at a constant rate from the moment the circular is issued, so its e-mails are being sent at the same time.
-The benchmark then measures the CPU cost of public pages, and a crowd that opens one of them while a representative
+Every other one follows the link in its e-mail, and the others go through the home page and the inbox. They arrive at a
+constant rate while the circular's e-mails are being sent. The benchmark then measures the CPU cost of each path and of
+public pages, and a crowd that opens one of them while a representative
 keeps working. There is no proxy and no TLS.
 """
 
 import asyncio
-import os
+import re
 import tempfile
 import time
 from collections import Counter
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from functools import partial
 from http import HTTPStatus
 from ipaddress import IPv4Address
+from itertools import count
 from pathlib import Path
-from statistics import median
 
 import httpx
+import psutil
 
-from tests.bench.goal import Count, Figure, Measured, Ratio, size
+from shared.db.wakeups import Topic
+from tests.bench.goal import Count, Figure, Measured, Ratio, interleaved, size
 from tests.bench.mail_server import SECONDS as MAIL_SECONDS
 from tests.bench.servers import Servers
 from tests.support import visitors
-from tests.support.mailbox import mailbox
-from tests.support.small_server import SmallServer, small_server
+from tests.support.eventually import eventually
+from tests.support.mailbox import Mailbox, mailbox
+from tests.support.postgres import raw_connection
+from tests.support.small_server import PUBLIC_URL, SmallServer, small_server
 from tests.support.visitors import Browser, PageError, SignInCodes
 
-MEMBERS, PER_SECOND = size(3_000, 5), 5
+MEMBERS, VISITORS, PER_SECOND = size(3_000, 8), size(600, 4), 5
+PATHS = ("from the e-mail's link", "from the home page")
+VISITS_PER_ROUND = size(20, 1)
 PUBLIC = {"home page": "/zh/", "list of members": "/zh/members"}
-READS = size(500, 10)
+READS = size(200, 10)
 CROWD_PER_SECOND, CROWD_SECONDS = size(300, 20), size(10, 1)
 FIRST_ADDRESS = IPv4Address("198.18.0.1")
 
@@ -49,8 +57,11 @@ async def measure(_servers: Servers) -> Measured:
                 await visitors.finish_import(server, http, path)
                 await visitors.issue_circular(server, http, MEMBERS)
             codes = SignInCodes(mails)
-            morning = await _morning(server, wire, codes)
-            figures = list(morning.figures)
+            link = await eventually(lambda: _send_emails(server, mails), within=120)
+            visits = Visits(server, wire, codes, link)
+            morning = await _morning(visits)
+            await eventually(lambda: _has_mailed_all(server), within=600)
+            figures = [*morning.figures, *await _cost_of_visits(server, visits)]
             for name in PUBLIC:
                 figures += await _costs(server, wire, name)
             figures += await _overload(server, wire, codes)
@@ -60,52 +71,100 @@ async def measure(_servers: Servers) -> Measured:
     return replace(morning, figures=figures)
 
 
-async def _morning(
-    server: SmallServer, wire: httpx.AsyncBaseTransport, codes: SignInCodes
-) -> Measured:
-    """Let every representative sign in and read the circular.
+class Visits:
+    """Sends one representative after another to the circular. ``refusals`` counts the responses with status 503."""
 
-    A rejected visitor starts again after five seconds, which counts as waiting time, and gives up after ten attempts.
-    That is a missed target if the server was overloaded, and an error otherwise.
+    def __init__(
+        self, server: SmallServer, wire: httpx.AsyncBaseTransport, codes: SignInCodes, link: str
+    ) -> None:
+        self._browser, self._codes, self._link = partial(Browser, server, wire), codes, link
+        self._numbers = count(1)
+        self.refusals = 0
+
+    async def visit(self, path: str) -> None:
+        """Raise ``PageError`` if the visitor gives up after ten reloads."""
+        number = next(self._numbers)
+        browser = self._browser(str(FIRST_ADDRESS + number), reloads=10)
+        who = (browser, self._codes, visitors.representative(number))
+        try:
+            if path == PATHS[0]:
+                page = await visitors.follow_link(*who, self._link)
+            else:
+                page = await visitors.read_circular(*who)
+        finally:
+            self.refusals += browser.refusals
+        assert visitors.TITLE in page
+
+
+async def _send_emails(server: SmallServer, mails: Mailbox) -> str:
+    """Start the circular's e-mails, which wait for office hours, and return their link once one has arrived.
+
+    The import's invitations are dropped, because they would have gone out long before.
     """
-    waits: list[float] = []
-    refusals: Counter[int] = Counter()
-    gave_up: list[list[int]] = []
+    await asyncio.sleep(1)
+    async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
+        await database.execute(
+            "UPDATE letters SET due_at = NULL;"
+            " UPDATE webhook_deliveries SET next_attempt_at = now() WHERE status = 'pending';"
+            " UPDATE webhook_queues SET due_at = now() WHERE running = '{}' AND due_at > now()"
+        )
+        await database.execute("SELECT pg_notify($1, '')", Topic.DELIVERIES.value)
+    for email in mails.received:
+        if visitors.TITLE in str(email["Subject"]):
+            return re.findall(rf"{PUBLIC_URL}\S+", email.get_body("plain").get_content())[0]
+    return ""
+
+
+async def _has_mailed_all(server: SmallServer) -> bool:
+    await asyncio.sleep(1)
+    async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
+        due = "SELECT FROM webhook_deliveries WHERE status = 'pending'"
+        return not await database.fetchval(f"SELECT EXISTS ({due})")
+
+
+async def _morning(visits: Visits) -> Measured:
+    """Let the visitors arrive. One who gives up is a missed target if the server was overloaded, and else an error."""
+    waits: dict[str, list[float]] = {path: [] for path in PATHS}
+    gave_up: Counter[int] = Counter()
 
     async def visit(number: int) -> None:
-        begun, statuses = time.perf_counter(), []
-        for _ in range(10):
-            browser = Browser(server, wire, str(FIRST_ADDRESS + number))
-            try:
-                await visitors.read_circular(browser, codes, visitors.representative(number))
-            except PageError as refusal:
-                statuses.append(refusal.args[0])
-                await asyncio.sleep(5)
-            else:
-                waits.append(time.perf_counter() - begun)
-                break
+        begun, path = time.perf_counter(), PATHS[number % len(PATHS)]
+        try:
+            await visits.visit(path)
+        except PageError as refusal:
+            gave_up[refusal.args[0]] += 1
         else:
-            gave_up.append(statuses)
-        refusals.update(statuses)
+            waits[path].append(time.perf_counter() - begun)
 
-    before = _cpu(server)
-    await _arriving(visit, MEMBERS, PER_SECOND)
-    what = f"morning: {MEMBERS:,} sign in and read, {PER_SECOND} a second"
-    served = Ratio(
-        what=what, unit="served", ours=[len(waits)], peer="all", peers=[MEMBERS], at_least=1
+    await _arriving(visit, VISITORS, PER_SECOND)
+    what = f"morning: {VISITORS:,} of {MEMBERS:,} sign in and read, {PER_SECOND} a second"
+    served = VISITORS - gave_up.total()
+    figures = [Figure(f"{what}: reloads after a 503", "", [visits.refusals])]
+    for path, taken in waits.items():
+        figures.append(Figure(f"{what}: {path}, median wait", "s", taken))
+        figures.append(Figure(f"{what}: {path}, slowest", "s", [max(taken)]))
+    ended = served + gave_up[HTTPStatus.SERVICE_UNAVAILABLE]
+    return Measured(
+        [Ratio(what=what, unit="served", ours=[served], peer="all", peers=[VISITORS], at_least=1)],
+        [Count("representatives served, or rejected by an overload", VISITORS, ended)],
+        figures,
     )
-    failed = sum(HTTPStatus.SERVICE_UNAVAILABLE not in statuses for statuses in gave_up)
-    figures = [
-        Figure(f"{what}: median wait for all five pages", "s", [median(waits)]),
-        Figure(f"{what}: slowest", "s", [max(waits)]),
-        Figure(f"{what}: refusals", "", [refusals.total()]),
-        *(Figure(f"{what}: with status {status}", "", [n]) for status, n in refusals.items()),
-        Figure(f"{what}: each, with its letters", "ms of CPU", [(_cpu(server) - before) / MEMBERS]),
+
+
+async def _cost_of_visits(server: SmallServer, visits: Visits) -> list[Figure]:
+    """Measure the server's CPU time for each path, with its sign-in e-mail and without PostgreSQL."""
+
+    async def cost(path: str) -> float:
+        before = _cpu(server)
+        for _ in range(VISITS_PER_ROUND):
+            await visits.visit(path)
+        return (_cpu(server) - before) / VISITS_PER_ROUND
+
+    costs = await interleaved(*(partial(cost, path) for path in PATHS))
+    return [
+        Figure(f"morning: a visit {path}", "ms of CPU", one)
+        for path, one in zip(PATHS, costs, strict=True)
     ]
-    counts = [
-        Count("representatives served, or rejected by an overload", MEMBERS, MEMBERS - failed)
-    ]
-    return Measured([served], counts, figures)
 
 
 async def _costs(server: SmallServer, wire: httpx.AsyncBaseTransport, name: str) -> list[Figure]:
@@ -169,14 +228,9 @@ async def _arriving(visit: Callable[[int], Awaitable[None]], many: int, per_seco
 
 def _cpu(server: SmallServer) -> float:
     """The milliseconds of CPU time that the process has used."""
-    user, system = _read_proc_file(server, "stat").rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) * 1000 / os.sysconf("SC_CLK_TCK")
+    return 1000 * sum(psutil.Process(server.process.pid).cpu_times()[:2])
 
 
 def _memory(server: SmallServer) -> float:
-    return int(_read_proc_file(server, "status").partition("VmHWM:")[2].split()[0]) / 1024
-
-
-def _read_proc_file(server: SmallServer, name: str) -> str:
-    assert server.process
-    return Path(f"/proc/{server.process.pid}/{name}").read_text()
+    status = Path(f"/proc/{server.process.pid}/status").read_text()
+    return int(status.partition("VmHWM:")[2].split()[0]) / 1024

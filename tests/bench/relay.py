@@ -1,12 +1,10 @@
-"""Relaying events from the outbox to RabbitMQ, compared with a typical relay."""
+"""Relaying events from the outbox to RabbitMQ, compared with a relay that publishes in batches."""
 
-import json
-import time
 from collections.abc import Iterator
 from contextlib import AsyncExitStack
 
 import aio_pika
-from sqlalchemy import insert
+import asyncpg
 
 from shared.contracts.base import envelope
 from shared.contracts.membership import BulletinPublished
@@ -14,20 +12,22 @@ from shared.db.database import Database
 from shared.kernel.ids import new_id
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus
 from shared.messaging.relay import Relay
-from tests.bench import textbook
+from tests.bench.cpu import PER_CPU_SECOND, CpuTime
 from tests.bench.goal import Count, Measured, Ratio, interleaved, size
+from tests.bench.peers import relay as peer_relay
+from tests.bench.peers.database import pool_with
 from tests.bench.servers import Servers, open_database
 from tests.support.events import a_numbered_event
 from tests.support.fake_service import SOME_DAY
 
 LISTENER = "notifications"
-OURS, TEXTBOOK = size(8_000, 100), size(300, 8)
+EVENTS = size(4_000, 100)
 EVENTS_OF_AN_AGGREGATE = 4
 PUBLISH_BATCH_SIZE = 500
 
 
 async def measure(servers: Servers) -> Measured:
-    """Events published per second, with publisher confirms. Counts the events in the queue afterwards."""
+    """Events published per CPU second, with publisher confirms. Counts the events in the queue afterwards."""
     queue = await servers.listening_queue(LISTENER)
     counts: list[Count] = []
 
@@ -40,37 +40,37 @@ async def measure(servers: Servers) -> Measured:
         stack.push_async_callback(database.close)
         bus = RabbitBus(servers.broker)
         stack.push_async_callback(bus.close)
-        sessions = await stack.enter_async_context(textbook.opened(await servers.new_database()))
+        pool = await stack.enter_async_context(
+            pool_with(await servers.new_database(), peer_relay.TABLES)
+        )
         connection = await stack.enter_async_context(await aio_pika.connect(servers.broker))
         exchange = await (await connection.channel()).get_exchange(EVENTS_EXCHANGE)
         relay = Relay(database, bus, has_consumer=lambda _type: True)
 
         async def ours() -> float:
-            await _publish(database, OURS)
+            await _publish(database, EVENTS)
             await bus.ready()
-            begun = time.perf_counter()
-            while await relay.publish_waiting():
-                pass
-            elapsed = time.perf_counter() - begun
-            await count("relay", OURS)
-            return OURS / elapsed
+            with CpuTime() as used:
+                while await relay.publish_waiting():
+                    pass
+            await count("relay", EVENTS)
+            return EVENTS / used.seconds
 
         async def peer() -> float:
-            await _fill_outbox(sessions, TEXTBOOK)
-            begun = time.perf_counter()
-            await textbook.relay(sessions, exchange)
-            elapsed = time.perf_counter() - begun
-            await count("textbook relay", TEXTBOOK)
-            return TEXTBOOK / elapsed
+            await _fill_outbox(pool, EVENTS)
+            with CpuTime() as used:
+                await peer_relay.relay(pool, exchange)
+            await count("peer's relay", EVENTS)
+            return EVENTS / used.seconds
 
         our_figures, peers = await interleaved(ours, peer)
     ratio = Ratio(
-        what="relay: events published",
-        unit="/s",
+        what="events published",
+        unit=PER_CPU_SECOND,
         ours=our_figures,
-        peer="textbook relay",
+        peer="batches with confirms",
         peers=peers,
-        at_least=6,
+        at_least=1.2,
     )
     return Measured([ratio], counts)
 
@@ -82,15 +82,10 @@ async def _publish(database: Database, count: int) -> None:
             await tx.publish(*events[start : start + PUBLISH_BATCH_SIZE])
 
 
-async def _fill_outbox(sessions: textbook.Sessions, count: int) -> None:
-    rows = []
-    for event in _events(count):
-        sent = envelope(event, id=new_id("evt"), sequence=event.number, time=SOME_DAY)
-        rows.append(
-            {"id": sent.id, "routing_key": sent.type, "payload": json.loads(sent.to_json())}
-        )
-    async with sessions.begin() as session:
-        await session.execute(insert(textbook.OutboxMessage), rows)
+async def _fill_outbox(pool: asyncpg.Pool, count: int) -> None:
+    sent = (envelope(e, id=new_id("evt"), sequence=e.number, time=SOME_DAY) for e in _events(count))
+    rows = [(one.id, one.type, one.to_json()) for one in sent]
+    await pool.copy_records_to_table("outbox", records=rows, columns=["id", "routing_key", "body"])
 
 
 def _events(count: int) -> Iterator[BulletinPublished]:

@@ -2,11 +2,9 @@
 
 import asyncio
 import tempfile
-import time
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from statistics import median
 
 import aio_pika
 from aio_pika.abc import AbstractIncomingMessage
@@ -16,9 +14,7 @@ from deploy.trial.broker import RabbitNode
 from shared.contracts.catalog import bindings_of
 from shared.db.database import Database
 from shared.db.migrations import upgrade
-from shared.db.transaction import Reader
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
-from tests.bench.goal import Variant
 from tests.support.broker_topology import fresh_topology
 from tests.support.postgres import ZONE, TestPostgres
 
@@ -88,23 +84,6 @@ class Servers:
 def open_database(url: str) -> Database:
     """Open the database at ``url`` as a service does."""
     return Database(url, zone=ZONE)
-
-
-def reading_time(
-    database: Database, read: Callable[[Reader], Awaitable[object]], times: int
-) -> Variant:
-    """Return a variant that runs ``read`` ``times`` times and reports the median duration in milliseconds."""
-
-    async def taken() -> float:
-        took = []
-        async with database.read() as db:
-            for _ in range(times):
-                started = time.perf_counter()
-                await read(db)
-                took.append((time.perf_counter() - started) * 1000)
-        return median(took)
-
-    return taken
 
 
 @contextmanager

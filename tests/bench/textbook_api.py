@@ -1,22 +1,25 @@
-"""The baseline for everyday requests: an app in the style of the FastAPI and SQLAlchemy tutorials. It shares no code
+"""The peer for everyday requests: an app in the style of the FastAPI and SQLAlchemy tutorials. It shares no code
 with the suite.
 
-Each resource is one ORM class with all fields of the response, so the baseline needs fewer joins than the suite. Like
-the suite, it sends ETag and caching headers and writes an audit log.
+Each resource is one ORM class with all fields of the response, so the peer needs fewer joins than the suite. Like
+the suite, it caches verified tokens, reads without a transaction, sends ETag and caching headers, and writes an audit
+log. It leaves out rate limits, idempotency keys, metrics, and the rules of visibility and allowed actions.
 """
 
 import hashlib
 import os
+import time
 import uuid
 from collections.abc import AsyncIterator, Callable, Coroutine
 from datetime import UTC, datetime
+from functools import lru_cache, partial
 from typing import Annotated, Any
 
 import jwt
 from fastapi import APIRouter, Depends, FastAPI, Header, HTTPException, Request, Response
 from fastapi.routing import APIRoute
 from fastapi.security import HTTPAuthorizationCredentials, HTTPBearer
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.ext.asyncio import (
     AsyncSession,
     async_sessionmaker,
@@ -25,7 +28,6 @@ from sqlalchemy.ext.asyncio import (
 from sqlalchemy.orm import selectinload
 
 from tests.bench.textbook_models import (
-    URL,
     Act,
     Circular,
     CircularView,
@@ -38,7 +40,6 @@ from tests.bench.textbook_models import (
     Member,
     MemberView,
     OwnMemberView,
-    Register,
 )
 
 DATABASE = "TEXTBOOK_DATABASE_URL"
@@ -47,7 +48,8 @@ PUBLIC = "public, max-age=1, stale-while-revalidate=9"
 
 
 async def _session(request: Request) -> AsyncIterator[AsyncSession]:
-    async with request.app.state.sessions() as session:
+    state = request.app.state
+    async with (state.readers if request.method == "GET" else state.sessions)() as session:
         yield session
 
 
@@ -58,11 +60,11 @@ async def _claims(
     request: Request, credentials: Annotated[HTTPAuthorizationCredentials, Depends(HTTPBearer())]
 ) -> dict[str, Any]:
     try:
-        claims: dict[str, Any] = jwt.decode(
-            credentials.credentials, request.app.state.key, audience=AUDIENCE
-        )
+        claims: dict[str, Any] = request.app.state.verify(credentials.credentials)
     except jwt.InvalidTokenError:
         raise HTTPException(401) from None
+    if claims["exp"] < time.time():
+        raise HTTPException(401)
     return claims
 
 
@@ -129,21 +131,6 @@ async def list_members(session: Session, limit: int = 50) -> Any:
     return (await session.scalars(select(Member).order_by(Member.id).limit(limit))).all()
 
 
-@router.get("/v1/register", response_model=Register)
-async def read_register(session: Session) -> Any:
-    """A summary of all members."""
-    ids = (await session.scalars(select(Member.id).where(Member.status == "member"))).all()
-    sector = func.unnest(Member.sectors).label("sector")
-    sectors = await session.execute(select(sector, func.count()).group_by(sector))
-    return {
-        "url": f"{URL}/v1/register",
-        "as_of": _now().date(),
-        "members_count": len(ids),
-        "sector_counts": dict(row._tuple() for row in sectors),
-        "members_digest": hashlib.sha256("\n".join(sorted(ids)).encode()).hexdigest(),
-    }
-
-
 @router.get("/v1/inbox", response_model=list[InboxItemView])
 async def list_inbox(session: Session, member_id: OwnMember, limit: int = 20) -> Any:
     """The latest notices to a member."""
@@ -191,9 +178,11 @@ def _now() -> datetime:
 
 def create(key_set: dict[str, Any]) -> FastAPI:
     """The app. ``key_set``: the JWKS of the token issuer. The database URL comes from the environment."""
-    engine = create_async_engine(os.environ[DATABASE], pool_size=15)  # noqa: TID251 - a peer
+    engine = partial(create_async_engine, os.environ[DATABASE], pool_size=16)  # noqa: TID251 - a peer
     app = FastAPI()
     app.include_router(router)
-    app.state.sessions = async_sessionmaker(engine, expire_on_commit=False)
-    app.state.key = jwt.PyJWKSet.from_dict(key_set).keys[0]
+    app.state.sessions = async_sessionmaker(engine(), expire_on_commit=False)
+    app.state.readers = async_sessionmaker(engine(isolation_level="AUTOCOMMIT"))
+    key = jwt.PyJWKSet.from_dict(key_set).keys[0]
+    app.state.verify = lru_cache(1000)(partial(jwt.decode, key=key, audience=AUDIENCE))
     return app

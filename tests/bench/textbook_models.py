@@ -1,4 +1,4 @@
-"""The ORM and response models of the baseline app in ``textbook_api``."""
+"""The ORM and response models of the peer in ``textbook_api``."""
 
 from datetime import date, datetime
 from typing import Any, ClassVar
@@ -246,16 +246,6 @@ MatterView = _view_of(
     participants=(list[_view_of(Participant, Row)], ...),  # type: ignore[misc]
     deadlines=(list[_view_of(Deadline, Row)], ...),  # type: ignore[misc]
 )
-
-
-class Register(BaseModel):
-    """A summary of all members."""
-
-    url: str
-    as_of: date
-    members_count: int
-    sector_counts: dict[str, int]
-    members_digest: str
 
 
 class Draft(BaseModel):

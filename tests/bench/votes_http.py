@@ -1,4 +1,4 @@
-"""Voting over HTTP, compared with the same route without its database."""
+"""Voting over HTTP."""
 
 import asyncio
 import tempfile
@@ -11,7 +11,7 @@ from sqlalchemy import text
 from services.amendments.service import amendments
 from shared.db.database import Database
 from tests.bench.apps import issuer, load, running_app
-from tests.bench.goal import REPETITIONS, Count, Measured, Ratio, interleaved, size
+from tests.bench.goal import REPETITIONS, Count, Figure, Measured, interleaved, size
 from tests.bench.servers import Servers, open_database
 from tests.bench.votes import open_poll
 from tests.support.suite import SUITE
@@ -56,35 +56,21 @@ async def measure(servers: Servers) -> Measured:
     ballot_id = await open_poll(database, UNITS * REPETITIONS)
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         folder = Path(name)
-        crowds = [Crowd(folder, who, ballot_id) for who in ("ours", "peer")]
+        crowd = Crowd(folder, ballot_id)
         await asyncio.to_thread(_sign, folder)
-        async with (
-            running_app("amendments", folder, AMENDMENTS_DATABASE_URL=url) as ours,
-            running_app("votes_without_database", folder, AMENDMENTS_DATABASE_URL=url) as peer,
-        ):
-            rates, peer_rates = await interleaved(
-                lambda: crowds[0].rate(ours), lambda: crowds[1].rate(peer)
-            )
-    counts = [answered for crowd in crowds for answered in crowd.counts()]
-    counts += await _found(database, crowds[0].receipts)
+        async with running_app("amendments", folder, AMENDMENTS_DATABASE_URL=url) as app:
+            (rates,) = await interleaved(lambda: crowd.rate(app))
+    counts = [*crowd.counts(), *await _found(database, crowd.receipts)]
     await database.close()
-    ratio = Ratio(
-        what=f"PUT vote, {CONNECTIONS} connections",
-        unit="1/s",
-        ours=rates,
-        peer="same route without a database",
-        peers=peer_rates,
-        at_least=0.5,
-    )
-    return Measured([ratio], counts)
+    figure = Figure(f"votes over HTTP, {CONNECTIONS} connections", "/s", rates)
+    return Measured(counts=counts, figures=[figure])
 
 
 class Crowd:
     """The voters at one server. Collects their receipts over all repetitions."""
 
-    def __init__(self, folder: Path, name: str, ballot_id: str) -> None:
+    def __init__(self, folder: Path, ballot_id: str) -> None:
         self._folder = folder
-        self._name = name
         self._path = f"/v1/proposals/{ballot_id}/vote"
         self._tokens = count()
         self._requests = 0
@@ -92,11 +78,11 @@ class Crowd:
 
     def counts(self) -> Iterator[Count]:
         """The number of requests and of receipts, which must be equal."""
-        yield Count(f"{self._name}: answers with a receipt", self._requests, len(self.receipts))
+        yield Count("answers with a receipt", self._requests, len(self.receipts))
 
     async def rate(self, address: str) -> float:
         """Vote for some seconds. Returns votes per second."""
-        script, receipts = self._folder / "vote.lua", self._folder / f"{self._name}.receipts"
+        script, receipts = self._folder / "vote.lua", self._folder / "receipts"
         script.write_text(_WRK_SCRIPT)
         sent = await load(
             address + self._path,

@@ -1,11 +1,12 @@
 """Simulated users who sign in to a ``SmallServer`` by e-mail, and helpers that import members and issue a circular."""
 
+import asyncio
 import csv
 import io
 import re
 from http.cookies import SimpleCookie
 from typing import Any
-from urllib.parse import urljoin
+from urllib.parse import urljoin, urlsplit
 
 import httpx
 
@@ -17,6 +18,7 @@ from tests.support.mailbox import Mailbox
 from tests.support.postgres import raw_connection
 from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer
 
+RELOAD_SECONDS = 5
 TITLE = "关于开展自律检查的通知"
 CODE = re.compile(r"(\d{4} \d{4}) 登录验证码")
 
@@ -28,12 +30,19 @@ class PageError(Exception):
 class Browser:
     """A simulated browser with the IP ``address``, behind a reverse proxy that sends its requests through
     ``transport``.
+
+    After a 503, the user waits and reloads, up to ``reloads`` times. ``refusals`` counts these responses.
     """
 
     def __init__(
-        self, server: SmallServer, transport: httpx.AsyncBaseTransport, address: str
+        self,
+        server: SmallServer,
+        transport: httpx.AsyncBaseTransport,
+        address: str,
+        reloads: int = 0,
     ) -> None:
         self._url, self._wire = server.url, transport
+        self._reloads, self.refusals = reloads, 0
         self._headers = {"X-Forwarded-For": address, "Accept": "text/html"}
         self._cookies: dict[str, str] = {}
         self.at = f"{PUBLIC_URL}/"
@@ -55,6 +64,10 @@ class Browser:
         page = (await answer.aread()).decode()
         for line in answer.headers.get_list("set-cookie"):
             self._cookies |= {name: cookie.value for name, cookie in SimpleCookie(line).items()}
+        if answer.status_code == 503 and self.refusals < self._reloads:
+            self.refusals += 1
+            await asyncio.sleep(RELOAD_SECONDS)
+            return await self.open(self.at, **form)
         if answer.is_error:
             raise PageError(answer.status_code, self.at)
         return await self.open(answer.headers["location"]) if answer.is_redirect else page
@@ -138,10 +151,24 @@ async def read_circular(browser: Browser, codes: SignInCodes, address: str) -> s
 
     Raise ``PageError`` if a page returns an HTTP error.
     """
-    await browser.open("/sign-in?to=/zh/")
-    await browser.open("", address=address)
-    await browser.open("", address=address, code=await codes.wait_for(address))
+    await _sign_in(browser, codes, address, "/zh/")
     inbox = await browser.open("/zh/inbox")
     link = re.search(rf'href="(/zh/inbox/[^"]+)">[^<]*{TITLE}', inbox)
     assert link, inbox
     return await browser.open(link[1])
+
+
+async def follow_link(browser: Browser, codes: SignInCodes, address: str, link: str) -> str:
+    """Open the link in the circular's e-mail, sign in when its page asks for that, and return the circular's HTML."""
+    try:
+        return await browser.open(link)
+    except PageError as error:
+        if error.args[0] != 401:
+            raise
+    return await _sign_in(browser, codes, address, urlsplit(browser.at).path)
+
+
+async def _sign_in(browser: Browser, codes: SignInCodes, address: str, to: str) -> str:
+    await browser.open(f"/sign-in?to={to}")
+    await browser.open("", address=address)
+    return await browser.open("", address=address, code=await codes.wait_for(address))
