@@ -4,15 +4,15 @@ from datetime import date
 
 import pytest
 
-from services.amendments.overview.domain.calendar import (
+from services.amendments.days_off.domain.calendar import (
     apply_day_entries,
     format_date_ranges,
     holidays_and_working_weekends,
     is_year_known,
     missing_year,
 )
-from services.amendments.overview.domain.parser import DayTexts, parse_days
-from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
+from services.amendments.days_off.domain.parser import DayTexts, parse_days
+from services.amendments.days_off.errors import DayIsOver, DaySaidTwice, DaysUnreadable, DayTooFar
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, Term
 

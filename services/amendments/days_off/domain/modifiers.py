@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterable
 from itertools import pairwise
 
-from services.amendments.overview.domain import words
-from services.amendments.overview.domain.tokens import Ambiguous, Token
+from services.amendments.days_off.domain import words
+from services.amendments.days_off.domain.tokens import Ambiguous, Token
 
 _SHORT = re.compile(rf"{words.HAN}|[a-z']+")
 _HARMLESS_AFTER_RANGE = ("之间", "为止", "无")

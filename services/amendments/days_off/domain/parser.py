@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from datetime import date, timedelta
 from typing import Literal
 
-from services.amendments.overview.domain import modifiers, words
-from services.amendments.overview.domain.calendar import COUNTRY, DayEntry, days_between
-from services.amendments.overview.domain.lines import Line, is_typical
-from services.amendments.overview.domain.modifiers import find, of_kind
-from services.amendments.overview.domain.tokens import (
+from services.amendments.days_off.domain import modifiers, words
+from services.amendments.days_off.domain.calendar import COUNTRY, DayEntry, days_between
+from services.amendments.days_off.domain.lines import Line, is_typical
+from services.amendments.days_off.domain.modifiers import find, of_kind
+from services.amendments.days_off.domain.tokens import (
     NEARBY,
     Ambiguous,
     Token,
@@ -19,7 +19,7 @@ from services.amendments.overview.domain.tokens import (
     has_date,
     scan,
 )
-from services.amendments.overview.errors import DaysAmbiguous, DaysUnreadable
+from services.amendments.days_off.errors import DaysAmbiguous, DaysUnreadable
 from shared.kernel.names import normalize_pasted
 from shared.kernel.time_limits import NO_CALENDAR_OVERRIDES, CalendarOverrides, official_holidays
 

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import date, timedelta
 
-from services.amendments.overview.domain import words
-from services.amendments.overview.domain.calendar import days_between
+from services.amendments.days_off.domain import words
+from services.amendments.days_off.domain.calendar import days_between
 
 MAX_RANGE_DAYS = 31
 """Maximum number of days in a date range. A longer range is assumed to be a typo."""

@@ -9,16 +9,16 @@ from pydantic import Field
 
 from services.amendments.context import CurrentContext
 from services.amendments.convention.api import SECRETARY
-from services.amendments.overview.domain import calendar
-from services.amendments.overview.domain.parser import DayTexts, WarningCode
-from services.amendments.overview.errors import (
+from services.amendments.days_off.domain import calendar
+from services.amendments.days_off.domain.parser import DayTexts, WarningCode
+from services.amendments.days_off.errors import (
     DayIsOver,
     DaySaidTwice,
     DaysAmbiguous,
     DaysUnreadable,
     DayTooFar,
 )
-from services.amendments.overview.usecases import record_days_off
+from services.amendments.days_off.usecases import record_days_off
 from shared.db.rulebooks import newest_days, rulebook_in_force
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.approvals import PENDING_APPROVAL

@@ -4,11 +4,11 @@ from datetime import date
 
 import pytest
 
-from services.amendments.overview.domain.calendar import days_between
-from services.amendments.overview.domain.parser import DayTexts, parse_days
-from services.amendments.overview.errors import DaysAmbiguous, DaysUnreadable
+from services.amendments.days_off.domain.calendar import days_between
+from services.amendments.days_off.domain.parser import DayTexts, parse_days
+from services.amendments.days_off.errors import DaysAmbiguous, DaysUnreadable
 from shared.kernel.time_limits import CalendarOverrides
-from tests.unit.amendments.overview.notices import NOTICES
+from tests.unit.amendments.days_off.notices import NOTICES
 
 YEAR = 2027
 """The examples state weekdays. The parser does not depend on today's date."""

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from datetime import date
 from itertools import pairwise
 
-from services.amendments.overview.domain import modifiers, words
-from services.amendments.overview.domain.calendar import COUNTRY, SATURDAY
-from services.amendments.overview.domain.modifiers import find, of_kind
-from services.amendments.overview.domain.tokens import Ambiguous, Token, clauses
+from services.amendments.days_off.domain import modifiers, words
+from services.amendments.days_off.domain.calendar import COUNTRY, SATURDAY
+from services.amendments.days_off.domain.modifiers import find, of_kind
+from services.amendments.days_off.domain.tokens import Ambiguous, Token, clauses
 from shared.kernel.time_limits import official_holidays
 
 MAX_STATUSES = 60

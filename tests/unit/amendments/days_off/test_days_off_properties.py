@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from services.amendments.overview.domain.parser import DayTexts, parse_days
-from services.amendments.overview.errors import DaysAmbiguous, DaysUnreadable
+from services.amendments.days_off.domain.parser import DayTexts, parse_days
+from services.amendments.days_off.errors import DaysAmbiguous, DaysUnreadable
 
 TEXTS = 1_000
 

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from datetime import date
 
 from services.amendments.convention import store as convention
+from services.amendments.days_off.domain import calendar
+from services.amendments.days_off.domain.parser import DayTexts, ParserWarning, parse_days
 from services.amendments.founding import store as founding_store
-from services.amendments.overview.domain import calendar
-from services.amendments.overview.domain.parser import DayTexts, ParserWarning, parse_days
 from services.amendments.proposals.domain.lifecycle import ProposalStatus
 from services.amendments.proposals.domain.proposal import DAY_OFF, Proposal
 from services.amendments.proposals.store import proposals

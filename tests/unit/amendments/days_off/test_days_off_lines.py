@@ -4,9 +4,9 @@ from datetime import date
 
 import pytest
 
-from services.amendments.overview.domain import modifiers, words
-from services.amendments.overview.domain.lines import MAX_STATUSES, Line
-from services.amendments.overview.domain.tokens import MAX_TOKENS, Ambiguous, Tokenizer, Years
+from services.amendments.days_off.domain import modifiers, words
+from services.amendments.days_off.domain.lines import MAX_STATUSES, Line
+from services.amendments.days_off.domain.tokens import MAX_TOKENS, Ambiguous, Tokenizer, Years
 
 
 def tokens_of(line):

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 
-from services.amendments.overview.errors import DayIsOver, DaySaidTwice, DayTooFar
+from services.amendments.days_off.errors import DayIsOver, DaySaidTwice, DayTooFar
 from shared.kernel.pending import Change
 from shared.kernel.text import Text
 from shared.kernel.time_limits import CalendarOverrides, is_day_off, official_holidays
