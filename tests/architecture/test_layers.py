@@ -110,13 +110,11 @@ def forbidden_libraries(service: Path) -> Iterator[str]:
 def impure_domains(service: Path) -> Iterator[str]:
     """Yield forbidden imports in the ``domain`` and ``errors`` layers.
 
-    A domain module may import the kernel, the reader of lists, and its service's domain and error modules. An error
+    A domain module may import the kernel, the readers of lists and reply slips, and its service's domain and error modules. An error
     module may not import a domain module.
     """
     for layer, lower in (("domain", "domain|errors"), ("errors", "errors")):
-        allowed = (
-            rf"shared\.(kernel|lists)\.|services\.{service.name}\.(optional\.)?\w+\.({lower})\."
-        )
+        allowed = rf"shared\.(kernel|lists|slips)\.|services\.{service.name}\.(optional\.)?\w+\.({lower})\."
         for file in layer_files(service, layer):
             for module, name in imports_of(file):
                 is_pure = module.partition(".")[0] in PURE_LIBRARIES

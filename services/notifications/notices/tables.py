@@ -24,7 +24,7 @@ from services.notifications.notices.domain.notice import (
 from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 from shared.db.searching import search_column
 from shared.kernel.actor import Role
-from shared.kernel.slip_lines import Question
+from shared.slips.lines import Question
 
 metadata = new_metadata()
 

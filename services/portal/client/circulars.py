@@ -8,7 +8,7 @@ from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import MemberName
 from services.portal.client.models import Input, Items, Listing, Model, NextNumber, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
-from shared.kernel.slip_lines import CHOICE_SEPARATOR, allows_several
+from shared.slips.lines import CHOICE_SEPARATOR, allows_several
 
 
 class Audience(Model):

@@ -10,7 +10,7 @@ from services.notifications.notices.domain.reply_slip import parse_questions
 from services.portal.client.circulars import Question
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.views.circulars.slip_text import options_in, repeated_for, slip_text
-from shared.kernel.slip_lines import clean_option, clean_question
+from shared.slips.lines import clean_option, clean_question
 
 A, B, C = "北京甲公司", "上海乙公司", "云川市广播、电视中心"
 ENGLISH = "Northern Access Co., Ltd."

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from shared.kernel.slip_lines import CHOICE_SEPARATOR, AnswerKind, Question
+from shared.slips.lines import CHOICE_SEPARATOR, AnswerKind, Question
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from services.notifications.circulars.domain.totals import (
     totals_of,
 )
 from shared.http.views import View, response_example
-from shared.kernel.slip_lines import AnswerKind
+from shared.slips.lines import AnswerKind
 
 
 class OptionCountOut(View):

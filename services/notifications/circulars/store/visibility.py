@@ -56,7 +56,7 @@ from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader
 from shared.kernel.actor import Actor, Role, member_of, subject_of
 from shared.kernel.errors import NotFound
-from shared.kernel.slip_lines import Question
+from shared.slips.lines import Question
 
 _CATEGORY = func.json_extract_path_text(circulars.c.content, "category")
 _SUBCATEGORY = case(

@@ -1,13 +1,13 @@
 """Parser for a circular's reply slip, a questionnaire that the secretary writes with one question per line.
 
-``shared.kernel.slip_lines`` reads each line. Questions below a line 每人 (``each person``) or 每条 (``each comment``) can be
+``shared.slips.lines`` reads each line. Questions below a line 每人 (``each person``) or 每条 (``each comment``) can be
 answered several times.
 """
 
 from dataclasses import dataclass, replace
 
-from shared.kernel.slip_lines import Question, read_line, split_lines
 from shared.kernel.text import clean_text, normal_form
+from shared.slips.lines import Question, read_line, split_lines
 
 
 @dataclass(frozen=True, slots=True)

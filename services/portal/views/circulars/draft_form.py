@@ -32,7 +32,7 @@ from services.portal.web.fields import (
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
-from shared.kernel.slip_lines import allows_several, clean_option, clean_question
+from shared.slips.lines import allows_several, clean_option, clean_question
 
 AUDIENCES = {
     "all": _l("All members"),

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 
 from services.portal.client.circulars import Question
 from services.portal.web.i18n import _, pgettext
-from shared.kernel.slip_lines import REPEAT_MARKERS, clean_option, read_line, write_line
-from shared.kernel.slip_options import split_options
+from shared.slips.lines import REPEAT_MARKERS, clean_option, read_line, write_line
+from shared.slips.options import split_options
 
 
 def slip_text(

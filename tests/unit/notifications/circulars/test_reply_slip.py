@@ -16,7 +16,7 @@ from services.notifications.circulars.domain.reply import (
 from services.notifications.circulars.errors import ReplyIncorrect, TooManyReplyFiles
 from services.notifications.notices.domain.notice import Wording
 from services.notifications.notices.domain.reply_slip import IssuedSlip, parse_questions
-from shared.kernel.slip_lines import AnswerKind, Question
+from shared.slips.lines import AnswerKind, Question
 
 SLIP = "来否：来／不来\n人数：数字\n盖章/签字：文件\n发票抬头：____\n\n每人：\n姓名"
 CHOICE = AnswerKind.CHOICE

@@ -6,7 +6,7 @@ import re
 import pytest
 
 from services.notifications.notices.domain.reply_slip import parse_questions
-from shared.kernel.slip_lines import AnswerKind, Question, write_line
+from shared.slips.lines import AnswerKind, Question, write_line
 
 AS_RELEASED = """
 Here by 9:30: yes/no → Here by 9:30 | yes | no

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from shared.kernel.slip_options import ANY_MARK, BOXES, find_marks, mask, split_options
 from shared.kernel.text import clean_text, is_invisible, normal_form
+from shared.slips.options import ANY_MARK, BOXES, find_marks, mask, split_options
 
 
 class AnswerKind(StrEnum):
