@@ -3,14 +3,14 @@
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.circulars import ListedCircular
+from services.portal.client.amendments.proposals import Proposal
+from services.portal.client.amendments.redlines import Redline
+from services.portal.client.cases.matters import Matter
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import MemberName
-from services.portal.client.matters import Matter
-from services.portal.client.members import Member
+from services.portal.client.membership.members import Member
 from services.portal.client.models import Listing, Model, Named, Record
-from services.portal.client.proposals import Proposal
-from services.portal.client.redlines import Redline
+from services.portal.client.notifications.circulars import ListedCircular
 
 Matters = Literal["reports", "violation-cases", "disputes", "inspections", "assessments"]
 

@@ -4,7 +4,7 @@ from datetime import date, datetime
 from typing import Literal
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.members import AuditEntry
+from services.portal.client.membership.members import AuditEntry
 from services.portal.client.models import Items, Listing, Model, Service, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from services.portal.client.applications import Application
 from services.portal.client.lookups import Convention
+from services.portal.client.membership.applications import Application
 from services.portal.client.models import Text
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
 from services.portal.documents.office import Office, enclosures, salutation, title_of, written

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from services.portal.client.bulletins import Bulletin, Movement
+from services.portal.client.membership.bulletins import Bulletin, Movement
 from services.portal.documents.model import Block, Document, Paragraph, Table
 from services.portal.documents.office import Office, closing_formula, sections, written
 from services.portal.web.i18n import _, localized, pgettext

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile
 
+from services.portal.client.cases.violation_cases import Allegation, CaseEntry, Finding, Standing
 from services.portal.client.lookups import Convention, MemberName
-from services.portal.client.violation_cases import Allegation, CaseEntry, Finding, Standing
 from services.portal.documents.model import Block, Document, Link, Paragraph
 from services.portal.documents.office import (
     Office,

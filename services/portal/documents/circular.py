@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from services.portal.client.circulars import Circular, Question
-from services.portal.client.circulars import Document as Attachment
-from services.portal.client.notices import MemberWithoutEmail
+from services.portal.client.notifications.circulars import Circular, Question
+from services.portal.client.notifications.circulars import Document as Attachment
+from services.portal.client.notifications.notices import MemberWithoutEmail
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
 from services.portal.documents.office import (
     Office,

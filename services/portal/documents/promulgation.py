@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
+from services.portal.client.amendments.proposals import Proposal
+from services.portal.client.amendments.redlines import ProvisionRedline
 from services.portal.client.lookups import Convention, Rulebook
 from services.portal.client.models import Text
-from services.portal.client.proposals import Proposal
-from services.portal.client.redlines import ProvisionRedline
 from services.portal.documents.model import Block, Document, Paragraph
 from services.portal.documents.office import (
     Office,

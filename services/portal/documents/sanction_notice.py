@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from services.portal.client.cases.results import Result
 from services.portal.client.lookups import Convention
-from services.portal.client.results import Result
 from services.portal.documents.model import Block, Document, Paragraph
 from services.portal.documents.office import Office, closing_formula, sections, title_of, written
 from services.portal.web.citations import Applied, Citation

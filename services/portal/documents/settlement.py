@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from services.portal.client.disputes import DisputeEntry
+from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import MemberName
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
 from services.portal.documents.office import Office, enclosures, sections, written

@@ -4,9 +4,9 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from services.portal.client.cases.violation_cases import Allegation, Finding
 from services.portal.client.lookups import Convention, Provision
 from services.portal.client.models import Text
-from services.portal.client.violation_cases import Allegation, Finding
 from services.portal.web.i18n import _, localized
 from shared.kernel.text import shortened
 

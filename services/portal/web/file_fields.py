@@ -8,8 +8,8 @@ from typing import Any
 from starlette.datastructures import UploadFile
 
 from services.portal.api import Refused
+from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
-from services.portal.client.matters import Attachment
 from services.portal.client.root import Client
 from services.portal.web.fields import Field
 from services.portal.web.i18n import _

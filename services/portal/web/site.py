@@ -13,9 +13,9 @@ from cachetools import TTLCache
 
 from services.portal.api import Api, Refused, Visitor
 from services.portal.association import CACHE_SECONDS, KnownAssociation
+from services.portal.client.cases.violation_cases import Allegation, Standing
 from services.portal.client.lookups import Association, Convention, LookupsApi, Rulebook
 from services.portal.client.models import Text
-from services.portal.client.violation_cases import Allegation, Standing
 from services.portal.officers import KnownOfficers
 from services.portal.sign_in import SignIn
 from services.portal.web.citations import Applied, Charge, Citation, citations_of

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.portal.client.violation_cases import Case, CaseEntry
+from services.portal.client.cases.violation_cases import Case, CaseEntry
 from services.portal.views.cases.case_file import CaseFile
 
 NOW = "2027-05-06T09:00:00Z"

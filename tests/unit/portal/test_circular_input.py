@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.notifications.notices.domain.reply_slip import parse_questions
-from services.portal.client.circulars import Question
+from services.portal.client.notifications.circulars import Question
 from services.portal.views.circulars.pasted_names import names_in
 from services.portal.views.circulars.slip_text import options_in, repeated_for, slip_text
 from shared.slips.lines import clean_option, clean_question

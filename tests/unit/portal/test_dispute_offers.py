@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from services.portal.client.disputes import Details, Dispute, DisputeEntry
-from services.portal.client.matters import Participant
+from services.portal.client.cases.disputes import Details, Dispute, DisputeEntry
+from services.portal.client.cases.matters import Participant
 from services.portal.languages import LANGUAGES
 from services.portal.views.disputes.offers import Offer, commitment_line, offers_in
 from services.portal.web.i18n import using_language

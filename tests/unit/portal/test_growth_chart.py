@@ -5,7 +5,7 @@ from datetime import date
 import httpx
 import pytest
 
-from services.portal.client.members import Point
+from services.portal.client.membership.members import Point
 from services.portal.views.members.growth import MAX_LABELS, GrowthChart
 from tests.support.portal_app import not_found, portal_browser
 

@@ -9,7 +9,7 @@ import pytest
 from services.cases.docket.domain.lifecycle import Action
 from services.membership.applications.domain.application import MAX_APPLICATION_DOCUMENT_BYTES
 from services.membership.imports.domain.list_problems import REASONS
-from services.portal.client.applications import ProvisionToSign
+from services.portal.client.membership.applications import ProvisionToSign
 from services.portal.client.models import Text
 from services.portal.client.personal_data import Place
 from services.portal.sign_in import TOKEN

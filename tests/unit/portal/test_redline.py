@@ -3,8 +3,8 @@
 from markupsafe import Markup
 
 from services.amendments.convention.domain.redline import diff_texts
+from services.portal.client.amendments.redlines import ProvisionRedline, Run
 from services.portal.client.models import Text
-from services.portal.client.redlines import ProvisionRedline, Run
 from services.portal.web.templating import environment
 from tests.support.postgres import ZONE
 

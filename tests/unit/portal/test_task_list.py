@@ -3,7 +3,7 @@
 from datetime import date
 
 from services.portal.client.agenda import Agenda
-from services.portal.client.inbox import Heading
+from services.portal.client.notifications.inbox import Heading
 from services.portal.views.home.tasks import Principal, Task, in_order, news_in, overflow, tasks_in
 
 FIRST, SECOND = Principal("mem_1", "甲"), Principal("mem_2", "乙")

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import date
 from itertools import takewhile
 
-from services.portal.client.matters import Deadline, Participant
-from services.portal.client.violation_cases import Allegation, Case, CaseEntry, Standing
+from services.portal.client.cases.matters import Deadline, Participant
+from services.portal.client.cases.violation_cases import Allegation, Case, CaseEntry, Standing
 from services.portal.views.cases.labels import STAGES
 from services.portal.web.progress import Stage, progress_line
 

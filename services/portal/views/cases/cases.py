@@ -8,8 +8,8 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Response
 from pydantic import BeforeValidator
 
+from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.models import Subject
-from services.portal.client.violation_cases import Case, CaseFilter
 from services.portal.documents.case_letters import TITLES
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS, APPROVAL, LETTER, actions_in

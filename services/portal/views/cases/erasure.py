@@ -5,9 +5,9 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.matters import Exhibit
+from services.portal.client.cases.violation_cases import MatterKind
 from services.portal.client.endpoints import all_pages
-from services.portal.client.matters import Exhibit
-from services.portal.client.violation_cases import MatterKind
 from services.portal.web.fields import TextField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l

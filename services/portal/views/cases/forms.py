@@ -3,7 +3,7 @@
 from hashlib import sha256
 from typing import ClassVar
 
-from services.portal.client.violation_cases import (
+from services.portal.client.cases.violation_cases import (
     NewFinding,
     NewRedaction,
     ResultText,

@@ -7,12 +7,12 @@ from typing import Any
 
 from fastapi import Response
 
-from services.portal.client.endpoints import all_pages
-from services.portal.client.violation_cases import (
+from services.portal.client.cases.violation_cases import (
     Case,
     CaseFilter,
     Standing,
 )
+from services.portal.client.endpoints import all_pages
 from services.portal.views.cases import labels
 from services.portal.views.cases.actions import ACTIONS
 from services.portal.views.cases.case_file import CaseFile

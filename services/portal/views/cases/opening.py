@@ -5,8 +5,8 @@ from collections.abc import Iterable
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.violation_cases import Conduct, Source, Statement
 from services.portal.client.endpoints import Optionals, all_pages
-from services.portal.client.violation_cases import Conduct, Source, Statement
 from services.portal.views.cases.provisions import citable_provisions
 from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField
 from services.portal.web.file_fields import UploadsField

@@ -5,8 +5,8 @@ from typing import Literal
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.matters import Deadline
-from services.portal.client.violation_cases import StatementAction
+from services.portal.client.cases.matters import Deadline
+from services.portal.client.cases.violation_cases import StatementAction
 from services.portal.views.cases.actions import ACTIONS, COMMENTS, actions_in
 from services.portal.views.cases.case_file import HEARING, OFFICERS, RESPONSE, SUSPENSION
 from services.portal.views.cases.forms import (

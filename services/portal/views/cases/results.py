@@ -7,7 +7,7 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.results import Result
+from services.portal.client.cases.results import Result
 from services.portal.views.cases import labels
 from services.portal.views.cases.provisions import citable_provisions
 from services.portal.views.documents.cases import choose_edition, read_editions, sanction_notice

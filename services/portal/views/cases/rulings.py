@@ -4,14 +4,14 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.models import Text
-from services.portal.client.violation_cases import (
+from services.portal.client.cases.violation_cases import (
     AppealDecision,
     Case,
     Conduct,
     NewFinding,
     ResultText,
 )
+from services.portal.client.models import Text
 from services.portal.views.cases.actions import ACTIONS, APPROVAL
 from services.portal.views.cases.case_file import HEARING, has_same_text
 from services.portal.views.cases.forms import (

@@ -6,10 +6,10 @@ from typing import Any, Literal
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.circulars import Circular, Preview
 from services.portal.client.endpoints import Optionals
-from services.portal.client.inbox import Message
-from services.portal.client.notices import CIRCULAR_ISSUED
+from services.portal.client.notifications.circulars import Circular, Preview
+from services.portal.client.notifications.inbox import Message
+from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.client.root import Client
 from services.portal.views.circulars.drafting import back_to, render_file_form
 from services.portal.views.circulars.follow_up import PAGE_SIZE, read_follow_up

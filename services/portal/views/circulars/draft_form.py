@@ -5,7 +5,7 @@ from typing import Any
 
 from wtforms.validators import ValidationError
 
-from services.portal.client.circulars import (
+from services.portal.client.notifications.circulars import (
     AudienceInput,
     Circular,
     DraftInput,

@@ -9,8 +9,8 @@ from typing import Annotated
 from fastapi import APIRouter, Query, Response
 
 from services.portal.api import Refused
-from services.portal.client.circulars import AudienceInput, Circular, Document
 from services.portal.client.lookups import Term
+from services.portal.client.notifications.circulars import AudienceInput, Circular, Document
 from services.portal.client.root import Client
 from services.portal.views.circulars.draft_form import (
     AUDIENCES,

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from services.portal.client.notices import (
+from services.portal.client.notifications.notices import (
     PhoneContact,
     Receipts,
     Replies,

@@ -9,8 +9,8 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import path_of
-from services.portal.client.inbox import Heading, Message
-from services.portal.client.notices import CIRCULAR_ISSUED
+from services.portal.client.notifications.inbox import Heading, Message
+from services.portal.client.notifications.notices import CIRCULAR_ISSUED
 from services.portal.documents.circular import CircularPapers
 from services.portal.documents.office import letter_text
 from services.portal.views.cases.results import render_result

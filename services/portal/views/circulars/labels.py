@@ -1,6 +1,6 @@
 """The names of categories."""
 
-from services.portal.client.inbox import Heading
+from services.portal.client.notifications.inbox import Heading
 from services.portal.web.i18n import _lp, pgettext
 
 CATEGORIES = {

@@ -11,7 +11,7 @@ from fastapi.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from services.portal.api import Refused
-from services.portal.client.notices import CIRCULAR_ISSUED, MemberReply, Replies
+from services.portal.client.notifications.notices import CIRCULAR_ISSUED, MemberReply, Replies
 from services.portal.views.circulars.follow_up import contacts_of, read_follow_up, tally_of
 from services.portal.views.circulars.reply_form import reply_form
 from services.portal.views.circulars.reply_sheet import replies_workbook

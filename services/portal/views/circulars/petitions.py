@@ -5,7 +5,7 @@ import asyncio
 from fastapi import APIRouter, Response
 
 from services.portal.client.models import Text
-from services.portal.client.petitions import Petition
+from services.portal.client.notifications.petitions import Petition
 from services.portal.web.fields import CheckboxesField, Option, TextAreaField, TextField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, _lp, localized, pgettext

@@ -6,10 +6,10 @@ from typing import Any
 from starlette.datastructures import FormData
 
 from services.portal.api import Api
-from services.portal.client.circulars import Question
+from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
-from services.portal.client.matters import Attachment
-from services.portal.client.notices import Answers, Reply
+from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.notices import Answers, Reply
 from services.portal.web.fields import (
     CheckboxesField,
     Field,

@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping, Sequence
 from zoneinfo import ZoneInfo
 
-from services.portal.client.circulars import Question
-from services.portal.client.notices import MemberReply
+from services.portal.client.notifications.circulars import Question
+from services.portal.client.notifications.notices import MemberReply
 from services.portal.web.i18n import _, pgettext
 from shared.http.spreadsheet import as_xlsx
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from services.portal.client.circulars import Question
+from services.portal.client.notifications.circulars import Question
 from services.portal.web.i18n import _, pgettext
 from shared.slips.lines import REPEAT_MARKERS, clean_option, read_line, write_line
 from shared.slips.options import split_options

@@ -5,7 +5,7 @@ import hashlib
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.days_off import DaysWarning, Preview
+from services.portal.client.amendments.days_off import DaysWarning, Preview
 from services.portal.views.convention.months import months_of
 from services.portal.web.fields import HiddenField, RadioField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form

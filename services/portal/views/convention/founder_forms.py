@@ -7,8 +7,8 @@ from typing import Any
 
 from wtforms.form import BaseForm
 
-from services.portal.client.founding import AccountInput, FounderDetails, FounderInput
-from services.portal.client.imports import ListWarning
+from services.portal.client.amendments.founding import AccountInput, FounderDetails, FounderInput
+from services.portal.client.membership.imports import ListWarning
 from services.portal.client.models import Text
 from services.portal.web.fields import (
     CheckboxesField,

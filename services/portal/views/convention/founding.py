@@ -7,8 +7,8 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.convention import FullText
-from services.portal.client.founding import FounderDetails, FounderInput, Founding
+from services.portal.client.amendments.convention import FullText
+from services.portal.client.amendments.founding import FounderDetails, FounderInput, Founding
 from services.portal.views.convention.founder_forms import (
     COLUMNS,
     FoundersForm,

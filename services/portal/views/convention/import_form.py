@@ -6,15 +6,15 @@ from http import HTTPStatus
 from typing import Any
 
 from services.portal.api import Refused
-from services.portal.client.convention import (
+from services.portal.client.amendments.convention import (
     Article,
     Extraction,
     FullText,
     ImportInput,
     RuleInput,
 )
+from services.portal.client.amendments.proposal_drafts import TextInput
 from services.portal.client.lookups import Rule, Rulebook
-from services.portal.client.proposal_drafts import TextInput
 from services.portal.views.convention.rule_fields import (
     TOPICS,
     TWO_PERSON_APPROVAL,

@@ -9,7 +9,7 @@ from fastapi import APIRouter, Response
 from starlette.datastructures import FormData
 
 from services.portal.api import Refused
-from services.portal.client.convention import CheckedText, Extraction
+from services.portal.client.amendments.convention import CheckedText, Extraction
 from services.portal.views.convention.doubts import Doubt, doubts_in, rule_sentences, with_decisions
 from services.portal.views.convention.import_form import ImportForm, initial_import
 from services.portal.web.forms import FORM, Action

@@ -4,8 +4,8 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.interpretations import InterpretationInput
-from services.portal.client.proposal_drafts import TextInput
+from services.portal.client.amendments.interpretations import InterpretationInput
+from services.portal.client.amendments.proposal_drafts import TextInput
 from services.portal.views.convention.text import render_without_text
 from services.portal.web.citations import provision_choices
 from services.portal.web.fields import CheckboxField, DateField, SelectField, TextAreaField

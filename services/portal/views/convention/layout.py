@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from services.portal.client.convention import AnnotatedProvision
+from services.portal.client.amendments.convention import AnnotatedProvision
 from services.portal.client.models import Text
 
 

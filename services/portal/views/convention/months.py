@@ -9,8 +9,8 @@ from datetime import date, timedelta
 
 from babel import dates
 
+from services.portal.client.amendments.days_off import Calendar, DayChange
 from services.portal.client.approvals import Approval
-from services.portal.client.days_off import Calendar, DayChange
 from services.portal.client.models import Text
 from services.portal.web.formats import LOCALES
 from services.portal.web.page import Page

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput
 from services.portal.client.lookups import Ratio, Rule, Term
-from services.portal.client.proposal_drafts import RatioInput, TermInput
 from services.portal.web.fields import Field, IntegerField, RadioField
 from services.portal.web.forms import Row, RowsField
 from services.portal.web.i18n import _l, _lp

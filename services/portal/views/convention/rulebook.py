@@ -6,16 +6,16 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.approvals import Deletable
-from services.portal.client.convention import FullText
-from services.portal.client.interpretations import InterpretationInput
-from services.portal.client.lookups import Convention, Ratio, Rule, Rulebook, Term
-from services.portal.client.proposal_drafts import (
+from services.portal.client.amendments.convention import FullText
+from services.portal.client.amendments.interpretations import InterpretationInput
+from services.portal.client.amendments.proposal_drafts import (
     RatioInput,
     RuleChangeInput,
     TermInput,
     TextInput,
 )
+from services.portal.client.approvals import Deletable
+from services.portal.client.lookups import Convention, Ratio, Rule, Rulebook, Term
 from services.portal.views.convention.rule_fields import (
     TOPICS,
     TWO_PERSON_APPROVAL,

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
-from services.portal.client.convention import SectorInput
+from services.portal.client.amendments.convention import SectorInput
 from services.portal.client.lookups import Rulebook
 from services.portal.web.fields import HiddenField, Option, RadioField, TextField
 from services.portal.web.forms import Row, RowsField

@@ -9,7 +9,7 @@ from fastapi import APIRouter, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.api import Refused
-from services.portal.client.convention import FileType, FullText
+from services.portal.client.amendments.convention import FileType, FullText
 from services.portal.views.convention.layout import blocks_of
 from services.portal.web.citations import full_labels, provision_choices
 from services.portal.web.fields import TextAreaField

@@ -6,8 +6,8 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.inspections import Assessment, AssessmentAction, InspectionEntry
 from services.portal.client.endpoints import all_pages
-from services.portal.client.inspections import Assessment, AssessmentAction, InspectionEntry
 from services.portal.views.disputes.matters import (
     ListFilter,
     StatementForm,

@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from datetime import date
 
-from services.portal.client.disputes import StatementAction
-from services.portal.client.violation_cases import Statement
+from services.portal.client.cases.disputes import StatementAction
+from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.forms import fingerprint
 from services.portal.views.cases.opening import files_field
 from services.portal.views.disputes.matters import Step

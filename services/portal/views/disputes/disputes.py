@@ -10,16 +10,16 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.disputes import (
+from services.portal.client.cases.disputes import (
     Dispute,
     DisputeEntry,
     OfferAction,
     PlainAction,
     StatementAction,
 )
+from services.portal.client.cases.violation_cases import CaseFilter
 from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
-from services.portal.client.violation_cases import CaseFilter
 from services.portal.documents.settlement import party_labels
 from services.portal.views.disputes import dispute_forms as forms
 from services.portal.views.disputes import offers

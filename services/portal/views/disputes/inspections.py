@@ -5,9 +5,9 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.inspections import Inspection, InspectionEntry
+from services.portal.client.cases.violation_cases import Statement
 from services.portal.client.endpoints import all_pages
-from services.portal.client.inspections import Inspection, InspectionEntry
-from services.portal.client.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
 from services.portal.views.disputes.matters import (
     ListFilter,

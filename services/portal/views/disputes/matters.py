@@ -8,9 +8,9 @@ from typing import Annotated, Any
 from fastapi import Depends
 from pydantic import BeforeValidator
 
+from services.portal.client.cases.matters import Deadline, Entry, Matter
+from services.portal.client.cases.violation_cases import CaseFilter, Statement
 from services.portal.client.lookups import Term
-from services.portal.client.matters import Deadline, Entry, Matter
-from services.portal.client.violation_cases import CaseFilter, Statement
 from services.portal.views.cases.opening import files_field
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField

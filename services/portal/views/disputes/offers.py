@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Literal
 
-from services.portal.client.disputes import Dispute, DisputeEntry
+from services.portal.client.cases.disputes import Dispute, DisputeEntry
 from services.portal.web.i18n import _, _lp
 from services.portal.web.progress import Stage, progress_line
 

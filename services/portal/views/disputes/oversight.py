@@ -13,7 +13,7 @@ from fastapi import APIRouter, Response
 from wtforms import ValidationError
 
 from services.portal.api import Refused
-from services.portal.client.oversight import EncodedFile
+from services.portal.client.cases.oversight import EncodedFile
 from services.portal.web.fields import HiddenField, TextAreaField, TextField
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form

@@ -14,10 +14,10 @@ from typing import Any
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
+from services.portal.client.cases.reports import Report, ReportEntry, StatementAction
+from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
-from services.portal.client.reports import Report, ReportEntry, StatementAction
-from services.portal.client.violation_cases import Case, CaseFilter
 from services.portal.views.cases import opening
 from services.portal.views.cases.labels import MEASURES, STATUSES
 from services.portal.views.disputes import reports_forms as forms

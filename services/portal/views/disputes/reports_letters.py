@@ -6,7 +6,7 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.reports import Sender
+from services.portal.client.cases.reports import Sender
 from services.portal.views.cases.labels import MEASURES
 from services.portal.views.disputes.reports import SCREENING_TERM, read_file
 from services.portal.views.disputes.reports_forms import SENDER, SenderForm

@@ -5,8 +5,8 @@ from datetime import datetime
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.applications import Application
 from services.portal.client.lookups import Convention
+from services.portal.client.membership.applications import Application
 from services.portal.documents.accession import Accession
 from services.portal.documents.model import Link
 from services.portal.views.documents.responses import not_found, office_at, send_documents

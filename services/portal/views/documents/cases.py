@@ -6,8 +6,8 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.results import Result
 from services.portal.client.endpoints import all_pages
-from services.portal.client.results import Result
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
 from services.portal.documents.sanction_notice import SanctionNotice

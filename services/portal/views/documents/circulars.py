@@ -7,10 +7,10 @@ from typing import Annotated
 
 from fastapi import APIRouter, Query, Response
 
-from services.portal.client.circulars import Circular, Preview
 from services.portal.client.endpoints import all_pages
-from services.portal.client.inbox import Message
-from services.portal.client.notices import (
+from services.portal.client.notifications.circulars import Circular, Preview
+from services.portal.client.notifications.inbox import Message
+from services.portal.client.notifications.notices import (
     CIRCULAR_ISSUED,
     MemberWithoutEmail,
     Replies,

@@ -5,8 +5,8 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.matters import Participant
 from services.portal.client.endpoints import all_pages
-from services.portal.client.matters import Participant
 from services.portal.documents.settlement import Settlement, party_labels
 from services.portal.views.documents.responses import (
     members_at,

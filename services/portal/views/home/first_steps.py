@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 
-from services.portal.client.circulars import ListedCircular
 from services.portal.client.dashboard import OwnMember
 from services.portal.client.lookups import Convention, OwnSummary, Register
+from services.portal.client.notifications.circulars import ListedCircular
 from services.portal.views.members.member_context import lacks_second_registrar
 from services.portal.web.i18n import _
 from services.portal.web.page import Page

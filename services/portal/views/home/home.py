@@ -8,9 +8,9 @@ from typing import TypeVar
 from fastapi import APIRouter, Response
 
 from services.portal.client.dashboard import Application, DeletionRequest, OwnMember
-from services.portal.client.inbox import Heading
 from services.portal.client.lookups import Convention, Register
 from services.portal.client.models import Items
+from services.portal.client.notifications.inbox import Heading
 from services.portal.views.cases.labels import STATUSES as CASE_STATUSES
 from services.portal.views.home import first_steps
 from services.portal.views.home.task_sources import (

@@ -6,8 +6,8 @@ from datetime import date, datetime
 
 from services.portal.client.agenda import Agenda, Due
 from services.portal.client.endpoints import path_of
-from services.portal.client.inbox import Heading
 from services.portal.client.models import Text
+from services.portal.client.notifications.inbox import Heading
 from services.portal.views.home.labels import HEADLINES, TASKS, WAITING_FOR, deadline_name
 from services.portal.web.i18n import _, localized, pgettext
 from shared.kernel.agenda import WAITING

@@ -8,7 +8,7 @@ from typing import Any, Literal
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.applications import Application, Document
+from services.portal.client.membership.applications import Application, Document
 from services.portal.client.root import Client
 from services.portal.views.joining.application_forms import (
     ACTIONS,

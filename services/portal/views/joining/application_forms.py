@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 from wtforms.form import BaseForm
 from wtforms.validators import ValidationError
 
-from services.portal.client.applications import (
+from services.portal.client.membership.applications import (
     AccountInput,
     Application,
     ApplicationInput,

@@ -4,8 +4,8 @@ import asyncio
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.applications import Application
 from services.portal.client.lookups import Rulebook, Term
+from services.portal.client.membership.applications import Application
 from services.portal.views.documents.applications import CAN_BE_SIGNED
 from services.portal.views.joining.application_forms import ACTIONS, DOCUMENTS, GROUNDS, NEW
 from services.portal.web.i18n import _, ngettext, pgettext

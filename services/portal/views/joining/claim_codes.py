@@ -7,8 +7,8 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.claim_codes import Batch
 from services.portal.client.endpoints import all_pages
+from services.portal.client.membership.claim_codes import Batch
 from services.portal.views.joining.files import letters
 from services.portal.web.fields import Option, RadioField
 from services.portal.web.forms import FORM, Action, Form

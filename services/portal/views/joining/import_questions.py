@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from services.portal.client.imports import Import, ListWarning
+from services.portal.client.membership.imports import Import, ListWarning
 from services.portal.web.fields import CheckboxesField, RadioField
 from services.portal.web.forms import Form
 from services.portal.web.i18n import _, _l

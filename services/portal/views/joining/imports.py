@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Query, Response
 from pydantic import BaseModel
 
-from services.portal.client.imports import Import, ImportOptions, ImportRow
+from services.portal.client.membership.imports import Import, ImportOptions, ImportRow
 from services.portal.client.models import Listing
 from services.portal.views.joining.files import HEADINGS, empty_member_list, heading
 from services.portal.views.joining.import_questions import Question, form_for, questions_of

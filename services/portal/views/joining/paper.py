@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.applications import ClerkInput
+from services.portal.client.membership.applications import ClerkInput
 from services.portal.views.joining.application_actions import (
     render_application_form,
     upload_documents,

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from services.portal.client.applications import ProvisionToSign
+from services.portal.client.membership.applications import ProvisionToSign
 from services.portal.client.models import Text
 
 

@@ -6,7 +6,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.certificates import Issued
 from services.portal.client.endpoints import path_of
-from services.portal.client.members import History, Member
+from services.portal.client.membership.members import History, Member
 from services.portal.views.members.certificate_context import certificate_context
 from services.portal.views.members.member_context import manages, render_member_form
 from services.portal.views.members.qr_code import qr_code

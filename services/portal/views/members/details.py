@@ -5,7 +5,7 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.members import (
+from services.portal.client.membership.members import (
     Changes,
     Member,
     NewColumn,

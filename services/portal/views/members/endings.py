@@ -5,7 +5,7 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.endings import Ending
+from services.portal.client.membership.endings import Ending
 from services.portal.views.members.member_context import (
     ENDING_KINDS,
     OUTCOMES,

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from datetime import date
 
-from services.portal.client.members import Point
+from services.portal.client.membership.members import Point
 from services.portal.web.page import Page
 
 MAX_LABELS = 8

@@ -5,7 +5,7 @@ from typing import ClassVar, Literal
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.members import Member, Retractable
+from services.portal.client.membership.members import Member, Retractable
 from services.portal.views.members.actions import ACTIONS
 from services.portal.views.members.member_context import (
     ENDING_KINDS,

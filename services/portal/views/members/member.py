@@ -7,11 +7,11 @@ from urllib.parse import quote
 from fastapi import APIRouter, Response
 from fastapi.responses import RedirectResponse
 
-from services.portal.client.endings import Ending
 from services.portal.client.endpoints import all_pages
-from services.portal.client.members import AuditEntry, Member
+from services.portal.client.membership.endings import Ending
+from services.portal.client.membership.members import AuditEntry, Member
+from services.portal.client.membership.representatives import Invitation, Representative
 from services.portal.client.models import Listing
-from services.portal.client.representatives import Invitation, Representative
 from services.portal.views.members import certificates, representatives
 from services.portal.views.members.actions import ACTIONS
 from services.portal.views.members.member_context import ENDING_KINDS, acts_for, manages

@@ -8,7 +8,7 @@ from fastapi import Response
 
 from services.portal.client.endpoints import Optionals
 from services.portal.client.lookups import Ratio, Term
-from services.portal.client.members import Member
+from services.portal.client.membership.members import Member
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page

@@ -8,7 +8,7 @@ from http import HTTPStatus
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
-from services.portal.client.members import History, Member
+from services.portal.client.membership.members import History, Member
 from services.portal.client.models import Text
 from services.portal.views.members import certificates
 from services.portal.views.members.record_parts import Part, Tables

@@ -18,9 +18,9 @@ from services.portal.client.member_record import (
     Result,
     Vote,
 )
-from services.portal.client.members import AuditEntry, History, Member
+from services.portal.client.membership.members import AuditEntry, History, Member
+from services.portal.client.membership.representatives import Representative
 from services.portal.client.models import Listing, Service
-from services.portal.client.representatives import Representative
 from services.portal.views.members.member_context import acts_for
 from services.portal.web.page import Page
 

@@ -7,7 +7,7 @@ from typing import Annotated
 from fastapi import APIRouter, Depends, Response
 
 from services.portal.client.endpoints import all_pages
-from services.portal.client.members import Filters, Members, Position
+from services.portal.client.membership.members import Filters, Members, Position
 from services.portal.views.members.growth import growth_chart
 from services.portal.web.page import Page, PublicPage
 from services.portal.web.params import OptionalBool, OptionalDate

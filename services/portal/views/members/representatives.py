@@ -13,8 +13,8 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
-from services.portal.client.members import Member
-from services.portal.client.representatives import Authorization, Representative
+from services.portal.client.membership.members import Member
+from services.portal.client.membership.representatives import Authorization, Representative
 from services.portal.views.members import actions
 from services.portal.views.members.member_context import (
     acts_for,

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from itertools import pairwise
 
-from services.portal.client.members import FullPeriod, History, Member, Names, Period
+from services.portal.client.membership.members import FullPeriod, History, Member, Names, Period
 from services.portal.client.models import Text
 from services.portal.views.members.member_context import ENDING_KINDS, OUTCOMES
 from services.portal.web.i18n import _, _l, localized

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.certificates import Certificate, Issued
-from services.portal.client.members import Period
+from services.portal.client.membership.members import Period
 from services.portal.client.root import Client
 from services.portal.views.members.certificate_context import certificate_context
 from services.portal.web.page import Page, PublicPage

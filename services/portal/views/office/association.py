@@ -2,8 +2,8 @@
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.association import Profile
 from services.portal.client.lookups import Association
+from services.portal.client.notifications.association import Profile
 from services.portal.web.fields import TextField
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form

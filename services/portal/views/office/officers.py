@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.officers import Officer, OfficerChanges, Workload
+from services.portal.client.membership.officers import Officer, OfficerChanges, Workload
 from services.portal.views.office.approval_changes import rule_name
 from services.portal.web.fields import CheckboxesField, Option, TextField
 from services.portal.web.forms import FORM, Action, Form

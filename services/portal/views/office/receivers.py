@@ -3,7 +3,7 @@
 from fastapi import APIRouter, Response
 
 from services.portal.client.models import Text
-from services.portal.client.webhooks import Receiver
+from services.portal.client.notifications.webhooks import Receiver
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, CurrentPage, Page

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from fastapi import APIRouter, Response
 
-from services.portal.client.webhooks import Endpoint, EndpointWithSecret, EventType
+from services.portal.client.notifications.webhooks import Endpoint, EndpointWithSecret, EventType
 from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,

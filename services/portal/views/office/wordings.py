@@ -4,7 +4,7 @@ from http import HTTPStatus
 
 from fastapi import APIRouter, HTTPException, Response
 
-from services.portal.client.association import Source, Wording
+from services.portal.client.notifications.association import Source, Wording
 from services.portal.web.fields import TextAreaField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _l

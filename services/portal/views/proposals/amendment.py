@@ -5,9 +5,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from services.portal.client.amendments.proposals import Change
 from services.portal.client.lookups import Convention, Provision, Ratio, Rule, Rulebook, Term
 from services.portal.client.models import Text
-from services.portal.client.proposals import Change
 from shared.kernel.provisions import PROVISION_ID_PATTERN, UNNUMBERED_START, is_within
 
 ANNEXES = "anx"

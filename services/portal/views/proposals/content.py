@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
+from services.portal.client.amendments.proposals import Content, Effect
+from services.portal.client.amendments.redlines import ProvisionRedline, Redline
 from services.portal.client.models import Text
-from services.portal.client.proposals import Content, Effect
-from services.portal.client.redlines import ProvisionRedline, Redline
 from services.portal.web.citations import full_labels
 from services.portal.web.page import Page
 from services.portal.web.rules import describe_rule, rule_name

@@ -5,9 +5,9 @@ from hashlib import sha256
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.amendments.proposal_drafts import Draft, MinutesInput
+from services.portal.client.amendments.proposals import Proposal
 from services.portal.client.lookups import Ratio
-from services.portal.client.proposal_drafts import Draft, MinutesInput
-from services.portal.client.proposals import Proposal
 from services.portal.views.proposals.content import can_propose, changes_of
 from services.portal.web.fields import DateField, IntegerField, TextAreaField
 from services.portal.web.file_fields import FileField

@@ -6,10 +6,15 @@ from typing import Any
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.amendments.proposal_drafts import (
+    BaseText,
+    ChangeInput,
+    Draft,
+    DraftInput,
+)
+from services.portal.client.amendments.proposals import Content
 from services.portal.client.lookups import Rulebook
 from services.portal.client.models import Text
-from services.portal.client.proposal_drafts import BaseText, ChangeInput, Draft, DraftInput
-from services.portal.client.proposals import Content
 from services.portal.views.proposals.amendment import ANNEXES, Amendment, RuleValues
 from services.portal.views.proposals.content import can_propose
 from services.portal.views.proposals.editor_form import (

@@ -4,9 +4,7 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
-from services.portal.client.lookups import Provision, Ratio, Rule
-from services.portal.client.models import Text
-from services.portal.client.proposal_drafts import (
+from services.portal.client.amendments.proposal_drafts import (
     ChangeInput,
     DraftInput,
     RatioInput,
@@ -14,6 +12,8 @@ from services.portal.client.proposal_drafts import (
     TermInput,
     TextInput,
 )
+from services.portal.client.lookups import Provision, Ratio, Rule
+from services.portal.client.models import Text
 from services.portal.views.proposals.amendment import (
     ANNEXES,
     Amendment,

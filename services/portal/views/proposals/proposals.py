@@ -6,9 +6,9 @@ from typing import Literal, cast
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.amendments.proposal_drafts import ListedDraft
+from services.portal.client.amendments.proposals import Choice, Effect, Proposal
 from services.portal.client.models import Listing
-from services.portal.client.proposal_drafts import ListedDraft
-from services.portal.client.proposals import Choice, Effect, Proposal
 from services.portal.views.documents.numbers import promulgation_number_field, suggested
 from services.portal.views.proposals.content import can_propose, can_see_conflicts, changes_of
 from services.portal.views.proposals.squares import picture_of

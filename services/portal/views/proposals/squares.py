@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from math import ceil, sqrt
 
-from services.portal.client.proposals import Proposal
+from services.portal.client.amendments.proposals import Proposal
 
 MAX_SQUARES = 3000
 ASPECT_RATIO = 9

@@ -2,7 +2,7 @@
 
 from datetime import date, timedelta
 
-from services.portal.client.proposals import Proposal
+from services.portal.client.amendments.proposals import Proposal
 from services.portal.web.i18n import pgettext
 from services.portal.web.progress import Stage, progress_line
 

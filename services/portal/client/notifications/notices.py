@@ -6,11 +6,11 @@ from urllib.parse import quote
 
 import httpx
 
-from services.portal.client.circulars import Circular, Deadline, Document, Question
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
-from services.portal.client.members import CustomColumn
+from services.portal.client.membership.members import CustomColumn
 from services.portal.client.models import Items, Listing, Model, Named, Text
+from services.portal.client.notifications.circulars import Circular, Deadline, Document, Question
 from shared.http.paging import MAX_PAGE_SIZE
 
 CIRCULAR_ISSUED = "notifications.circular.issued.v1"

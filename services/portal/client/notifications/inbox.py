@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Literal
 
-from services.portal.client.circulars import Block, Deadline, Question
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Upload
 from services.portal.client.models import Items, Listing, Model, Record, Text
-from services.portal.client.notices import Answers, Reply
+from services.portal.client.notifications.circulars import Block, Deadline, Question
+from services.portal.client.notifications.notices import Answers, Reply
 
 
 class Heading(Record):

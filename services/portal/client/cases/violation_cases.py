@@ -4,8 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
-from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import (
+from services.portal.client.cases.matters import (
     Attachment,
     Commitment,
     Conflict,
@@ -15,6 +14,7 @@ from services.portal.client.matters import (
     Participant,
     Receipt,
 )
+from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.models import Input, Listing, Model, NextNumber, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

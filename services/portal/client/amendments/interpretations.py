@@ -2,9 +2,9 @@
 
 from datetime import date, datetime
 
+from services.portal.client.amendments.proposal_drafts import RuleChangeInput, TextInput
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.models import Input, Listing, Model, Text
-from services.portal.client.proposal_drafts import RuleChangeInput, TextInput
 
 
 class Interpretation(Model):

@@ -2,8 +2,8 @@
 
 from datetime import datetime
 
+from services.portal.client.cases.matters import Deadline
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import Deadline
 from services.portal.client.models import Listing, Model, NextNumber, Text
 from shared.http.paging import MAX_PAGE_SIZE
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
-from services.portal.client.imports import ListWarning
+from services.portal.client.membership.imports import ListWarning
 from services.portal.client.models import Input, Model, Named, Record, Subject
 
 

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from datetime import date, datetime
 
+from services.portal.client.cases.matters import Matter
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import Matter
 from services.portal.client.models import Input, Listing, Model, Record
 from shared.http.paging import MAX_PAGE_SIZE
 

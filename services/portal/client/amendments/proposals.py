@@ -3,10 +3,10 @@
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Listing, Model, Named, NextNumber, Record, Text
-from services.portal.client.redlines import Redline
 
 Choice = Literal["for", "against", "abstain"]
 

@@ -3,11 +3,11 @@
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.amendments.proposals import Content, Effect, Proposal
+from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.lookups import Convention, Version
 from services.portal.client.models import Input, Listing, Model, Text
-from services.portal.client.proposals import Content, Effect, Proposal
-from services.portal.client.redlines import Redline
 
 
 class ListedDraft(Model):

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Literal
 
+from services.portal.client.cases.matters import Entry, Matter, Participant, Receipt
+from services.portal.client.cases.violation_cases import CaseFilter, Statement
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import Entry, Matter, Participant, Receipt
 from services.portal.client.models import Listing, Model, Named
-from services.portal.client.violation_cases import CaseFilter, Statement
 from shared.http.paging import MAX_PAGE_SIZE
 
 AssessmentAction = Literal["answer", "returning", "review"]

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.cases.matters import Entry, Matter, Participant
+from services.portal.client.cases.violation_cases import CaseFilter, Conduct, Statement
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.matters import Entry, Matter, Participant
 from services.portal.client.models import Input, Listing, Model
-from services.portal.client.violation_cases import CaseFilter, Conduct, Statement
 from shared.http.paging import MAX_PAGE_SIZE
 
 StatementAction = Literal["refusal", "question", "response", "objection", "withdrawal"]

@@ -3,11 +3,11 @@
 from datetime import date, datetime
 from typing import Literal
 
+from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput, TextInput
+from services.portal.client.amendments.redlines import Redline
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import Convention, Provision, Version
 from services.portal.client.models import Input, Listing, Model, Text
-from services.portal.client.proposal_drafts import RatioInput, TermInput, TextInput
-from services.portal.client.redlines import Redline
 from shared.http.paging import MAX_PAGE_SIZE
 
 FileType = Literal["text/markdown", "application/akn+xml", "text/plain"]

@@ -1,0 +1,1 @@
+"""The calls to the cases service."""
