@@ -6,7 +6,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 
 from deploy.oversight import encrypt_answer
-from services.portal.views import disputes
+from services.portal.views import disputes, inspections, oversight, reports
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.e2e.pages.walker import MAIN_BUTTON
@@ -17,9 +17,9 @@ from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-DISPUTES = [disputes.disputes.router, disputes.recusals.router]
-INSPECTIONS = [disputes.inspections.router, disputes.assessments.router]
-COMPLAINTS = [disputes.reports.router, disputes.reports_letters.router, disputes.statistics.router]
+DISPUTES = disputes.ROUTERS
+INSPECTIONS = inspections.ROUTERS
+COMPLAINTS = [*reports.ROUTERS, oversight.statistics.router]
 CLAIM = {
     "title": "未经许可抓取商品评价数据",
     "text": "对方自今年3月起抓取我平台的商品评价并在其应用中展示。我方两次去函未获答复，现要求停止抓取并赔偿损失。",
@@ -237,7 +237,7 @@ async def record_a_letter(they: CoveringVisitor, office: Scenario) -> None:
 
 
 async def test_a_visitor_complains_to_the_authority(browser, suite, office, screenshots):
-    async with covering(browser, suite, [disputes.oversight.router], screenshots) as they:
+    async with covering(browser, suite, [oversight.oversight.router], screenshots) as they:
         await switch(they, "public", "/oversight")
         complaint = {"text": "办案人员收受被调查单位的礼品。", "attachments": "照片.pdf"}
         await they.do("Send to the authority", complaint)

@@ -7,7 +7,7 @@ from random import Random
 import pytest
 
 from deploy.demo.member_list import invented_identifier, invented_member_list
-from services.portal.views import joining
+from services.portal.views import joining, personal_data
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.e2e.pages.window import File
@@ -241,7 +241,9 @@ EXEMPT = {
 async def test_organizations_join_and_people_control_their_data(
     browser, suite, office, screenshots
 ):
-    async with covering(browser, suite, joining.ROUTERS, screenshots, EXEMPT) as they:
+    async with covering(
+        browser, suite, [*joining.ROUTERS, *personal_data.ROUTERS], screenshots, EXEMPT
+    ) as they:
         await join(they)
         await join_on_paper(they, office)
         await apply_in_vain(they, office)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.portal.views.circulars import petitions
+from services.portal.views.petitions import petitions
 from tests.e2e.pages.coverage import covering
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -13,10 +13,10 @@ from services.portal.client.membership.applications import ProvisionToSign
 from services.portal.client.models import Text
 from services.portal.client.personal_data import Place
 from services.portal.sign_in import TOKEN
-from services.portal.views.joining.activity import value_label
 from services.portal.views.joining.imports import CONFLICTS, describe_left_out
-from services.portal.views.joining.places import PLACES, place_entries
 from services.portal.views.joining.signed_text import passages_of
+from services.portal.views.personal_data.activity import value_label
+from services.portal.views.personal_data.places import PLACES, place_entries
 from services.portal.web.file_fields import MAX_FORM_BYTES
 from services.portal.web.formats import Formats
 from shared.kernel.personal import PlaceKind

@@ -1,25 +1,7 @@
-"""Disputes, inspections, conflicts of interest, and complaints about members and about the association."""
+"""Disputes between members, and the conflicts of interest of case officers and mediators."""
 
 from fastapi import APIRouter
 
-from services.portal.views.disputes import (
-    assessments,
-    disputes,
-    inspections,
-    oversight,
-    recusals,
-    reports,
-    reports_letters,
-    statistics,
-)
+from services.portal.views.disputes import disputes, recusals
 
-ROUTERS: list[APIRouter] = [
-    disputes.router,
-    inspections.router,
-    assessments.router,
-    recusals.router,
-    statistics.router,
-    oversight.router,
-    reports_letters.router,
-    reports.router,
-]
+ROUTERS: list[APIRouter] = [disputes.router, recusals.router]

@@ -7,8 +7,8 @@ from services.portal.client.cases.disputes import StatementAction
 from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.forms import fingerprint
 from services.portal.views.cases.opening import files_field
-from services.portal.views.disputes.matters import Step
 from services.portal.views.disputes.offers import commitment_line
+from services.portal.views.matters import Step
 from services.portal.web.fields import (
     CheckboxesField,
     CheckboxField,

@@ -24,7 +24,7 @@ from services.portal.documents.settlement import party_labels
 from services.portal.views.disputes import dispute_forms as forms
 from services.portal.views.disputes import offers
 from services.portal.views.disputes.dispute_forms import ACTIONS
-from services.portal.views.disputes.matters import (
+from services.portal.views.matters import (
     ListFilter,
     StatementForm,
     docket_proof,

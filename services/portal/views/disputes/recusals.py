@@ -6,7 +6,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
-from services.portal.views.disputes.matters import name_of_member
+from services.portal.views.matters import name_of_member
 from services.portal.web.fields import TextField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l

@@ -1,4 +1,4 @@
-"""Applications, imported member lists, access codes and personal data."""
+"""Applications, imported member lists and access codes."""
 
 from fastapi import APIRouter
 
@@ -11,7 +11,6 @@ from services.portal.views.joining import (
     mandates,
     member_access,
     paper,
-    personal_data,
 )
 
 ROUTERS: list[APIRouter] = [
@@ -23,5 +22,4 @@ ROUTERS: list[APIRouter] = [
     annulment.router,
     claim_codes.router,
     member_access.router,
-    personal_data.router,
 ]

@@ -1,4 +1,4 @@
-"""The empty member list, the letters with access codes, and the workbook of personal data.
+"""The empty member list, the letters with access codes, and the headings of these and of the personal data workbook.
 
 Their columns and headings are released file formats, which mail merges and imports refer to. So the headings are
 constants, which a change to the translations cannot affect.
@@ -6,14 +6,10 @@ constants, which a change to the translations cannot affect.
 
 import csv
 import io
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
-from services.portal.client.personal_data import Place
-from services.portal.views.joining.activity import value_label
-from services.portal.views.joining.places import PlaceEntry, distinct, entry_of
-from services.portal.web.formats import Formats
-from services.portal.web.i18n import _, current_language, localized
-from shared.http.spreadsheet import as_csv, as_workbook, as_xlsx
+from services.portal.web.i18n import current_language
+from shared.http.spreadsheet import as_csv, as_xlsx
 from shared.kernel.codes import in_groups
 from shared.kernel.text import Text
 
@@ -50,7 +46,6 @@ LETTER_COLUMNS = (
     *("legal_name_zh", "legal_name_en", "identifier", "legal_representative", "contact_email"),
     *("contact_phone", "contact_person", "postal_address", "code", "last_day", "page"),
 )
-PLACE_COLUMNS = ("place", "member", "data", "retention")
 
 
 def heading(column: str) -> str:
@@ -75,29 +70,6 @@ def letters(codes: str) -> bytes:
         row["page"] = row["page"].replace("/zh/", f"/{current_language.get()}/")
     cells = ([row[column] for column in LETTER_COLUMNS] for row in rows)
     return as_csv(_headings(LETTER_COLUMNS), cells).encode("utf-8-sig")
-
-
-def places_workbook(places: Sequence[Place], outcome: str, formats: Formats) -> bytes:
-    """Build a workbook with a row for each place. ``outcome`` is the text for data that is not retained."""
-    rows = [_place_row(entry_of(_in_words(one), formats), outcome) for one in distinct(places)]
-    note = [_("Deleted data stays in earlier backups until they expire, usually after a month.")]
-    table = _headings(PLACE_COLUMNS), [*rows, note]
-    return as_workbook({heading("place"): table}, wide=len(PLACE_COLUMNS), width=60)
-
-
-def _in_words(place: Place) -> Place:
-    data = {field: value_label(field, value) for field, value in place.data.items()}
-    return place.model_copy(update={"data": data})
-
-
-def _place_row(entry: PlaceEntry, outcome: str) -> list[str]:
-    values = (_("%(label)s: %(value)s", label=label, value=text) for label, text in entry.values)
-    return [
-        str(entry.title),
-        localized(entry.member),
-        "; ".join(values),
-        entry.retention or outcome,
-    ]
 
 
 def _headings(columns: Iterable[str]) -> list[str]:

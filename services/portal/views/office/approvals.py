@@ -10,9 +10,9 @@ from services.portal.client.approvals import Approval, Deletable, Entered
 from services.portal.client.models import Service, Text
 from services.portal.client.personal_data import DeletionRequest
 from services.portal.views.convention.months import Month, months_of_request
-from services.portal.views.joining.places import PLACES, PlaceEntry, place_entries
 from services.portal.views.office import approval_changes as changes
 from services.portal.views.office.register_approvals import read_register_approvals
+from services.portal.views.personal_data.places import PLACES, PlaceEntry, place_entries
 from services.portal.web.citations import Citation
 from services.portal.web.fields import TextAreaField
 from services.portal.web.forms import FORM, Action, Form

@@ -2,7 +2,7 @@
 
 from fastapi import APIRouter, Response
 
-from services.portal.views.disputes.matters import name_of_member
+from services.portal.views.matters import name_of_member
 from services.portal.web.fields import CheckboxField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l

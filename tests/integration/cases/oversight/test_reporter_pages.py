@@ -13,7 +13,7 @@ from starlette.applications import Starlette
 from deploy.oversight import decrypt_report, encrypt_answer
 from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
-from services.portal.views.disputes.oversight import MAX_FILES, MAX_FILES_KILOBYTES
+from services.portal.views.oversight.oversight import MAX_FILES, MAX_FILES_KILOBYTES
 from services.portal.web.site import Site
 from shared.http.strict import PROSE_LENGTH
 from shared.kernel.actor import Role

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.cases.inspections import Assessment, AssessmentAction, InspectionEntry
 from services.portal.client.endpoints import all_pages
-from services.portal.views.disputes.matters import (
+from services.portal.views.matters import (
     ListFilter,
     StatementForm,
     Step,

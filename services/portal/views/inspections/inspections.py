@@ -9,7 +9,7 @@ from services.portal.client.cases.inspections import Inspection, InspectionEntry
 from services.portal.client.cases.violation_cases import Statement
 from services.portal.client.endpoints import all_pages
 from services.portal.views.cases.opening import files_field
-from services.portal.views.disputes.matters import (
+from services.portal.views.matters import (
     ListFilter,
     StatementForm,
     Step,

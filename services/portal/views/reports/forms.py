@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from services.portal.client.cases.reports import NewIncident, Sender, StatementAction
 from services.portal.client.cases.violation_cases import Statement
 from services.portal.views.cases.opening import files_field
-from services.portal.views.disputes.matters import Step
+from services.portal.views.matters import Step
 from services.portal.web.fields import (
     CheckboxField,
     DateField,

@@ -2,7 +2,7 @@
 
 from fastapi import APIRouter, Response
 
-from services.portal.views.disputes.matters import cite_all
+from services.portal.views.matters import cite_all
 from services.portal.web.page import PublicPage
 
 router = APIRouter()

@@ -20,8 +20,7 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
 from services.portal.views.cases import opening
 from services.portal.views.cases.labels import MEASURES, STATUSES
-from services.portal.views.disputes import reports_forms as forms
-from services.portal.views.disputes.matters import (
+from services.portal.views.matters import (
     ListFilter,
     StatementForm,
     cite_all,
@@ -31,6 +30,7 @@ from services.portal.views.disputes.matters import (
     name_of_member,
     officers_in,
 )
+from services.portal.views.reports import forms
 from services.portal.web.citations import Citation
 from services.portal.web.fields import Option
 from services.portal.web.forms import FORM, Action, Form

@@ -8,8 +8,9 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.models import Service
 from services.portal.client.personal_data import DeletionRequest, Place
-from services.portal.views.joining.files import heading, places_workbook
-from services.portal.views.joining.places import place_entries
+from services.portal.views.joining.files import heading
+from services.portal.views.personal_data.places import place_entries
+from services.portal.views.personal_data.workbook import places_workbook
 from services.portal.web.fields import RadioField, TextAreaField, TextField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, pgettext

@@ -8,9 +8,9 @@ from fastapi import APIRouter, Response
 from services.portal.api import Refused
 from services.portal.client.cases.reports import Sender
 from services.portal.views.cases.labels import MEASURES
-from services.portal.views.disputes.reports import SCREENING_TERM, read_file
-from services.portal.views.disputes.reports_forms import SENDER, SenderForm
 from services.portal.views.documents.responses import office_at
+from services.portal.views.reports.forms import SENDER, SenderForm
+from services.portal.views.reports.reports import SCREENING_TERM, read_file
 from services.portal.web.forms import FORM
 from services.portal.web.i18n import _
 from services.portal.web.page import Back, CurrentPage

@@ -1,0 +1,7 @@
+"""Inspections, and the self-assessments with which members answer them."""
+
+from fastapi import APIRouter
+
+from services.portal.views.inspections import assessments, inspections
+
+ROUTERS: list[APIRouter] = [inspections.router, assessments.router]
