@@ -52,7 +52,7 @@ broker-and-gateway: $(INSTALLED)
 
 .PHONY: pictures
 pictures: $(INSTALLED) ## regenerate the screenshots in the README and the Help pages (needs Chromium)
-	@$(PYTHON) -m tests.support.pictures
+	@$(PYTHON) -m tests.support.pages.pictures
 
 .PHONY: up
 up: $(INSTALLED) ## run all services locally until Ctrl-C (data in .gongyue)

@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, settings
 from deploy.trial.broker import RabbitNode
 from shared import logs
 from shared.db.database import Database
-from tests.support.declared_responses import Received, declaration_mismatch, record_responses
+from tests.support.checks.declared_responses import Received, declaration_mismatch, record_responses
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.reused_databases import NewDatabases, ReusedDatabases
 

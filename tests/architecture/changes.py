@@ -10,7 +10,7 @@ import yaml
 
 from shared.contracts.catalog import CATALOG
 from tests.architecture.source_code import ROOT, SERVICES
-from tests.support.openapi_checks import openapi_documents
+from tests.support.checks.openapi_checks import openapi_documents
 
 Document = Mapping[str, Any]
 Item = tuple[str, str, str]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from services.portal.app import routers
 from services.portal.views.downloads import exports
-from tests.support.portal_routes import addresses_of
+from tests.support.pages.portal_routes import addresses_of
 
 PAGES = Path(__file__).parents[1] / "e2e" / "pages"
 WITHOUT_PAGES = [exports.router]

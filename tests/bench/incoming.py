@@ -18,7 +18,7 @@ from tests.bench.peers import consumer as peer_consumer
 from tests.bench.peers.database import pool_with
 from tests.bench.servers import Servers, open_database
 from tests.support.eventually import eventually
-from tests.support.register import FakeRegister
+from tests.support.membership.register import FakeRegister
 
 EVENTS = size(6_000, 100)
 CHANGES_OF_A_MEMBER = 2

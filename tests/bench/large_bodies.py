@@ -27,13 +27,13 @@ from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
 from shared.http.validation import fields_of
 from tests.bench.goal import Count, Measured, Ratio, size
 from tests.bench.servers import Servers
-from tests.support import large_inputs as large
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.founding import an_initiating_unit
+from tests.support.checks import large_inputs as large
 from tests.support.eventually import eventually
-from tests.support.founding import an_initiating_unit
-from tests.support.requests import REQUESTS
-from tests.support.text_requests import FOUNDING_OPERATIONS
-from tests.support.world import (
+from tests.support.requests.registry import REQUESTS
+from tests.support.requests.text import FOUNDING_OPERATIONS
+from tests.support.requests.world import (
     Request,
     Who,
     World,

@@ -16,7 +16,7 @@ from shared.messaging.rabbit import RabbitBus
 from tests.bench.goal import Count, Figure, Measured, interleaved, p99, size
 from tests.bench.parts import EFFECTS, LISTENER, Effects, consumer, in_background, relay
 from tests.bench.servers import Servers, open_database
-from tests.support.events import a_numbered_event
+from tests.support.messaging.events import a_numbered_event
 
 EVENTS, WARMING_UP, EVENTS_PER_SECOND = size(300, 10), size(30, 2), 50
 TIMEOUT_SECONDS = 30.0

@@ -26,12 +26,12 @@ from shared.db.wakeups import Topic
 from tests.bench.goal import Count, Figure, Measured, Ratio, interleaved, size
 from tests.bench.mail_server import SECONDS as MAIL_SECONDS
 from tests.bench.servers import Servers
-from tests.support import visitors
+from tests.support.deployment import visitors
+from tests.support.deployment.small_server import PUBLIC_URL, SmallServer, small_server
+from tests.support.deployment.visitors import Browser, PageError, SignInCodes
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.postgres import raw_connection
-from tests.support.small_server import PUBLIC_URL, SmallServer, small_server
-from tests.support.visitors import Browser, PageError, SignInCodes
 
 MEMBERS, VISITORS, PER_SECOND = size(3_000, 8), size(600, 4), 5
 PATHS = ("from the e-mail's link", "from the home page")

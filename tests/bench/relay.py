@@ -17,8 +17,8 @@ from tests.bench.goal import Count, Measured, Ratio, interleaved, size
 from tests.bench.peers import relay as peer_relay
 from tests.bench.peers.database import pool_with
 from tests.bench.servers import Servers, open_database
-from tests.support.events import a_numbered_event
-from tests.support.fake_service import SOME_DAY
+from tests.support.messaging.events import a_numbered_event
+from tests.support.messaging.fake_service import SOME_DAY
 
 LISTENER = "notifications"
 EVENTS = size(4_000, 100)

@@ -10,7 +10,7 @@ from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Scope, Subject
 from shared.service import Service
 from tests.bench.servers import Servers
-from tests.support.register import FakeRegister
+from tests.support.membership.register import FakeRegister
 from tests.support.suite import ISSUER, SUITE
 
 MEMBER = f"mem_{1:032x}"

@@ -15,7 +15,7 @@ from shared.contracts.catalog import bindings_of
 from shared.db.database import Database
 from shared.db.migrations import upgrade
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
-from tests.support.broker_topology import fresh_topology
+from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.postgres import ZONE, TestPostgres
 
 DRAINING_SECONDS = 30.0

@@ -8,8 +8,8 @@ import pytest
 from shared.messaging.bus import Bus, Consumer, Message, PublishResult
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
-from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
 
 KINDS = ["memory", pytest.param("rabbit", marks=pytest.mark.rabbit)]
 

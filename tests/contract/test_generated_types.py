@@ -11,8 +11,8 @@ from shared.http.docs.audiences import Audience, for_audience
 from shared.http.docs.json_schema import ref_name, schemas_of
 from tests.contract.site import MEMBERSHIP, host_of
 from tests.released.names import MERGED
+from tests.support.checks.openapi_checks import merged_document
 from tests.support.node import FOLDER, node_with
-from tests.support.openapi_checks import merged_document
 
 pytestmark = pytest.mark.slow
 

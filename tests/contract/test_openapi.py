@@ -18,8 +18,8 @@ from shared.http.docs.json_schema import (
 from shared.http.docs.merged_openapi import merge_documents
 from shared.http.problems import MEDIA_TYPE
 from shared.kernel.errors import errors_in
-from tests.support.declared_responses import declaration_mismatch
-from tests.support.openapi_checks import merged_document, openapi_documents
+from tests.support.checks.declared_responses import declaration_mismatch
+from tests.support.checks.openapi_checks import merged_document, openapi_documents
 
 Documents = dict[str, Schema]
 

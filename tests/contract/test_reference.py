@@ -16,7 +16,7 @@ from shared.http.docs.examples import recorded_examples
 from shared.http.docs.json_schema import objects_in, ref_name, schemas_of
 from shared.kernel.actor import TOKEN_ROLES
 from tests.integration.http.case_authority import CASE_AUTHORITY
-from tests.support.openapi_checks import merged_document
+from tests.support.checks.openapi_checks import merged_document
 
 
 def operations(document=None):

@@ -10,7 +10,7 @@ from starlette.routing import Route
 from deploy.gateway.hub import create_hub
 from deploy.service_definitions import services
 from tests.integration.http.sockets import listening
-from tests.support.browser import chromium
+from tests.support.pages.browser import chromium
 
 pytestmark = pytest.mark.slow
 

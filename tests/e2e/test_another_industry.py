@@ -18,11 +18,11 @@ from services.portal.sign_in import TOKEN
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT
-from tests.support.browser import chromium
+from tests.support.deployment.visitors import SignInCodes
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.browser import chromium
 from tests.support.postgres import TestPostgres
-from tests.support.visitors import SignInCodes
 
 SECRETARY, OPERATOR = "lin@tea.example", "it@tea.example"
 WANG, LI, ZHAO = "wang@qingshan.example", "li@lvshui.example", "zhao@baiyun.example"

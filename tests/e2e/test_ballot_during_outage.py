@@ -16,9 +16,9 @@ from deploy.demo.systems import MembersSystems
 from deploy.trial.broker import RabbitNode
 from shared.db.wakeups import NOTIFY, Topic
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import SeparateSuite, separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import SeparateSuite, separate
 from tests.unit.amendments.ballots import verify_record
 
 MEMBERS, AGREEING = 12, 9

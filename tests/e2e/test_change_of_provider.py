@@ -25,11 +25,11 @@ from shared.service import Part, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
 from tests.e2e.test_external_issuer import oidc_provider, signed_in_at
 from tests.integration.http.sockets import listening
-from tests.support.browser import chromium
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.browser import chromium
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.world import application_fields
+from tests.support.requests.world import application_fields
 
 LI = "li.min@unit.example"
 

@@ -4,11 +4,11 @@ import pytest
 
 from services.notifications.mail.usecases.emails import HOME_LINK, queue_urgent_email
 from shared.db.transaction import Transaction
-from tests.support.deletion_office import DeletionOffice
+from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
+from tests.support.membership.deletion_office import DeletionOffice
+from tests.support.notifications.mailbox import mailbox
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import embedded
 
 pytestmark = pytest.mark.slow
 

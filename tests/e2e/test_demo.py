@@ -14,10 +14,10 @@ from deploy.demo.member_list import invented_member_list
 from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.broker import RabbitNode
+from tests.support.deployment.topologies import embedded, launched, separate
 from tests.support.eventually import eventually
-from tests.support.lost_events import Rows, delivery_summary, find_losses
+from tests.support.messaging.lost_events import Rows, delivery_summary, find_losses
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import embedded, launched, separate
 
 MEMBERS = 60
 

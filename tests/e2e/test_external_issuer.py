@@ -20,13 +20,13 @@ from services.portal.app import portal_routes
 from services.portal.sign_in import SignIn
 from services.portal.web.site import Site
 from tests.integration.http.sockets import listening
-from tests.support.browser import chromium, reload_with_expiring_token
 from tests.support.node import FOLDER, node_with
+from tests.support.pages.browser import chromium, reload_with_expiring_token
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.proposal_requests import proposal_with_open_ballot
+from tests.support.requests.proposal import proposal_with_open_ballot
+from tests.support.requests.world import fresh_services, running_world
 from tests.support.suite import SUITE
-from tests.support.world import fresh_services, running_world
 
 HERE = Path(__file__).parent / "frontend"
 

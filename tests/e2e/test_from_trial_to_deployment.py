@@ -18,11 +18,11 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.broker import RabbitNode
 from deploy.trial.suite import AUTHORITY_KEY, SERVICES, prepare, serving
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import ISSUER, Suite, separate
 from tests.support.eventually import eventually
+from tests.support.notifications.webhook_receiver import Receiver, echo_challenge, running_receiver
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, scenario_of
-from tests.support.topologies import ISSUER, Suite, separate
-from tests.support.webhook_receiver import Receiver, echo_challenge, running_receiver
 
 pytestmark = pytest.mark.rabbit
 

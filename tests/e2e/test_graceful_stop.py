@@ -14,9 +14,9 @@ from deploy.demo.scenario import Demo
 from deploy.demo.systems import MembersSystems
 from deploy.trial.broker import RabbitNode
 from shared.db.database import Database
+from tests.support.deployment.topologies import separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import separate
 
 LEAVING = 8
 STOP_SECONDS = 45

@@ -23,19 +23,19 @@ from services.portal.api import Visitor
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import NO_API, mail
-from tests.support.authenticator import AuthenticatorApp
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.oauth_client import (
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.postgres import TestPostgres
+from tests.support.sign_in.authenticator import AuthenticatorApp
+from tests.support.sign_in.oauth_client import (
     CHALLENGE,
     PORTAL,
     authorization_url,
     code_exchange_form,
     refresh_form,
 )
-from tests.support.portal_client import PortalClient, page_of
-from tests.support.postgres import TestPostgres
-from tests.support.topologies import Suite
 
 LI, WANG, HE, HE_NEW, XU = (f"{n}@office.example" for n in ("li", "wang", "he", "he.ping", "xu"))
 FIRST = f"{LI} secretary registrar, {WANG} registrar"

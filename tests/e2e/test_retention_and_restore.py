@@ -20,15 +20,15 @@ from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import 
 from tests.e2e.scenarios.membership.test_personal_data import ACCOUNT_COLUMNS as KEPT_OF_AN_ACCOUNT
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
 from tests.e2e.test_from_trial_to_deployment import gongyue
-from tests.support.endpoints import release_waiting_mail
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.personal_data_search import find_traces
-from tests.support.portal_client import PortalClient
+from tests.support.membership.personal_data_search import find_traces
+from tests.support.notifications.endpoints import release_waiting_mail
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
+from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import Scenario, association, ensure_convention, scenario_of
-from tests.support.topologies import Suite
-from tests.support.world import a_circular, a_mandate, application_fields
 
 ACCOUNT, NAME, INVITED = "account-of-lin", "Lin Qiuyue", "Lin Dongmei"
 ADDRESS, PHONE = "lin.qiuyue@unit.example", "13900017735"

@@ -18,21 +18,21 @@ from shared.kernel.actor import Role
 from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
 from tests.integration.membership.office import Unit, an_application
-from tests.support.broker_topology import fresh_topology
-from tests.support.eventually import eventually
-from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import NEWEST, PREVIOUS_MINOR, extract_release, older_in_soak
-from tests.support.scenario import association as with_members
-from tests.support.scenario import ensure_convention
-from tests.support.suite import RunningApp, issuer, running, token
-from tests.support.topologies import (
+from tests.support.cases.violation_case import STATEMENT
+from tests.support.deployment.releases import NEWEST, PREVIOUS_MINOR, extract_release, older_in_soak
+from tests.support.deployment.topologies import (
     ServiceProcess,
     configured_services,
     migrate_databases,
     separate,
     serving_jwks,
 )
-from tests.support.violation_case import STATEMENT
+from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.postgres import TestPostgres, raw_connection
+from tests.support.scenario import association as with_members
+from tests.support.scenario import ensure_convention
+from tests.support.suite import RunningApp, issuer, running, token
 
 pytestmark = pytest.mark.rabbit
 

@@ -20,11 +20,11 @@ from shared.kernel.actor import Role
 from tests.e2e.test_officer_changes import LATEST, Office
 from tests.integration.signin.test_sign_in_by_mail import mail
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
-from tests.support.oauth_client import CHALLENGE
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.notifications.mailbox import mailbox
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
+from tests.support.sign_in.oauth_client import CHALLENGE
 
 pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)]
 

@@ -24,14 +24,14 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.test_sign_in_by_mail import guests
 from tests.e2e.test_ballot_during_outage import NOTICE_DAYS, PROPOSAL
 from tests.integration.http.sockets import listening
-from tests.support.browser import chromium
-from tests.support.credentials import create_client_credentials
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
 from tests.support.node import FOLDER, node_with
-from tests.support.oauth_client import authorization_url, code_exchange_form, refresh_form
+from tests.support.pages.browser import chromium
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import association, ensure_convention
-from tests.support.topologies import Suite, embedded
+from tests.support.sign_in.credentials import create_client_credentials
+from tests.support.sign_in.oauth_client import authorization_url, code_exchange_form, refresh_form
 
 HERE = Path(__file__).parent / "frontend"
 PACKAGES = ("oidc-client-ts@3.3.0", "openapi-fetch@0.14.0", "openid-client@6.8.1")

@@ -8,10 +8,10 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.e2e.test_another_industry import ENGLISH, LI, SECTORS, TEXT, WANG, list_in
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient
+from tests.support.deployment.topologies import embedded
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import embedded
 
 FORM = "/founding/new"
 

@@ -28,11 +28,16 @@ from shared.service import Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.docker.test_secret_rotation import SETTINGS
-from tests.support.broker_topology import fresh_topology
 from tests.support.containers import Machine
+from tests.support.deployment.releases import RELEASED, extract_release, next_release
+from tests.support.deployment.topologies import (
+    ISSUER,
+    ServiceProcess,
+    configured_services,
+    serving_jwks,
+)
+from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import RELEASED, extract_release, next_release
-from tests.support.topologies import ISSUER, ServiceProcess, configured_services, serving_jwks
 
 pytestmark = [pytest.mark.soak, pytest.mark.rabbit, pytest.mark.timeout(1800)]
 

@@ -14,16 +14,16 @@ from deploy.issuer import DevelopmentIssuer
 from shared.kernel.actor import Role
 from tests.architecture.source_code import ROOT
 from tests.e2e.test_upgrade import migrate
-from tests.support.broker_topology import fresh_topology
-from tests.support.eventually import eventually
-from tests.support.releases import NEWEST, extract_release
-from tests.support.topologies import (
+from tests.support.deployment.releases import NEWEST, extract_release
+from tests.support.deployment.topologies import (
     ISSUER,
     PathRoutingTransport,
     ServiceProcess,
     configured_services,
     serving_jwks,
 )
+from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
 
 pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(900)]
 

@@ -6,7 +6,7 @@ from html import unescape
 from pathlib import Path
 
 from tests.e2e.test_tour import in_shell, needs_jq, with_strict_curl
-from tests.support.example import copy_example, remove_postgres_files, running
+from tests.support.deployment.example import copy_example, remove_postgres_files, running
 
 
 @needs_jq

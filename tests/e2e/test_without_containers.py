@@ -18,7 +18,7 @@ from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 from tests.support.bare.server import BareServer
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
+from tests.support.notifications.mailbox import mailbox
 
 pytestmark = [pytest.mark.deploy, pytest.mark.timeout(1800)]
 

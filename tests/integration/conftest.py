@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 import pytest_asyncio
 
 from tests.support.postgres import TestPostgres
-from tests.support.world import World, populated_world
+from tests.support.requests.world import World, populated_world
 
 
 @pytest_asyncio.fixture(loop_scope="session", scope="session")

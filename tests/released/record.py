@@ -26,11 +26,11 @@ from tests.architecture.source_code import ROOT, SERVICES, SOURCE_PACKAGES
 from tests.contract.freeze import SCHEMAS
 from tests.released.header_rows import as_file, header_rows
 from tests.released.surface import FOLDER, RELEASES, surface
-from tests.support.example import remove_postgres_files, running
-from tests.support.openapi_checks import merged_document, openapi_documents
-from tests.support.portal_routes import all_addresses
+from tests.support.checks.openapi_checks import merged_document, openapi_documents
+from tests.support.deployment.example import remove_postgres_files, running
+from tests.support.deployment.releases import RELEASED
+from tests.support.pages.portal_routes import all_addresses
 from tests.support.postgres import ZONE
-from tests.support.releases import RELEASED
 
 SAMPLE = re.compile(r"^(\w+)(?:\{(.*)\})? ", re.MULTILINE)
 """Matches a line of ``/metrics``, and captures its name and labels."""
@@ -128,7 +128,7 @@ def main():
     write_yaml(folder / "pages.yaml", pages(), is_compact=False)
     (column_order.FOLDER / f"{VERSION}.txt").write_text(as_file(header_rows()), encoding="utf-8")
     sys.stdout.write(
-        f"Add {commit} to tests/support/releases.py and docs/reference/releases.md, and run make docs.\n"
+        f"Add {commit} to tests/support/deployment/releases.py and docs/reference/releases.md, and run make docs.\n"
     )
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from shared.http.column_order import header_files, read_columns
 from tests.released.header_rows import header_rows
-from tests.support.releases import RELEASED
+from tests.support.deployment.releases import RELEASED
 
 
 @pytest.mark.parametrize("file", header_files(), ids=lambda file: file.stem)

@@ -24,8 +24,8 @@ from tests.released.names import MERGED, names_in
 from tests.released.schemas import Comparison
 from tests.released.surface import FOLDER, RELEASES, surface, surface_breaks
 from tests.released.test_new_errors import CODE
-from tests.support.openapi_checks import merged_document, openapi_documents
-from tests.support.releases import NEWEST
+from tests.support.checks.openapi_checks import merged_document, openapi_documents
+from tests.support.deployment.releases import NEWEST
 
 KNOWN = {
     "docker-compose.yml: GONGYUE_PORT: the default was 8000 and is 127.0.0.1:8000": "Plain HTTP was"

@@ -8,7 +8,7 @@ from copy import deepcopy
 import yaml
 
 from tests.released.surface import FOLDER, RELEASES
-from tests.support.openapi_checks import openapi_documents
+from tests.support.checks.openapi_checks import openapi_documents
 
 CODE = re.compile(r"^- `(\w+)`", re.MULTILINE)
 EXPLAINED = defaultdict(set)

@@ -12,7 +12,7 @@ from services.portal.views.downloads.columns import SHEETS
 from services.portal.web import manual
 from services.portal.web.released_addresses import form_path
 from tests.released.surface import FOLDER
-from tests.support.portal_routes import address_of
+from tests.support.pages.portal_routes import address_of
 from tests.support.postgres import ZONE
 
 RELEASED = [

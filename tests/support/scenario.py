@@ -10,8 +10,8 @@ from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_member_list
 from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.topologies import Suite
 
 _LISTS = itertools.count(1000)
 _CSV = {"Content-Type": "text/csv"}

@@ -15,7 +15,7 @@ from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import SuiteSettings
-from tests.support.openapi_checks import check_allowed_actions
+from tests.support.checks.openapi_checks import check_allowed_actions
 
 ISSUER = "https://issuer.test"
 SUITE = SuiteSettings(

@@ -14,8 +14,8 @@ from shared.kernel.names import normalize_name, normalize_pasted
 from shared.lists.cells import LazyRows, non_blank_rows
 from shared.lists.csv_files import csv_rows
 from shared.lists.table import find_table
-from tests.support import large_inputs as large
-from tests.support.cost import executed_lines, peak_megabytes
+from tests.support.checks import large_inputs as large
+from tests.support.checks.cost import executed_lines, peak_megabytes
 from tests.unit.membership.imports.workbook import workbook_rows
 
 pytestmark = pytest.mark.slow

@@ -11,7 +11,7 @@ from jinja2 import Environment, nodes
 
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.errors import Refusal
-from tests.support.openapi_checks import openapi_documents
+from tests.support.checks.openapi_checks import openapi_documents
 
 ROOT = Path(__file__).parents[2]
 PREFERRED = {

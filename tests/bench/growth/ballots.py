@@ -5,7 +5,7 @@ from deploy.demo.caller import Caller, path_of
 from deploy.demo.published import convention_import_body
 from shared.kernel.actor import Role
 from tests.bench.growth.office import Office, Record, do, each
-from tests.support.text_requests import INTERPRETATION
+from tests.support.requests.text import INTERPRETATION
 
 
 def _proposal(version: int, article: int, number: int = 0) -> Record:

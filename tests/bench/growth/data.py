@@ -8,7 +8,7 @@ from shared.service import ALL_PARTS
 from tests.bench.growth import ballots, matters, members, notices
 from tests.bench.growth.installation import running
 from tests.bench.growth.office import Office
-from tests.support.webhook_receiver import echo_challenge, running_receiver
+from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 
 CALENDAR_SECRET = "a" * 43
 

@@ -29,8 +29,8 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service, create_app
 from shared.settings import OWN_ISSUER, SuiteSettings
-from tests.support.mailbox import mailbox
-from tests.support.world import LOCAL_WEBHOOK_SETTINGS, PUBLIC_LOG_SETTINGS
+from tests.support.notifications.mailbox import mailbox
+from tests.support.requests.world import LOCAL_WEBHOOK_SETTINGS, PUBLIC_LOG_SETTINGS
 
 URL = "http://suite.test"
 KEY = SecretStr("11" * 32)

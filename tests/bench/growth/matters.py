@@ -9,7 +9,7 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.bench.growth.office import Office, Record, do, each
-from tests.support.case_stages import (
+from tests.support.cases.stages import (
     COMPLETE_RESPONSE,
     DECISION,
     FINDINGS,
@@ -18,7 +18,7 @@ from tests.support.case_stages import (
     SENDER,
     STATEMENT,
 )
-from tests.support.mistake_requests import WHY
+from tests.support.requests.mistake import WHY
 
 OFFER = 6
 """The docket entry of a mediator's first offer."""

@@ -8,9 +8,9 @@ from deploy.demo.member_list import invented_identifier, invented_member_list
 from shared.kernel.actor import Role
 from tests.bench.growth.office import GUEST, Office, Record, do, each
 from tests.support.eventually import eventually
-from tests.support.member_requests import CSV, INVITATION
-from tests.support.mistake_requests import REFUSAL
-from tests.support.world import a_mandate, application_fields
+from tests.support.requests.member import CSV, INVITATION
+from tests.support.requests.mistake import REFUSAL
+from tests.support.requests.world import a_mandate, application_fields
 
 EVIDENCE = {"evidence": "来函"}
 

@@ -8,8 +8,8 @@ from deploy.demo.meeting import INVITATION, REPLIES
 from shared.kernel.actor import Role
 from tests.bench.growth.office import Office, Record, do, each
 from tests.support.eventually import eventually
-from tests.support.mistake_requests import WHY
-from tests.support.world import a_circular
+from tests.support.requests.mistake import WHY
+from tests.support.requests.world import a_circular
 
 CIRCULARS = 10
 WORDING = "amendments.proposal.extended.v1"

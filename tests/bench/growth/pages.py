@@ -10,7 +10,7 @@ from fastapi import FastAPI
 from services.portal.app import routers
 from services.portal.views.downloads.columns import SHEETS
 from services.portal.web.manual import chapters
-from tests.support.portal_routes import all_addresses
+from tests.support.pages.portal_routes import all_addresses
 
 Json = Mapping[str, Any]
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from dotenv import dotenv_values
 
 from shared.build_id import RECORD, build_id
-from tests.support.lost_events import delivery_summary, find_losses
+from tests.support.messaging.lost_events import delivery_summary, find_losses
 
 ROOT = Path(__file__).parents[3]
 PROJECT = "gongyue-proof"

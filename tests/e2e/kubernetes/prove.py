@@ -26,7 +26,7 @@ from tests.e2e.kubernetes.installation import (
     block,
     new_installation,
 )
-from tests.support.lost_events import delivery_summary, find_losses
+from tests.support.messaging.lost_events import delivery_summary, find_losses
 
 MIN_REQUESTS, MAX_FAILED_SHARE = 5000, 1 / 1000
 DEMO = {

@@ -2,8 +2,8 @@
 
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.topologies import Suite
 
 
 async def sign_checkpoint(suite: Suite, postgres: TestPostgres) -> None:

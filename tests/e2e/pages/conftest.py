@@ -8,10 +8,10 @@ import pytest_asyncio
 from playwright.async_api import Browser
 
 from shared.kernel.actor import Role
-from tests.support.browser import chromium
+from tests.support.deployment.topologies import Suite, embedded
+from tests.support.pages.browser import chromium
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
-from tests.support.topologies import Suite, embedded
 
 MEMBERS = 6
 

@@ -19,9 +19,9 @@ from services.portal.web.page import POLICY
 from tests.e2e.pages.audit import Snapshot, audit
 from tests.e2e.pages.walker import Walker
 from tests.e2e.pages.window import form_of
-from tests.support.caching import is_private
-from tests.support.portal_routes import address_of, addresses_of
-from tests.support.topologies import Suite
+from tests.support.checks.caching import is_private
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_routes import address_of, addresses_of
 
 TEXT_FIELDS = ".//textarea/@name | .//input[@type='text' or @type='email']/@name"
 INTERNAL_ID = re.compile(r"\b[a-z]{3}_[0-9a-f]{32}\b")

@@ -12,9 +12,9 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.audit import Snapshot, audit
 from tests.e2e.pages.test_certificates import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
-from tests.support.browser import reload_with_expiring_token
-from tests.support.portal_client import page_of
-from tests.support.world import a_circular
+from tests.support.pages.browser import reload_with_expiring_token
+from tests.support.pages.portal_client import page_of
+from tests.support.requests.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

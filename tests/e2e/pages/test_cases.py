@@ -9,7 +9,7 @@ from services.portal.sign_in import MEMBER
 from services.portal.views import cases
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
-from tests.support.portal_client import page_of
+from tests.support.pages.portal_client import page_of
 from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -11,10 +11,10 @@ from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.checkpoints import sign_checkpoint
 from tests.e2e.pages.visitor import Visitor, visiting
-from tests.support.browser import chromium
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
+from tests.support.pages.browser import chromium
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import Suite, embedded
 
 OLD_CODE = (
     "/pages/certificate.html#"

@@ -10,10 +10,10 @@ from services.portal.views.convention import ROUTERS
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import covering
 from tests.e2e.pages.window import File
+from tests.support.amendments.word_files import paragraph, run, word_file
 from tests.support.data import read_data_file
-from tests.support.portal_client import PortalClient
+from tests.support.pages.portal_client import PortalClient
 from tests.support.scenario import association
-from tests.support.word_files import paragraph, run, word_file
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -11,8 +11,8 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.e2e.pages.walker import MAIN_BUTTON
 from tests.e2e.pages.window import form_of
-from tests.support.oversight_requests import PATH
-from tests.support.portal_client import page_of
+from tests.support.pages.portal_client import page_of
+from tests.support.requests.oversight import PATH
 from tests.support.scenario import Scenario
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -15,9 +15,9 @@ from services.portal.documents.model import Document, Issuer, Paragraph
 from services.portal.views import documents
 from services.portal.web.templating import PORTAL, environment
 from tests.e2e.pages.coverage import covering
-from tests.support.documents import squeezed
-from tests.support.paperwork import CIRCULAR, Paperwork
-from tests.support.portal_client import page_of
+from tests.support.pages.documents import squeezed
+from tests.support.pages.paperwork import CIRCULAR, Paperwork
+from tests.support.pages.portal_client import page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

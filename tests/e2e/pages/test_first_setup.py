@@ -10,7 +10,7 @@ from playwright.async_api import expect
 from deploy.demo.member_list import invented_member_list
 from tests.e2e.pages.test_sign_in_by_mail import A_WISH, Guest, guests
 from tests.e2e.pages.visitor import DESK, PHONE
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 

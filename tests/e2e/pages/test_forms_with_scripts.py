@@ -8,7 +8,7 @@ from playwright.async_api import expect
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.portal_client import page_of
+from tests.support.pages.portal_client import page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

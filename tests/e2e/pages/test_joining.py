@@ -12,8 +12,8 @@ from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import CoveringVisitor, covering
 from tests.e2e.pages.window import File
 from tests.support.data import read_data_file
+from tests.support.membership.unrepresented import revoke_test_accounts
 from tests.support.scenario import Scenario
-from tests.support.unrepresented import revoke_test_accounts
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -8,8 +8,8 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
-from tests.support.portal_client import page_of
-from tests.support.violation_case import ANY_VERSION, DECISION, FINDINGS, STATEMENT
+from tests.support.cases.violation_case import ANY_VERSION, DECISION, FINDINGS, STATEMENT
+from tests.support.pages.portal_client import page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -24,12 +24,12 @@ from services.portal.views.office import (
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import covering
-from tests.support.association_requests import png_image
-from tests.support.events import add_dead_event
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.messaging.events import add_dead_event
+from tests.support.notifications.webhook_receiver import Reply, echo_challenge, running_receiver
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE
-from tests.support.webhook_receiver import Reply, echo_challenge, running_receiver
-from tests.support.world import a_circular, a_mandate
+from tests.support.requests.association import png_image
+from tests.support.requests.world import a_circular, a_mandate
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -10,7 +10,7 @@ from playwright.async_api import expect
 
 from deploy.oversight import generate_key, public_key_hex
 from services.cases.encryption import Sealer, new_code
-from tests.support.browser import chromium
+from tests.support.pages.browser import chromium
 
 PAGE = Path("services/portal/static/oversight.html").absolute().as_uri()
 

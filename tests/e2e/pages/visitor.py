@@ -11,7 +11,7 @@ from typing import TypeVar
 from playwright.async_api import Browser, ConsoleMessage, FilePayload, Locator, Page, expect
 
 from shared.kernel.actor import TOKEN_ROLES
-from tests.support.topologies import Suite
+from tests.support.deployment.topologies import Suite
 
 TIMEOUT_MS = 60_000
 PATIENCE_SECONDS = 30

@@ -8,7 +8,7 @@ import httpx
 from lxml.html import HtmlElement
 
 from tests.e2e.pages.window import File, Window, form_of, text_of
-from tests.support.topologies import Suite
+from tests.support.deployment.topologies import Suite
 
 PATIENCE_SECONDS = 30
 MAIN_BUTTON = "//main//form//button[contains(@class, 'primary')]"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.releases import extract_release
+from tests.support.deployment.releases import extract_release
 
 
 @pytest.fixture(scope="session")

@@ -12,8 +12,8 @@ import httpx
 from deploy.issuer import DevelopmentIssuer
 from shared.service import Service
 from shared.settings import OWN_ISSUER
+from tests.support.deployment.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 from tests.support.suite import SUITE
-from tests.support.topologies import PathRoutingTransport, ServiceProcess, serving_jwks
 
 NO_BROKER = "amqp://127.0.0.1:1/"
 

@@ -20,9 +20,9 @@ from tests.e2e.released.get_routes import JSON, get_routes, headers_by_role, rea
 from tests.e2e.released.programs import gongyue, serving_release
 from tests.integration.deploy.backups.test_released_backups import restored_services
 from tests.released.surface import FOLDER
+from tests.support.deployment.releases import RELEASED, older_in_soak
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.releases import RELEASED, older_in_soak
-from tests.support.world import running_world
+from tests.support.requests.world import running_world
 
 pytestmark = pytest.mark.timeout(900)
 

@@ -29,11 +29,11 @@ from tests.integration.deploy.backups.test_released_backups import (
 )
 from tests.integration.membership.office import Unit, an_application
 from tests.released.surface import FOLDER
-from tests.support.broker_topology import fresh_topology
+from tests.support.deployment.example import copy_example, remove_postgres_files
+from tests.support.deployment.releases import PREVIOUS_MINOR, RELEASED, older_in_soak
 from tests.support.eventually import eventually
-from tests.support.example import copy_example, remove_postgres_files
-from tests.support.releases import PREVIOUS_MINOR, RELEASED, older_in_soak
-from tests.support.world import World, running_world
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.requests.world import World, running_world
 
 pytestmark = [pytest.mark.rabbit, pytest.mark.timeout(600)]
 

@@ -8,8 +8,8 @@ from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER
 from tests.integration.membership.applications.test_paper import ON_PAPER, confirm, record
 from tests.integration.membership.conftest import office, service
+from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer
-from tests.support.topologies import ServiceProcess, serving_jwks
 
 __all__ = ["office", "service"]
 

@@ -19,10 +19,10 @@ from shared.kernel.actor import Role
 from tests.e2e.released.differences import known, unexplained
 from tests.e2e.released.programs import python_in
 from tests.e2e.test_tour import commands, in_shell, with_strict_curl
-from tests.support.example import copy_example, remove_postgres_files, running
+from tests.support.deployment.example import copy_example, remove_postgres_files, running
+from tests.support.deployment.releases import RELEASED, older_in_soak
+from tests.support.deployment.topologies import clone_databases
 from tests.support.postgres import ZONE
-from tests.support.releases import RELEASED, older_in_soak
-from tests.support.topologies import clone_databases
 
 pytestmark = pytest.mark.timeout(900)
 

@@ -10,8 +10,8 @@ from shared.kernel.actor import Role
 from tests.e2e.released.programs import NO_BROKER, python_in
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.integration.notifications.conftest import a_circular, office, service
+from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import issuer
-from tests.support.topologies import ServiceProcess, serving_jwks
 
 __all__ = ["office", "service"]
 

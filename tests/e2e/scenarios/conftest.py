@@ -4,9 +4,9 @@ from collections.abc import AsyncIterator
 
 import pytest_asyncio
 
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import ensure_convention
-from tests.support.topologies import Suite, embedded
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")

@@ -16,10 +16,10 @@ from deploy.small import settings
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
+from tests.support.deployment.releases import extract_release
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
-from tests.support.releases import extract_release
 
 CSV = {"Content-Type": "text/csv"}
 COMMAND = (sys.executable, "-m", "deploy.cli")

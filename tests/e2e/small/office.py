@@ -18,9 +18,9 @@ from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare import sftp_server
 from tests.support.bare.server import HOST, BareServer
 from tests.support.bare.sftp_server import SftpServer
+from tests.support.deployment.publisher import SigningKey, git
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.publisher import SigningKey, git
+from tests.support.notifications.mailbox import Mailbox, mailbox
 
 ENGLISH, CHINESE = "small-server.md", "small-server.zh-CN.md"
 NIGHT, MORNING = "sudo systemctl start gongyue-night", "sudo systemctl start gongyue-morning"

@@ -9,8 +9,8 @@ import pytest
 
 from deploy.service_definitions import services
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
-from tests.support.publisher import SigningKey
-from tests.support.releases import next_release
+from tests.support.deployment.publisher import SigningKey
+from tests.support.deployment.releases import next_release
 
 LOCK, BUILD = "deploy/docker/requirements.lock", "deploy/small/build"
 NEVER_READY = 'import sys, time\nif "serve" in sys.argv:\n    time.sleep(3600)\n'

@@ -32,8 +32,8 @@ from tests.e2e.small.office import (
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.server import HOST
 from tests.support.bare.sftp_server import SftpServer
-from tests.support.circulars import wait_until_circular_reaches
 from tests.support.eventually import eventually
+from tests.support.notifications.circulars import wait_until_circular_reaches
 from tests.support.postgres import TestPostgres
 
 MEMBERS = 300

@@ -18,8 +18,8 @@ from tests.e2e.small.office import (
 )
 from tests.e2e.small.published import ReleaseRepository
 from tests.support.bare.sftp_server import SftpServer
+from tests.support.deployment.publisher import SigningKey
 from tests.support.eventually import eventually
-from tests.support.publisher import SigningKey
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
 

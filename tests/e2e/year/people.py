@@ -19,12 +19,12 @@ from playwright.async_api import Browser, Locator, expect
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
-from tests.support.authenticator import AuthenticatorApp
-from tests.support.browser import chromium
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.browser import chromium
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.topologies import Suite, embedded
+from tests.support.sign_in.authenticator import AuthenticatorApp
 
 LIN, WANG, ZHAO = "secretary-lin", "registrar-wang", "registrar-zhao"
 """The officers. ``Visitor`` uses a desktop screen for names that start with a role, and a phone screen for all

@@ -9,7 +9,7 @@ from shared.http.spreadsheet import XLSX
 from tests.e2e.year.days_off import paste_the_notice
 from tests.e2e.year.member_list import COUNCIL, ROWS, UNITS, workbook
 from tests.e2e.year.people import LIN, WANG, ZHAO, People, address_of
-from tests.support.convention import published_page
+from tests.support.amendments.convention import published_page
 
 ASSOCIATION = "云川市互联网行业协会"
 MEETING = "关于召开理事会的通知"

@@ -9,7 +9,7 @@ from services.amendments.settings import AmendmentsSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.amendments.office import Office
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running
 

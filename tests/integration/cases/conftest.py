@@ -8,8 +8,8 @@ from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages, pages_of
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages, pages_of
 from tests.support.reused_databases import NewDatabases
 from tests.support.suite import running
 

@@ -4,9 +4,9 @@ import asyncio
 
 from shared.db.migrations import downgrade, upgrade
 from shared.service import Service
+from tests.support.membership.register import FakeRegister
 from tests.support.migrations import migration_steps
 from tests.support.postgres import raw_connection
-from tests.support.register import FakeRegister
 
 RECEIVED = """
 INSERT INTO incoming_events (source, event_id, aggregate_id, sequence, follows, type, body)

@@ -6,7 +6,7 @@ from shared.db.database import Database
 from shared.db.mandates import represented_lookup
 from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Former, Scope, Subject
-from tests.support.register import FakeRegister
+from tests.support.membership.register import FakeRegister
 
 
 async def test_old_mandates_end_when_the_unit_is_a_member_again(

@@ -13,8 +13,8 @@ from shared.db.migrations import upgrade
 from shared.service import Service
 from tests.architecture.source_code import SERVICES, declared, module_name, sources
 from tests.architecture.sql_in_code import texts_in
+from tests.support.checks.statements import sql_of
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.statements import sql_of
 
 pytestmark = pytest.mark.slow
 

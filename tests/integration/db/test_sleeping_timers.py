@@ -17,9 +17,9 @@ from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.timers import Timer, in_separate_transactions, run_timer
 from tests.support.eventually import eventually
+from tests.support.messaging.supervised import supervised
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import SUITE
-from tests.support.supervised import supervised
 
 pytestmark = pytest.mark.slow
 

@@ -10,8 +10,8 @@ from sqlalchemy import text
 from shared.db.migrations import upgrade
 from tests.architecture.source_code import SERVICES, declared
 from tests.architecture.sql_in_code import SqlText, texts_in
+from tests.support.checks.statements import sql_of
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.statements import sql_of
 
 SUPPLIED = {"now", "zone"}
 """``Reader`` adds these values to each call."""

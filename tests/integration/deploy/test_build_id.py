@@ -12,8 +12,8 @@ from deploy.cli import app
 from shared import VERSION
 from shared.build_id import build_id, find_build_id
 from tests.architecture.source_code import ROOT
-from tests.support.openapi_checks import openapi_documents
-from tests.support.publisher import Publisher
+from tests.support.checks.openapi_checks import openapi_documents
+from tests.support.deployment.publisher import Publisher
 
 FILES = (
     *("shared/__init__.py", "shared/build_id.py", "shared/build_id.txt", "shared/.gitattributes"),

@@ -28,16 +28,16 @@ from shared.messaging.handler import each
 from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import queue_name
 from shared.service import Part, db_application_name
-from tests.support.broker_topology import fresh_topology
-from tests.support.endpoints import create_endpoints
-from tests.support.event_pipeline import consume_events
-from tests.support.events import an_event
+from tests.support.deployment.topologies import ISSUER, serving_jwks
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.messaging.events import an_event
+from tests.support.notifications.endpoints import create_endpoints
+from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.ports import free_port
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running
-from tests.support.topologies import ISSUER, serving_jwks
 
 OLD, NEW = "1a" * 32, "2b" * 32
 NAMES = ("membership", "cases", "amendments", "notifications")

@@ -13,9 +13,9 @@ from shared.messaging import rabbit as rabbit_module
 from shared.messaging.rabbit import RabbitBus
 from shared.messaging.relay import Relay
 from shared.workers import Supervisor
-from tests.support.broker_topology import fresh_topology
-from tests.support.events import an_event
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.events import an_event
 from tests.support.postgres import read_value
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]

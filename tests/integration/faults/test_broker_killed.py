@@ -12,12 +12,12 @@ from deploy.trial.broker import RabbitNode
 from shared.db.database import Database
 from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult
 from shared.messaging.rabbit import RabbitBus, dead_letter_queue_name
-from tests.support.broker_topology import fresh_topology
-from tests.support.event_workload import EFFECTS, recorded_effects
-from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
-from tests.support.processes import running_workers
-from tests.support.supervised import supervised
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.event_workload import EFFECTS, recorded_effects
+from tests.support.messaging.events import a_numbered_event
+from tests.support.messaging.processes import running_workers
+from tests.support.messaging.supervised import supervised
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

@@ -8,11 +8,15 @@ from sqlalchemy import text
 
 from deploy.trial.broker import RabbitNode
 from shared.db.database import Database
-from tests.support.broker_topology import fresh_topology
-from tests.support.event_effects import Effect, EffectComparison, compare_effects
-from tests.support.event_workload import create_workload_tables, recorded_effects, run_transactions
 from tests.support.eventually import eventually
-from tests.support.processes import running_workers
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.event_effects import Effect, EffectComparison, compare_effects
+from tests.support.messaging.event_workload import (
+    create_workload_tables,
+    recorded_effects,
+    run_transactions,
+)
+from tests.support.messaging.processes import running_workers
 
 pytestmark = pytest.mark.slow
 

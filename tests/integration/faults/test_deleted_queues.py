@@ -16,9 +16,9 @@ from shared.messaging.rabbit import (
     declare_topology,
     queue_name,
 )
-from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
-from tests.support.supervised import supervised
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.supervised import supervised
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

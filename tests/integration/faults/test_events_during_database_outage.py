@@ -22,13 +22,13 @@ from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.rabbit import RabbitBus
-from tests.support.broker_topology import fresh_topology
-from tests.support.event_workload import EFFECTS, recorded_effects
-from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.event_workload import EFFECTS, recorded_effects
+from tests.support.messaging.events import a_numbered_event
+from tests.support.messaging.supervised import supervised
+from tests.support.messaging.worker import BINDINGS, EVENT_HANDLERS, LISTENER
 from tests.support.postgres import SHARED_TABLES, ZONE, create_tables
-from tests.support.supervised import supervised
-from tests.support.worker import BINDINGS, EVENT_HANDLERS, LISTENER
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

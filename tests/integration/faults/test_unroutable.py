@@ -18,12 +18,12 @@ from shared.messaging import relay as relaying
 from shared.messaging.handler import EventHandlers, each
 from shared.messaging.rabbit import EVENTS_EXCHANGE, RabbitBus, queue_name
 from shared.messaging.replay import replay_handlers, request_missing_events
-from tests.support.broker_topology import fresh_topology
-from tests.support.event_effects import Effect, compare_effects
-from tests.support.event_pipeline import running_event_pipeline
-from tests.support.event_workload import create_workload_tables, recorded_effects
-from tests.support.events import a_numbered_event
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
+from tests.support.messaging.event_effects import Effect, compare_effects
+from tests.support.messaging.event_pipeline import running_event_pipeline
+from tests.support.messaging.event_workload import create_workload_tables, recorded_effects
+from tests.support.messaging.events import a_numbered_event
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

@@ -5,9 +5,9 @@ from typing import Any
 import httpx
 import schemathesis
 
-from tests.support.openapi_checks import document_of
-from tests.support.requests import Operation
-from tests.support.world import World
+from tests.support.checks.openapi_checks import document_of
+from tests.support.requests.registry import Operation
+from tests.support.requests.world import World
 
 COMMON = {
     "read_gauges",

@@ -12,7 +12,7 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from shared.http.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
-from tests.support.world import Who, World, a_circular, a_mandate
+from tests.support.requests.world import Who, World, a_circular, a_mandate
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

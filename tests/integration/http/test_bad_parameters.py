@@ -10,7 +10,7 @@ from sqlalchemy import text
 
 from shared.http.problems import MEDIA_TYPE
 from tests.integration.http.canary import CANARY, assert_problem
-from tests.support.world import Who, World
+from tests.support.requests.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

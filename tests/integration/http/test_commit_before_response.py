@@ -17,11 +17,11 @@ from sqlalchemy.ext.asyncio import AsyncConnection
 
 from shared.http.problems import MEDIA_TYPE
 from shared.service import Part
-from tests.support.joining_requests import EMAIL_SIGN_IN_OPERATIONS
 from tests.support.postgres import TestPostgres
-from tests.support.requests import READS, REQUESTS, Operation
-from tests.support.text_requests import FOUNDING_OPERATIONS
-from tests.support.world import Request, World, fresh_services, running_world
+from tests.support.requests.joining import EMAIL_SIGN_IN_OPERATIONS
+from tests.support.requests.registry import READS, REQUESTS, Operation
+from tests.support.requests.text import FOUNDING_OPERATIONS
+from tests.support.requests.world import Request, World, fresh_services, running_world
 
 pytestmark = pytest.mark.slow
 

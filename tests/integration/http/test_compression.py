@@ -5,7 +5,7 @@ import pytest
 
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
-from tests.support.world import Who, World
+from tests.support.requests.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

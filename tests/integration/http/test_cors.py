@@ -8,7 +8,7 @@ from services.membership.service import membership
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 from shared.settings import SuiteSettings
-from tests.support.world import World
+from tests.support.requests.world import World
 
 PORTAL = "https://portal.example"
 

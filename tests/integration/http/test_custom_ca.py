@@ -15,9 +15,9 @@ from services.notifications.notices.domain.attempt import AttemptOutcome
 from shared.http.jwks import fetch_key_set
 from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
-from tests.support.access_tokens import KEY_SET
-from tests.support.certificates import authority, pem
-from tests.support.mailbox import mailbox
+from tests.support.deployment.certificates import authority, pem
+from tests.support.notifications.mailbox import mailbox
+from tests.support.sign_in.access_tokens import KEY_SET
 
 EMAIL = b"To: b@unit.example\r\nMessage-ID: <1@office.example>\r\n\r\nx\r\n"
 

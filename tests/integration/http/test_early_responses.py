@@ -10,8 +10,8 @@ import pytest
 from shared.http.server import framing
 from tests.integration.deploy.gateway.test_cache import gateway
 from tests.integration.http.sockets import as_bytes, listening, read_response
+from tests.support.requests.world import Who, World
 from tests.support.suite import SUITE
-from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

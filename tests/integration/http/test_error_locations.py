@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.world import Who, World
+from tests.support.requests.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

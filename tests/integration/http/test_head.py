@@ -7,8 +7,8 @@ import pytest
 
 from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.integration.http.sockets import listening
-from tests.support.requests import READS, REQUESTS
-from tests.support.world import World
+from tests.support.requests.registry import READS, REQUESTS
+from tests.support.requests.world import World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -28,8 +28,15 @@ from tests.integration.http.sockets import (
 )
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.requests.world import (
+    Who,
+    World,
+    a_circular,
+    a_mandate,
+    fresh_services,
+    running_world,
+)
 from tests.support.suite import ISSUER
-from tests.support.world import Who, World, a_circular, a_mandate, fresh_services, running_world
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from deploy.demo.caller import path_of
-from tests.support import large_inputs as large
-from tests.support.convention import convention_import_body
-from tests.support.cost import executed_lines, peak_megabytes
+from tests.support.amendments.convention import convention_import_body
+from tests.support.checks import large_inputs as large
+from tests.support.checks.cost import executed_lines, peak_megabytes
 from tests.support.eventually import eventually
-from tests.support.proposal_requests import draft_proposal
-from tests.support.world import Request, Who, World
+from tests.support.requests.proposal import draft_proposal
+from tests.support.requests.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

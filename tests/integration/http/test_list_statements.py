@@ -18,15 +18,15 @@ from shared.http.access import MEMBER_HEADER
 from shared.kernel.actor import Scope
 from tests.architecture.source_code import SERVICES, declared
 from tests.integration.http.authority import row_of
+from tests.support.checks.statements import recorded_statements
 from tests.support.eventually import eventually
-from tests.support.full_lists import FULLER_REQUESTS, fill_lists, send_twice
-from tests.support.portal_app import portal_browser
-from tests.support.portal_client import main_of
-from tests.support.portal_routes import address_of, all_addresses
+from tests.support.pages.portal_app import portal_browser
+from tests.support.pages.portal_client import main_of
+from tests.support.pages.portal_routes import address_of, all_addresses
 from tests.support.postgres import TestPostgres
-from tests.support.requests import REQUESTS, Operation
-from tests.support.statements import recorded_statements
-from tests.support.world import ORGAN, Who, World, populated_world
+from tests.support.requests.full_lists import FULLER_REQUESTS, fill_lists, send_twice
+from tests.support.requests.registry import REQUESTS, Operation
+from tests.support.requests.world import ORGAN, Who, World, populated_world
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 
@@ -87,7 +87,7 @@ async def check_list(world: World, operation: Operation) -> None:
     request = await FULLER_REQUESTS.get(name, REQUESTS[operation])(world)
 
     async def has_several_rows() -> bool:
-        """If this times out, add rows to the list in ``tests/support/full_lists.py``."""
+        """If this times out, add rows to the list in ``tests/support/requests/full_lists.py``."""
         most_rows = 0
         for who in (who for who, status in row_of(operation).items() if status == 200):
             with recorded_statements(world.database(service)) as statements:

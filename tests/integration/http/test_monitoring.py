@@ -21,14 +21,14 @@ from shared.kernel.ids import new_id
 from shared.messaging.handler import each
 from tests.architecture.source_code import ROOT
 from tests.integration.deploy.gateway.test_hub import running_hub
-from tests.support.event_pipeline import consume_events
-from tests.support.events import an_event
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.messaging.events import an_event
+from tests.support.notifications.webhook_receiver import Reply, running_receiver
 from tests.support.postgres import ZONE, TestPostgres
-from tests.support.requests import REQUESTS
+from tests.support.requests.registry import REQUESTS
+from tests.support.requests.world import Who, World
 from tests.support.stderr_logging import log_to_stderr
 from tests.support.tools import ToolMissing, find_tool
-from tests.support.webhook_receiver import Reply, running_receiver
-from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

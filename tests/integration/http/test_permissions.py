@@ -18,11 +18,11 @@ from shared.http.access import Access
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
-from tests.support.joining_requests import EMAIL_SIGN_IN_OPERATIONS
-from tests.support.openapi_checks import document_of
-from tests.support.requests import REQUESTS, SAMPLE, Operation
-from tests.support.text_requests import FOUNDING_OPERATIONS
-from tests.support.world import Request, Who, World
+from tests.support.checks.openapi_checks import document_of
+from tests.support.requests.joining import EMAIL_SIGN_IN_OPERATIONS
+from tests.support.requests.registry import REQUESTS, SAMPLE, Operation
+from tests.support.requests.text import FOUNDING_OPERATIONS
+from tests.support.requests.world import Request, Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.caching import is_private
-from tests.support.requests import READS, REQUESTS
-from tests.support.world import Who, World
+from tests.support.checks.caching import is_private
+from tests.support.requests.registry import READS, REQUESTS
+from tests.support.requests.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

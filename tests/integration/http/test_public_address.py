@@ -21,10 +21,10 @@ from shared.contracts.catalog import CATALOG
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
-from tests.support.html_form import HtmlForm
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
+from tests.support.pages.html_form import HtmlForm
+from tests.support.requests.world import Who, World
 from tests.support.suite import SUITE
-from tests.support.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -9,8 +9,8 @@ import pytest
 from tests.released.record import SAMPLE
 from tests.released.surface import FOLDER, RELEASES
 from tests.support.eventually import eventually
-from tests.support.requests import REQUESTS
-from tests.support.world import Who, World
+from tests.support.requests.registry import REQUESTS
+from tests.support.requests.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

@@ -20,8 +20,8 @@ from schemathesis.errors import FailureGroup
 from shared.kernel.text import clean_text, normal_form
 from tests.integration.http.api_documents import documents_of, operation_id_of
 from tests.support.postgres import TestPostgres
-from tests.support.requests import REQUESTS, SAMPLE, Operation
-from tests.support.world import Request, Who, World, populated_world
+from tests.support.requests.registry import REQUESTS, SAMPLE, Operation
+from tests.support.requests.world import Request, Who, World, populated_world
 
 pytestmark = pytest.mark.slow
 

@@ -4,8 +4,8 @@ import pytest
 
 from deploy.service_definitions import services
 from shared.kernel.headers import allows_shared_cache
-from tests.support.requests import REQUESTS
-from tests.support.world import Who, World
+from tests.support.requests.registry import REQUESTS
+from tests.support.requests.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

@@ -13,8 +13,8 @@ from shared.http.column_order import column_order
 from shared.http.lists_as_sheets import BYTE_ORDER_MARK
 from shared.http.spreadsheet import CSV, XLSX
 from tests.released.surface import RELEASES
-from tests.support.requests import REQUESTS, Operation
-from tests.support.world import Who, World
+from tests.support.requests.registry import REQUESTS, Operation
+from tests.support.requests.world import Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

@@ -5,7 +5,7 @@ import io
 
 import pytest
 
-from tests.support.world import Who, World
+from tests.support.requests.world import Who, World
 
 pytestmark = pytest.mark.asyncio(loop_scope="session")
 

@@ -23,7 +23,7 @@ from shared.http.dependencies import CurrentTransaction
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Api, Part
-from tests.support.events import an_event
+from tests.support.messaging.events import an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
 

@@ -30,8 +30,8 @@ from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from shared.kernel.time_limits import Term
 from shared.messaging.handler import EventHandler, EventHandlers
 from tests.integration.membership.office import DAY, Office, Unit
-from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import TestPostgres, shared_tables
 from tests.support.suite import ISSUER
 

@@ -7,8 +7,8 @@ import pytest
 from deploy.issuer import DevelopmentIssuer
 from shared.service import Service
 from tests.bench.apps import load
+from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = [pytest.mark.soak, pytest.mark.timeout(1200)]
 

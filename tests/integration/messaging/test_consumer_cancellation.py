@@ -7,7 +7,7 @@ import pytest
 
 from deploy.trial.broker import RabbitNode
 from shared.messaging.rabbit import RabbitBus
-from tests.support.broker_topology import fresh_topology
+from tests.support.messaging.broker_topology import fresh_topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

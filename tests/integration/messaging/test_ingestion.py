@@ -26,8 +26,8 @@ from shared.kernel.ids import new_id
 from shared.messaging import handler, ingestor
 from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
-from tests.support.events import a_numbered_event, an_event
 from tests.support.eventually import eventually
+from tests.support.messaging.events import a_numbered_event, an_event
 from tests.support.suite import SUITE
 
 NEVER = 3600.0

@@ -19,9 +19,9 @@ from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.relay import Relay
 from shared.messaging.replay import next_gap_request, request_missing_events
-from tests.support.events import an_event
 from tests.support.eventually import eventually
-from tests.support.supervised import supervised
+from tests.support.messaging.events import an_event
+from tests.support.messaging.supervised import supervised
 from tests.support.wrong_clock import shift_timestamps
 
 

@@ -23,7 +23,7 @@ from shared.messaging.handler import EventDispatcher, each
 from shared.messaging.ingestor import Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
-from tests.support.events import add_poison_message, an_event
+from tests.support.messaging.events import add_poison_message, an_event
 from tests.support.postgres import TestPostgres
 from tests.support.suite import SUITE, RunningApp, running
 

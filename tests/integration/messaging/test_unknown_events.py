@@ -26,10 +26,10 @@ from shared.messaging.ingestor import MAX_IMMEDIATE_BATCH, Ingestor
 from shared.messaging.memory import MemoryBus
 from shared.messaging.unknown_events import FIRST_TYPES, UnknownEvents
 from shared.service import Part
-from tests.support.events import a_numbered_event, an_event
 from tests.support.eventually import eventually
+from tests.support.membership.register import FakeRegister
+from tests.support.messaging.events import a_numbered_event, an_event
 from tests.support.postgres import TestPostgres
-from tests.support.register import FakeRegister
 from tests.support.suite import SUITE, running
 
 SOME_DAY = datetime(2026, 3, 10, 4, 0, tzinfo=UTC)

@@ -13,8 +13,8 @@ from sqlalchemy import text
 from shared.db import wakeups
 from shared.db.database import Database
 from shared.db.wakeups import Alarm, Topic
+from tests.support.messaging.supervised import supervised
 from tests.support.postgres import ZONE, TestPostgres, read_value
-from tests.support.supervised import supervised
 
 pytestmark = pytest.mark.slow
 

@@ -7,8 +7,8 @@ from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.membership import BulletinPublished
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.event_pipeline import consume_events
-from tests.support.notice_events import example_event
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.notice_events import example_event
 
 
 def _in_envelope(office: Office, event: Event, sequence: int = 1) -> Envelope:

@@ -19,8 +19,8 @@ from shared.messaging.memory import MemoryBus
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service
 from shared.workers import Worker
-from tests.support.broker_topology import fresh_topology
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.postgres import ZONE, TestPostgres, read_value
 from tests.support.suite import RunningApp, running
 

@@ -13,9 +13,9 @@ from shared.db.migrations import downgrade, upgrade
 from shared.kernel.ids import new_id
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.support.event_pipeline import consume_events
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.migrations import migration_steps
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
 from tests.support.postgres import TestPostgres
 
 

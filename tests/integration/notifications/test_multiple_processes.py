@@ -17,9 +17,9 @@ from shared.kernel.actor import Role
 from shared.serve import WORKER_TIMEOUT_SECONDS
 from shared.service import Service
 from tests.integration.notifications.conftest import a_circular
+from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.eventually import eventually
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = pytest.mark.slow
 

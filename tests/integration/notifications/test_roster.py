@@ -29,9 +29,9 @@ from shared.kernel.actor import Scope, Subject
 from shared.kernel.chain import EMPTY_HEAD
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.event_pipeline import consume_events
+from tests.support.membership.register import SECTORS, FakeRegister, tampered
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import TestPostgres, shared_tables
-from tests.support.register import SECTORS, FakeRegister, tampered
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.slow

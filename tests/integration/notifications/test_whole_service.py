@@ -14,9 +14,9 @@ from shared.messaging.bus import Message
 from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service
 from tests.integration.notifications.conftest import TO_ALL, a_circular
+from tests.support.checks.openapi_checks import document_of
 from tests.support.eventually import eventually
-from tests.support.openapi_checks import document_of
-from tests.support.register import FakeRegister
+from tests.support.membership.register import FakeRegister
 from tests.support.suite import ISSUER, RunningApp, running
 
 

@@ -18,8 +18,8 @@ from services.signin.signer import Signer
 from shared.http.tokens import BadToken
 from tests.integration.signin.test_second_factor import totp_from_page
 from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.oauth_client import (
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.sign_in.oauth_client import (
     PORTAL,
     authorization_url,
     claims_in,

@@ -24,7 +24,7 @@ from tests.integration.signin.test_second_factor import (
     totp_from_page,
 )
 from tests.integration.signin.test_sign_in_by_mail import LI, mail
-from tests.support.mailbox import mailbox
+from tests.support.notifications.mailbox import mailbox
 
 pytestmark = pytest.mark.slow
 

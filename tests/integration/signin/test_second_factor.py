@@ -18,8 +18,8 @@ from services.signin.by_mail import create_provider
 from services.signin.second_factor import MAX_TOTP_TRIES
 from services.signin.signer import Signer
 from tests.integration.signin.test_sign_in_by_mail import LI, NO_API, SUITE, URL, mail
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.oauth_client import CHALLENGE, VERIFIER
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.sign_in.oauth_client import CHALLENGE, VERIFIER
 
 pytestmark = pytest.mark.slow
 

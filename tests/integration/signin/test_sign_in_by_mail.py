@@ -23,7 +23,7 @@ from services.signin.codes import MAX_EMAILS_PER_NETWORK
 from shared.http.tokens import TokenVerifier
 from shared.kernel.actor import Actor, Role, Subject
 from shared.settings import SuiteSettings
-from tests.support.mailbox import mailbox
+from tests.support.notifications.mailbox import mailbox
 
 URL = "https://gongyue.association.cn"
 LI = "li@association.cn"

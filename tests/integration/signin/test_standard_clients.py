@@ -16,10 +16,10 @@ from tests.architecture.source_code import ROOT
 from tests.integration.signin.test_cross_origin_sign_in import REFUSED, ZHAO, Visit, visit
 from tests.integration.signin.test_sign_in_by_mail import NO_API, SUITE, mail
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
 from tests.support.node import FOLDER, node_with
-from tests.support.oauth_client import PORTAL, authorization_url, code_exchange_form
+from tests.support.notifications.mailbox import mailbox
 from tests.support.ports import free_port
+from tests.support.sign_in.oauth_client import PORTAL, authorization_url, code_exchange_form
 
 pytestmark = pytest.mark.slow
 

@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from tests.support.webhook_receiver import running_receiver
+from tests.support.notifications.webhook_receiver import running_receiver
 
 
 @pytest.mark.parametrize("iterations", range(5))

@@ -17,8 +17,8 @@ import httpx
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from tests.support.bare import system
-from tests.support.certificates import Authority, authority, pem
 from tests.support.containers.machine import ADDRESS, Machine
+from tests.support.deployment.certificates import Authority, authority, pem
 
 HOST = "gongyue.association.local"
 """The server's host name. Caddy issues certificates for ``.local`` names from its own CA."""

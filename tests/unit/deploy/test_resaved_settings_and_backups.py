@@ -9,7 +9,7 @@ import pytest
 from deploy.backups.backup_file import BackupFile
 from deploy.small import checks, settings
 from deploy.small.system import RELEASE, Stop
-from tests.support.packing import repack_zip
+from tests.support.deployment.packing import repack_zip
 
 TEXT = "NOTIFICATIONS_MAIL_FROM='协会 <a@b.cn>'\n# 备注\nPOSTGRES_PASSWORD=ab\n"
 VALUES = {"NOTIFICATIONS_MAIL_FROM": "协会 <a@b.cn>", "POSTGRES_PASSWORD": "ab"}

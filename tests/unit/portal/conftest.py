@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.openapi_checks import openapi_documents
+from tests.support.checks.openapi_checks import openapi_documents
 
 
 @pytest.fixture(scope="module")

@@ -5,8 +5,8 @@ import pytest
 from lxml import html
 
 from services.portal.views.members.qr_code import qr_code
-from tests.support.portal_app import URL, portal_browser
-from tests.support.portal_client import text_of
+from tests.support.pages.portal_app import URL, portal_browser
+from tests.support.pages.portal_client import text_of
 
 CRT, CLR = f"crt_{'0' * 26}c7b8ae", f"clr_{'0' * 26}c7b8ae"
 HOLDER = {

@@ -16,7 +16,7 @@ from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
 from services.portal.web.i18n import using_language
 from services.portal.web.templating import environment
-from tests.support.documents import printed_text, read_word, squeezed
+from tests.support.pages.documents import printed_text, read_word, squeezed
 
 MARKUP = '<b>&amp; {{ 7*7 }} %(x)s </w:t> "=1+1"'
 PLAIN = Document("通知", date(2027, 3, 1), [Paragraph("正文")])

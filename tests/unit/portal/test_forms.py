@@ -20,8 +20,8 @@ from services.portal.web.forms import FORM, Action, Form, Row, RowsField
 from services.portal.web.member_field import MemberField
 from services.portal.web.page import Back, CurrentPage
 from services.portal.web.site import Site
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import text_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import text_of
 from tests.support.postgres import ZONE
 
 

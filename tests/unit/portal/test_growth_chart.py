@@ -7,7 +7,7 @@ import pytest
 
 from services.portal.client.membership.members import Point
 from services.portal.views.members.growth import MAX_LABELS, GrowthChart
-from tests.support.portal_app import not_found, portal_browser
+from tests.support.pages.portal_app import not_found, portal_browser
 
 
 def chart_of(*points: tuple[int, int]) -> GrowthChart:

@@ -5,7 +5,7 @@ import pytest
 
 from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
-from tests.support.portal_app import portal_browser
+from tests.support.pages.portal_app import portal_browser
 from tests.support.suite import token
 from tests.unit.portal.test_task_list import agenda
 

@@ -20,8 +20,8 @@ from services.portal.views.personal_data.places import PLACES, place_entries
 from services.portal.web.file_fields import MAX_FORM_BYTES
 from services.portal.web.formats import Formats
 from shared.kernel.personal import PlaceKind
-from tests.support.html_form import HtmlForm
-from tests.support.portal_app import not_found, portal_browser
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_app import not_found, portal_browser
 
 FORMATS = Formats("en", ZoneInfo("Asia/Shanghai"))
 

@@ -4,9 +4,9 @@ import httpx
 import pytest
 
 from services.portal.sign_in import MEMBER, TOKEN
-from tests.support.html_form import HtmlForm
-from tests.support.portal_app import not_found, portal_browser
-from tests.support.portal_client import text_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_app import not_found, portal_browser
+from tests.support.pages.portal_client import text_of
 
 MEMBER_ID = f"mem_{'a' * 32}"
 FILED = {

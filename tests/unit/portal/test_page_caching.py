@@ -11,7 +11,7 @@ from services.portal.web.page import DONE, Page
 from services.portal.web.site import Site
 from shared.http.etags import CACHE_PRIVATE, CACHE_PUBLIC
 from shared.kernel.headers import allows_shared_cache
-from tests.support.portal_app import URL, not_found, portal_browser
+from tests.support.pages.portal_app import URL, not_found, portal_browser
 from tests.support.postgres import ZONE
 
 

@@ -7,7 +7,7 @@ import pytest
 from lxml import html
 
 from services.portal.sign_in import MEMBER, TOKEN
-from tests.support.portal_app import portal_browser
+from tests.support.pages.portal_app import portal_browser
 
 MEMBERSHIP_SERVICE = {
     "/v1/members/mem_1": {

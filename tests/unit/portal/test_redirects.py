@@ -11,7 +11,7 @@ from services.notifications.notices.wording import render_announcement
 from services.portal.app import portal_routes
 from services.portal.web.site import Site
 from shared.contracts.base import Event
-from tests.support.notice_events import NOTICE_EVENTS, example_event
+from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
 from tests.support.postgres import ZONE
 
 NOT_FOUND = httpx.Response(404, json={"title": "None"}, headers={"Content-Type": "problem+json"})

@@ -10,7 +10,7 @@ from deploy.issuer import DevelopmentIssuer
 from services.portal.api import NO_MEMBER, Visitor
 from services.portal.sign_in import MEMBER, TOKEN, own_path
 from services.signin.signer import LIFETIME_SECONDS
-from tests.support.portal_app import PROVIDER, not_found, portal_browser
+from tests.support.pages.portal_app import PROVIDER, not_found, portal_browser
 
 
 async def test_a_representative_acts_privately_until_somebody_else_signs_in() -> None:

@@ -11,11 +11,11 @@ from typing import Any
 import pytest
 
 from shared.kernel.actor import Role
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

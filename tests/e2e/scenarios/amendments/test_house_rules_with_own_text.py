@@ -4,10 +4,10 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.portal.test_house_rules_and_trial_pages import change_rule
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, main_of
+from tests.support.deployment.topologies import embedded
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, main_of
 from tests.support.postgres import TestPostgres
-from tests.support.topologies import embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

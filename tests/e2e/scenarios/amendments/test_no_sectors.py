@@ -7,10 +7,10 @@ import pytest
 
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, text_of
-from tests.support.topologies import embedded
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, text_of
 
 PAGE, TEXT = "/convention/imports", {"title_zh": "物流公约", "text": "第一条 守法。\n第二条 诚信。"}
 IMPORT = {"press": "import"}

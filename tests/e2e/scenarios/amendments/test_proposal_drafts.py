@@ -12,10 +12,10 @@ import pytest
 import pytest_asyncio
 
 from shared.kernel.actor import Role
-from tests.support.html_form import Fields, HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.html_form import Fields, HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -12,12 +12,12 @@ import pytest_asyncio
 
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.actor import Role
-from tests.support.html_form import Fields, HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
-from tests.support.portal_routes import all_addresses
+from tests.support.deployment.topologies import Suite, embedded
+from tests.support.pages.html_form import Fields, HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.portal_routes import all_addresses
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

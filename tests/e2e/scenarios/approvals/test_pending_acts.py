@@ -15,12 +15,12 @@ from deploy.demo.published import convention_import_body
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id, short_id
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

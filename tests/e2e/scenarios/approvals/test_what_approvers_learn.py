@@ -15,14 +15,14 @@ from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members impor
     EVIDENCE,
     rule_change,
 )
-from tests.support.case_stages import REPORTED
-from tests.support.deletion_office import DeletionOffice
-from tests.support.mailbox import mailbox
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.cases.stages import REPORTED
+from tests.support.deployment.topologies import embedded
+from tests.support.membership.deletion_office import DeletionOffice
+from tests.support.notifications.mailbox import mailbox
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
+from tests.support.requests.world import a_circular
 from tests.support.scenario import ensure_convention
-from tests.support.topologies import embedded
-from tests.support.world import a_circular
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -9,10 +9,10 @@ import pytest
 from deploy.demo.caller import path_of
 from deploy.trial.broker import RabbitNode
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import association, ensure_convention
-from tests.support.topologies import separate
 
 A, B = range(2)
 

@@ -10,10 +10,10 @@ import pytest_asyncio
 from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite, embedded, separate
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
-from tests.support.topologies import Suite, embedded, separate
 
 A, B, C, D = range(4)
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -7,8 +7,8 @@ import pytest
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -4,9 +4,9 @@ import pytest
 
 from deploy.demo.association import TEXT
 from deploy.demo.caller import path_of
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -8,9 +8,9 @@ import pytest
 
 from deploy.demo.association import CONDUCT, TEXT
 from deploy.demo.caller import Caller, path_of
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

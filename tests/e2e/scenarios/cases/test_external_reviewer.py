@@ -9,11 +9,11 @@ from icalendar import Calendar
 from deploy.demo.association import REASONS
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.documents import read_word
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.documents import read_word
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

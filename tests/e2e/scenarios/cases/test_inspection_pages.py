@@ -3,11 +3,11 @@
 import pytest
 
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient
 from tests.support.scenario import association, ensure_convention
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -7,10 +7,10 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -7,11 +7,11 @@ import pytest
 
 from deploy.demo.association import CONDUCT, finding
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

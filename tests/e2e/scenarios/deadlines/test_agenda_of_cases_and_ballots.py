@@ -9,8 +9,8 @@ import pytest
 from deploy.demo.association import TEXT
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -14,10 +14,10 @@ from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import (
     AutomaticAction,
     unmatched,
 )
+from tests.support.deployment.topologies import Suite
 from tests.support.postgres import ZONE
+from tests.support.requests.world import application_fields
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

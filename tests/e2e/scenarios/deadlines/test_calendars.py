@@ -9,8 +9,8 @@ from icalendar import Calendar
 from services.portal.sign_in import MEMBER, TOKEN
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
+from tests.support.deployment.topologies import Suite
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -14,11 +14,11 @@ from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members impor
 )
 from tests.e2e.scenarios.deadlines.test_agenda_of_cases_and_ballots import propose
 from tests.e2e.scenarios.deadlines.test_agenda_of_register_and_circulars import IDENTIFIERS
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient
+from tests.support.pages.portal_client import PortalClient
+from tests.support.requests.world import application_fields
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

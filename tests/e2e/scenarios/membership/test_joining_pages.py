@@ -12,12 +12,12 @@ from deploy.demo.member_list import invented_identifier
 from services.portal.sign_in import MEMBER
 from shared.kernel.actor import Role
 from tests.e2e.scenarios.membership.test_member_list_import import a_row, import_list, workbook
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, text_of
+from tests.support.membership.unrepresented import revoke_test_accounts
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, text_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
-from tests.support.unrepresented import revoke_test_accounts
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from shared.kernel.actor import Role
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, text_of
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, text_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -13,10 +13,10 @@ from openpyxl import Workbook, load_workbook
 
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient
+from tests.support.pages.portal_client import PortalClient
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

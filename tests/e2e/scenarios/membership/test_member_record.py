@@ -8,10 +8,10 @@ import pytest
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_client import PortalClient
+from tests.support.requests.world import a_circular
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

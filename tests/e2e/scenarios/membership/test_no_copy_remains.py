@@ -16,14 +16,14 @@ from deploy.demo.member_list import invented_identifier
 from services.cases.reports.usecases import delete_outdated_senders
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
 from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, office, request_deletion
-from tests.support.case_stages import REPORTED
-from tests.support.deletion_office import RNG, DeletionOffice
+from tests.support.cases.stages import REPORTED
 from tests.support.eventually import eventually
-from tests.support.mistake_requests import REFUSAL
-from tests.support.personal_data_search import find_traces
-from tests.support.portal_client import PortalClient
+from tests.support.membership.deletion_office import RNG, DeletionOffice
+from tests.support.membership.personal_data_search import find_traces
+from tests.support.pages.portal_client import PortalClient
+from tests.support.requests.mistake import REFUSAL
+from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import Scenario, scenario_of
-from tests.support.world import a_circular, a_mandate, application_fields
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -20,16 +20,16 @@ from shared.db.transaction import Transaction
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
 from tests.e2e.scenarios.approvals.test_rule_changes_and_returning_members import rule_change
-from tests.support.deletion_office import RNG, DeletionOffice
+from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
-from tests.support.mistake_requests import REFUSAL
-from tests.support.personal_data_search import find_traces
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.membership.deletion_office import RNG, DeletionOffice
+from tests.support.membership.personal_data_search import find_traces
+from tests.support.notifications.mailbox import mailbox
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
+from tests.support.requests.mistake import REFUSAL
+from tests.support.requests.world import a_circular, a_mandate, application_fields
 from tests.support.scenario import ensure_convention
-from tests.support.topologies import embedded
-from tests.support.world import a_circular, a_mandate, application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

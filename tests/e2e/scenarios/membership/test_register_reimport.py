@@ -19,8 +19,8 @@ from tests.e2e.scenarios.membership.test_member_list_import import (
     registrar_of,
     workbook,
 )
-from tests.support.portal_client import PortalClient
-from tests.support.topologies import Suite
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_client import PortalClient
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -8,10 +8,10 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
+from tests.support.requests.world import application_fields
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.world import application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -15,13 +15,13 @@ from shared.db.database import Database
 from shared.db.wakeups import Topic
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import DUE_NOW, IDLE
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.portal_client import PortalClient
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
+from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
-from tests.support.topologies import Suite, embedded
-from tests.support.webhook_receiver import echo_challenge, running_receiver
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -10,9 +10,9 @@ import pytest
 from openpyxl import load_workbook
 
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_client import PortalClient
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -9,12 +9,12 @@ import pytest
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.mistake_requests import REFUSAL
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.requests.mistake import REFUSAL
+from tests.support.requests.world import a_circular, application_fields
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.world import a_circular, application_fields
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -13,11 +13,11 @@ import pytest_asyncio
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from shared.kernel.ids import new_id
-from tests.support.circulars import wait_until_circular_reaches
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, main_of, text_of
-from tests.support.topologies import Suite
+from tests.support.notifications.circulars import wait_until_circular_reaches
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, main_of, text_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

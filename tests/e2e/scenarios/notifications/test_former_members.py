@@ -9,14 +9,14 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support.endpoints import release_waiting_mail
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.notifications.endpoints import release_waiting_mail
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
+from tests.support.requests.world import a_circular
 from tests.support.scenario import Scenario, association, ensure_convention
-from tests.support.topologies import Suite, embedded
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

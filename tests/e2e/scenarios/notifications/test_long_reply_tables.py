@@ -9,9 +9,9 @@ from sqlalchemy import Engine, event
 
 from services.portal.views.circulars.follow_up import PAGE_SIZE
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.portal_client import PortalClient, page_of
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -16,13 +16,13 @@ from services.portal.web.site import Site
 from services.signin.by_mail import create_provider
 from shared.kernel.actor import Role
 from tests.integration.signin.test_sign_in_by_mail import LI, SUITE, URL, mail
-from tests.support.association_requests import png_image
-from tests.support.mailbox import mailbox
-from tests.support.portal_client import PortalClient, main_of, page_of
+from tests.support.deployment.topologies import Suite
+from tests.support.notifications.mailbox import mailbox
+from tests.support.pages.portal_client import PortalClient, main_of, page_of
 from tests.support.postgres import ZONE
+from tests.support.requests.association import png_image
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
-from tests.support.topologies import Suite
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

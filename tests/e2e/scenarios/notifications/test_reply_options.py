@@ -9,11 +9,11 @@ from openpyxl import load_workbook
 from deploy.demo.caller import path_of
 from shared.db.database import Database
 from shared.kernel.actor import Role
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import ZONE
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

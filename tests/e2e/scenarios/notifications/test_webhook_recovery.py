@@ -16,12 +16,12 @@ from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Role
 from tests.integration.notifications.delivery.owners import webhook_body
 from tests.integration.notifications.delivery.test_example_receivers import program, running
-from tests.support.credentials import create_client_credentials
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
+from tests.support.notifications.webhook_receiver import Reply, echo_challenge, running_receiver
 from tests.support.ports import free_port
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
-from tests.support.webhook_receiver import Reply, echo_challenge, running_receiver
+from tests.support.sign_in.credentials import create_client_credentials
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -7,12 +7,12 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
-from tests.support.topologies import Suite
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

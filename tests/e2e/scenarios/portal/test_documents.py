@@ -9,11 +9,11 @@ from lxml import html
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
-from tests.support import paperwork as texts
-from tests.support.documents import printed_text, read_word, squeezed
 from tests.support.eventually import eventually
-from tests.support.paperwork import BY_POST, MEMBERS, OTHER, REPORTER, RESPONDENT, Paperwork
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages import paperwork as texts
+from tests.support.pages.documents import printed_text, read_word, squeezed
+from tests.support.pages.paperwork import BY_POST, MEMBERS, OTHER, REPORTER, RESPONDENT, Paperwork
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -13,10 +13,10 @@ from tests.e2e.scenarios.cases.test_mergers_and_expulsions import (
     start_reconsideration,
     wait_for_effects,
 )
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import raw_connection
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

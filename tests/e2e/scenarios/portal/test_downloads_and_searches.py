@@ -15,11 +15,11 @@ import pytest_asyncio
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.postgres import ZONE
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

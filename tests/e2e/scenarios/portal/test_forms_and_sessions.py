@@ -13,10 +13,10 @@ from lxml import html
 from services.portal.sign_in import MEMBER, TOKEN, TRIED
 from services.signin.signer import LIFETIME_SECONDS
 from shared.kernel.actor import Role
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, text_of
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, text_of
 from tests.support.scenario import Scenario, association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

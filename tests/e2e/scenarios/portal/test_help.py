@@ -8,8 +8,8 @@ import pytest
 from services.portal.languages import LANGUAGES
 from services.portal.web.manual import CHAPTERS, FOR_MEMBERS
 from shared.kernel.actor import Role
-from tests.support.portal_client import PortalClient
-from tests.support.topologies import Suite
+from tests.support.deployment.topologies import Suite
+from tests.support.pages.portal_client import PortalClient
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -11,12 +11,12 @@ from markupsafe import Markup
 from deploy.trial.provider import DemonstrationProvider
 from shared.kernel.actor import Role
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.portal_client import PortalClient, main_of, page_of, text_of
+from tests.support.pages.portal_client import PortalClient, main_of, page_of, text_of
+from tests.support.requests.world import a_circular
 from tests.support.scenario import association
 from tests.support.suite import SUITE
-from tests.support.topologies import Suite
-from tests.support.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -14,12 +14,12 @@ from services.portal.views.office.gauges import CHECKS, QUEUES
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
-from tests.support.events import add_dead_event
-from tests.support.portal_app import portal_browser
-from tests.support.portal_client import PortalClient
+from tests.support.deployment.topologies import Suite
+from tests.support.messaging.events import add_dead_event
+from tests.support.pages.portal_app import portal_browser
+from tests.support.pages.portal_client import PortalClient
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.scenario import association
-from tests.support.topologies import Suite
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

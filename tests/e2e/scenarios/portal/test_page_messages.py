@@ -12,12 +12,12 @@ from deploy.demo.association import CONDUCT, finding
 from deploy.demo.caller import if_match, path_of
 from deploy.demo.member_list import invented_identifier
 from shared.kernel.actor import Role
+from tests.support.deployment.topologies import Suite
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import PortalClient, page_of, text_of
+from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import PortalClient, page_of, text_of
 from tests.support.scenario import association
-from tests.support.topologies import Suite
-from tests.support.webhook_receiver import echo_challenge, running_receiver
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

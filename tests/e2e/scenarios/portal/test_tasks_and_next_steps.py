@@ -16,12 +16,12 @@ from services.portal.sign_in import MEMBER, TOKEN
 from services.portal.views.home.task_sources import MAX_MEMBERS, MAX_TASKS
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
+from tests.support.deployment.topologies import Suite, embedded
 from tests.support.eventually import eventually
-from tests.support.portal_app import portal_browser
-from tests.support.portal_client import PortalClient, page_of
+from tests.support.pages.portal_app import portal_browser
+from tests.support.pages.portal_client import PortalClient, page_of
 from tests.support.postgres import TestPostgres
 from tests.support.scenario import Scenario, association, ensure_convention
-from tests.support.topologies import Suite, embedded
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -9,10 +9,10 @@ from lxml import html
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.paperwork import OTHER, REPORTER, RESPONDENT, Paperwork
-from tests.support.portal_client import PortalClient, main_of, page_of, text_of
-from tests.support.world import a_circular
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.paperwork import OTHER, REPORTER, RESPONDENT, Paperwork
+from tests.support.pages.portal_client import PortalClient, main_of, page_of, text_of
+from tests.support.requests.world import a_circular
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -19,8 +19,7 @@ from services.portal.app import portal_routes
 from services.portal.sign_in import MEMBER, TOKEN, SignIn
 from services.portal.web.site import Site
 from shared.contracts.amendments import ConventionDescribed
-from tests.support import proposal_requests as ballots
-from tests.support.case_stages import (
+from tests.support.cases.stages import (
     REPORTED,
     RESULT,
     STATEMENT,
@@ -30,8 +29,9 @@ from tests.support.case_stages import (
     officer,
 )
 from tests.support.postgres import ZONE, TestPostgres
+from tests.support.requests import proposal as ballots
+from tests.support.requests.world import Who, World, populated_world
 from tests.support.suite import status_and_code
-from tests.support.world import Who, World, populated_world
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

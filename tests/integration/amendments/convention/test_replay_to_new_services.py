@@ -19,7 +19,7 @@ from shared.service import Service
 from tests.integration.amendments.convention.test_texts import IMPORTS
 from tests.integration.amendments.office import Office, a_draft
 from tests.integration.amendments.proposals.test_proposals import ADOPTION, INITIATIVE
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres, create_tables
 from tests.support.suite import SUITE, running

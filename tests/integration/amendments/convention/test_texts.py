@@ -9,7 +9,7 @@ from services.amendments.optional.formats.akoma_ntoso import MEDIA_TYPE as AKOMA
 from shared.kernel.actor import Role
 from shared.kernel.chain import canonical
 from tests.integration.amendments.office import Office, a_draft
-from tests.support.convention import convention_import_body, published_page
+from tests.support.amendments.convention import convention_import_body, published_page
 from tests.support.suite import status_and_code
 from tests.unit.amendments.codes import FOUR_LEVELS
 

@@ -7,8 +7,8 @@ from random import Random
 from deploy.demo.member_list import invented_identifier
 from tests.integration.amendments.convention.test_texts import CONVENTION, IMPORTS
 from tests.integration.amendments.office import Json, Office
-from tests.support.convention import convention_import_body
-from tests.support.founding import ONE_VOTE_ADOPTS, an_initiating_unit
+from tests.support.amendments.convention import convention_import_body
+from tests.support.amendments.founding import ONE_VOTE_ADOPTS, an_initiating_unit
 from tests.support.suite import status_and_code
 
 FOUNDING = "/v1/founding"

@@ -12,7 +12,7 @@ from shared.kernel.time_limits import civil_day
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.integration.amendments.office import Json, Office, a_draft
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
 from tests.support.office import migrated_service
 from tests.support.postgres import ZONE, TestPostgres
 from tests.support.suite import running

@@ -12,7 +12,7 @@ from deploy import verify_entry
 from deploy.demo.caller import path_of
 from services.amendments.proposals.schemas.records import EntryRecordOut
 from tests.integration.amendments.office import Json, Office, a_draft
-from tests.support.convention import convention_import_body
+from tests.support.amendments.convention import convention_import_body
 
 CONVENTION = "/v1/convention"
 

@@ -8,7 +8,7 @@ import pytest_asyncio
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 
 A, B = range(2)
 STATEMENT = {"text": "说明。"}

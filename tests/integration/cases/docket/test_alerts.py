@@ -11,11 +11,11 @@ from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
 from tests.integration.cases.docket.test_approval_notices import emails, notices
 from tests.integration.cases.violations.test_suspension import suspend
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import C, Case
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
-from tests.support.violation_case import C, Case
 
 ADDRESS = "li@association.example"
 

@@ -9,9 +9,9 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.violation_case import (
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,

@@ -9,10 +9,10 @@ from shared.db.rulebooks import save_rulebook_copy
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_approvals import HARSH, MILD, published_text_and_edition
 from tests.integration.membership.test_event_handlers import single_registrar_rulebook
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, C, Case
 from tests.support.staff import set_officer
-from tests.support.violation_case import COMPLETE_RESPONSE, C, Case
 
 REASON = {"reason": "含第三人信息。"}
 

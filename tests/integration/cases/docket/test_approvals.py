@@ -8,9 +8,9 @@ import pytest
 
 from services.cases.results.domain import AWAITING_APPROVAL_TEXT
 from shared.kernel.actor import Role
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
 pytestmark = pytest.mark.slow
 

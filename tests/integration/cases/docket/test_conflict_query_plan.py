@@ -5,9 +5,9 @@ from sqlalchemy import select, text
 
 from services.cases.docket.store.alerts import CONFLICTS
 from services.cases.docket.tables import matters
-from tests.support.case_office import CaseOffice
-from tests.support.statements import sql_of
-from tests.support.violation_case import Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import Case
+from tests.support.checks.statements import sql_of
 
 pytestmark = pytest.mark.own_database
 

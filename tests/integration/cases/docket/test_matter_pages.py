@@ -9,10 +9,9 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from shared.kernel.actor import Role
 from shared.kernel.ids import short_id
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.html_form import HtmlForm
-from tests.support.violation_case import (
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     FINDINGS,
@@ -20,6 +19,7 @@ from tests.support.violation_case import (
     C,
     Case,
 )
+from tests.support.pages.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
 

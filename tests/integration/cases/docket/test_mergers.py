@@ -7,7 +7,7 @@ from services.cases.overview.usecases import replace_by_successor
 from shared.contracts.membership import Ending
 from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Scope, Subject
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 from tests.support.suite import ISSUER
 
 A, B, C, D = range(4)

@@ -4,9 +4,9 @@ import pytest
 
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_watched_days import A, B, day_in, dispute, settled
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
 
 pytestmark = pytest.mark.slow
 

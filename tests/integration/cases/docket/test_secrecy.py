@@ -7,7 +7,7 @@ from deploy.demo.caller import Caller
 from services.cases.handlers import when_identified
 from shared.contracts.membership import MemberAcceded
 from shared.db.roster_changes import apply_register_changes
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 
 A, B, C = range(3)
 STATEMENT = {"text": "说明。"}

@@ -13,9 +13,9 @@ from deploy.demo.caller import Caller
 from deploy.issuer import DevelopmentIssuer
 from shared.db.database import Database
 from shared.service import Service
+from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER
-from tests.support.topologies import ServiceProcess, serving_jwks
 
 pytestmark = pytest.mark.slow
 

@@ -19,10 +19,10 @@ from tests.integration.cases.overview.test_morning_reminders import (
     a_report,
     advance_and_list_reminders,
 )
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import STATEMENT, Case
 from tests.support.staff import set_officer
-from tests.support.violation_case import STATEMENT, Case
 
 A, B, C, D = range(4)
 

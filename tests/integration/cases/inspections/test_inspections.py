@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from shared.kernel.actor import Scope
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import STATEMENT
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import STATEMENT
 
 A, B, D = 0, 1, 3
 ASKED = {**STATEMENT, "provisions": ["art_13"]}

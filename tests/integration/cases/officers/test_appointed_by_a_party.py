@@ -9,10 +9,10 @@ from shared.contracts.base import envelope
 from shared.contracts.membership_officers import MandatesDisclaimed
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.ids import new_id
-from tests.support.event_pipeline import consume_events
+from tests.support.cases.violation_case import STATEMENT, C, Case
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
-from tests.support.violation_case import STATEMENT, C, Case
 
 
 async def appoint(office, sub, place=C, *, is_removed=False):

@@ -6,11 +6,18 @@ from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
 from tests.integration.cases.overview.test_agenda import AGENDA, CASES, calendar_of, due
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import (
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
 from tests.support.staff import set_officer
 from tests.support.suite import ISSUER
-from tests.support.violation_case import COMPLETE_RESPONSE, DECISION, FINDINGS, STATEMENT, C, Case
 
 LAWYER = "zhou@law.example"
 INVESTIGATION = [("violation-cases", "investigation_term", True)]

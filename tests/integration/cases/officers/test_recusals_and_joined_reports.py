@@ -4,7 +4,7 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT, finding
 from deploy.demo.caller import Caller
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 
 A, B, C, D = range(4)
 STATEMENT = {"text": "说明。"}

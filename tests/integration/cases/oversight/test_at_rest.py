@@ -21,7 +21,7 @@ from shared.db.migrations import upgrade
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
-from tests.support.oversight_requests import PATH
+from tests.support.requests.oversight import PATH
 from tests.support.suite import SUITE, RunningApp, running
 
 pytestmark = pytest.mark.slow

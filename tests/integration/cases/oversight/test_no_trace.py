@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from tests.support.openapi_checks import document_of
-from tests.support.oversight_requests import OVERSIGHT_REQUESTS, PATH
+from tests.support.checks.openapi_checks import document_of
 from tests.support.postgres import TestPostgres
-from tests.support.world import Who, World, populated_world
+from tests.support.requests.oversight import OVERSIGHT_REQUESTS, PATH
+from tests.support.requests.world import Who, World, populated_world
 
 pytestmark = pytest.mark.slow
 

@@ -17,10 +17,10 @@ from services.portal.views.oversight.oversight import MAX_FILES, MAX_FILES_KILOB
 from services.portal.web.site import Site
 from shared.http.strict import PROSE_LENGTH
 from shared.kernel.actor import Role
-from tests.support.html_form import Fields, HtmlForm
-from tests.support.oversight_requests import PATH
-from tests.support.portal_client import main_of, text_of
+from tests.support.pages.html_form import Fields, HtmlForm
+from tests.support.pages.portal_client import main_of, text_of
 from tests.support.postgres import ZONE
+from tests.support.requests.oversight import PATH
 from tests.support.suite import RunningApp, token
 
 pytestmark = pytest.mark.slow

@@ -22,8 +22,8 @@ from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
 from tests.integration.cases.oversight.test_reports import TEXT, authority_of, sealed_by_client
-from tests.support.oversight_requests import PATH
-from tests.support.portal_client import main_of
+from tests.support.pages.portal_client import main_of
+from tests.support.requests.oversight import PATH
 from tests.support.suite import SUITE, RunningApp, running, status_and_code
 
 URL = "https://gongyue.association.cn"

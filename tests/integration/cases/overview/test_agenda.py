@@ -13,7 +13,7 @@ from services.cases.overview.usecases import tell_officers
 from shared.db.event_tables import announcement_counts
 from shared.kernel.actor import Role
 from shared.kernel.time_limits import morning_of
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 
 A, B, C, D = range(4)
 HALF_AN_HOUR = timedelta(minutes=30)

@@ -8,8 +8,8 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT, TEXT
 from services.cases.overview.usecases import next_morning_at
 from shared.kernel.actor import Role
 from shared.timers import seconds_until_due
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import ANY_VERSION, STATEMENT, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import ANY_VERSION, STATEMENT, Case
 
 A, B, C = range(3)
 MISSING = "cases.work.mediator_missing.v1"

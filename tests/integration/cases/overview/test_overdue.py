@@ -3,7 +3,7 @@
 from shared.kernel.actor import Role
 from tests.integration.cases.overview.test_morning_reminders import a_report
 from tests.integration.cases.violations.test_suspension import advance_days, suspend
-from tests.support.violation_case import Case
+from tests.support.cases.violation_case import Case
 
 PATH = "/v1/cases-figures/overdue"
 

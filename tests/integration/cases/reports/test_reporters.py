@@ -5,8 +5,8 @@ from typing import Any
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role
 from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import ANY_VERSION, STATEMENT, C, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import ANY_VERSION, STATEMENT, C, Case
 
 A, B = range(2)
 SENDER = {"name": "王芳", "postal_address": "示例街1号"}

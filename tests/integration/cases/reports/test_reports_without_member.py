@@ -4,7 +4,7 @@ from typing import Any
 
 from deploy.demo.association import CONDUCT, TEXT
 from deploy.demo.caller import Caller
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
 
 A, B, C = range(3)
 ALLEGATIONS = [{**CONDUCT, "citation": "第十三条"}]

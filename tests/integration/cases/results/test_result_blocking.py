@@ -6,10 +6,10 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role, Scope, Subject
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 from tests.support.suite import ISSUER
-from tests.support.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
 
 TEXT = "王某的手机号是13900001111。"
 WHY = {"reasons": "含个人信息。"}

@@ -4,9 +4,9 @@ import pytest
 
 from deploy.demo.caller import Caller, path_of
 from shared.kernel.actor import Scope, Subject
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import C, Case
 from tests.support.suite import ISSUER
-from tests.support.violation_case import C, Case
 
 
 async def numbers(caller: Caller, case: Case) -> set[int | None]:

@@ -7,9 +7,9 @@ import pytest_asyncio
 
 from deploy.demo.association import finding
 from shared.kernel.time_limits import civil_day
-from tests.support.case_office import CaseOffice
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import Case
 from tests.support.postgres import ZONE
-from tests.support.violation_case import Case
 
 pytestmark = pytest.mark.slow
 

@@ -6,8 +6,8 @@ from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
 from tests.integration.cases.violations.test_suspension import advance_days, suspend
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, Case
 
 ANNULLED = {**STATEMENT, "outcome": "annulled", "cancellation": "never_ceased"}
 

@@ -1,7 +1,7 @@
 """The amendments service is notified once a case has applied the text, so that no import can replace it (Art. 27)."""
 
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import Case
 
 
 async def test_a_result_that_an_earlier_release_published_is_announced_once(

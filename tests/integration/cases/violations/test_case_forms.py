@@ -7,11 +7,11 @@ import pytest
 
 from deploy.demo.association import CONDUCT, NO_CONFLICT, finding
 from shared.kernel.actor import Role
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import text_of
-from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import text_of
 
 pytestmark = pytest.mark.slow
 

@@ -11,8 +11,8 @@ from services.cases.docket.domain.acts import Effect
 from services.cases.overview.usecases import record_cancellation_effect
 from shared.kernel.actor import Role
 from tests.integration.cases.reports.test_reporters import a_report
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import (
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,

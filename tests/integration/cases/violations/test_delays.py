@@ -4,8 +4,8 @@ from shared.contracts.cases import CaseDelayed, DelayReported
 from shared.kernel.actor import Role
 from tests.integration.cases.docket.test_alerts import tasks
 from tests.integration.cases.violations.test_suspension import suspend
+from tests.support.cases.violation_case import C, Case
 from tests.support.staff import set_officer
-from tests.support.violation_case import C, Case
 
 
 async def told(office):

@@ -6,8 +6,8 @@ from typing import Any
 import pytest_asyncio
 
 from deploy.demo.association import CONDUCT
-from tests.support.case_office import CaseOffice
-from tests.support.violation_case import DECISION, FINDINGS, STATEMENT, Case
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
 
 RESPONSE = "violation.response_term"
 REVIEW = {**STATEMENT, "outcome": "confirmed"}

@@ -6,8 +6,8 @@ from services.cases.docket.store.representatives import belongs_to_a_party
 from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterUpdated
 from shared.kernel.actor import Role
 from tests.integration.cases.officers.test_appointed_by_a_party import appoint
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 from tests.support.staff import set_officer
-from tests.support.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
 
 APPEAL = "reconsideration-request"
 UPHELD = {**STATEMENT, "outcome": "confirmed"}

@@ -3,7 +3,13 @@
 from datetime import date, timedelta
 
 from shared.kernel.actor import Role
-from tests.support.violation_case import COMPLETE_RESPONSE, DECISION, FINDINGS, STATEMENT, Case
+from tests.support.cases.violation_case import (
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    Case,
+)
 
 
 async def serve(case, number, expect=200):

@@ -10,9 +10,9 @@ from lxml import html
 
 from deploy.demo.association import CONDUCT
 from shared.kernel.actor import Role
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.violation_case import (
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     DECISION,

@@ -6,9 +6,9 @@ from typing import Any
 from deploy.demo.association import CONDUCT, TEXT
 from shared.kernel.actor import Role, Scope
 from tests.integration.cases.overview.test_morning_reminders import advance_and_list_reminders
-from tests.support.case_office import CaseOffice
-from tests.support.case_pages import CasePages
-from tests.support.violation_case import (
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import (
     ANY_VERSION,
     COMPLETE_RESPONSE,
     FINDINGS,

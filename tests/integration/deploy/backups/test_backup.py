@@ -19,8 +19,8 @@ from shared.service import Part, Service
 from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.support.eventually import eventually
 from tests.support.postgres import TestPostgres
+from tests.support.requests.world import Who, World, fresh_services, running_world
 from tests.support.suite import running
-from tests.support.world import Who, World, fresh_services, running_world
 
 pytestmark = pytest.mark.slow
 

@@ -23,7 +23,7 @@ from tests.integration.deploy.backups.test_restore import (
     restore,
     set_database_urls,
 )
-from tests.support.packing import repack_zip
+from tests.support.deployment.packing import repack_zip
 from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow

@@ -32,13 +32,13 @@ from shared.http.docs.json_schema import ref_name, schemas_of
 from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
 from tests.architecture.source_code import ROOT
+from tests.support.checks.openapi_checks import merged_document
+from tests.support.deployment.releases import RELEASED
 from tests.support.eventually import eventually
-from tests.support.openapi_checks import merged_document
 from tests.support.postgres import TestPostgres, raw_connection
-from tests.support.proposal_requests import proposal_body
-from tests.support.releases import RELEASED
+from tests.support.requests.proposal import proposal_body
+from tests.support.requests.world import Who, World, running_world
 from tests.support.suite import SUITE
-from tests.support.world import Who, World, running_world
 
 pytestmark = pytest.mark.slow
 

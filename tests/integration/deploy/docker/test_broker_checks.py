@@ -18,13 +18,13 @@ from services.notifications.settings import NotificationsSettings
 from shared import workers
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part
-from tests.support.broker_topology import fresh_topology
+from tests.support.deployment.topologies import SERVICES
 from tests.support.eventually import eventually
+from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.office import migrated_service
 from tests.support.ports import free_port
 from tests.support.postgres import TestPostgres
 from tests.support.suite import RunningApp, running
-from tests.support.topologies import SERVICES
 
 pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
 

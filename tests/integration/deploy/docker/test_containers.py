@@ -20,7 +20,7 @@ from services.portal.sign_in import TOKEN
 from tests.architecture.source_code import ROOT, SERVICES
 from tests.support.containers import Machine
 from tests.support.containers.proxy import TlsProxy
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
 
 URL = "https://gongyue.association.cn"
 MAIL_HOST = "mail.association.cn"

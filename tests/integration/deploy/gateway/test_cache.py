@@ -12,8 +12,8 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
-from tests.support.requests import READS, REQUESTS
-from tests.support.world import Request, Who, World
+from tests.support.requests.registry import READS, REQUESTS
+from tests.support.requests.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
 

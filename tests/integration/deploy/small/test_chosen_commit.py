@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from tests.architecture.source_code import ROOT
-from tests.support.publisher import Publisher
+from tests.support.deployment.publisher import Publisher
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from deploy.small import answers, repository
 from deploy.small.repository import Repository
 from deploy.small.system import Stop
 from tests.architecture.source_code import ROOT
-from tests.support.publisher import Publisher, SigningKey, git
+from tests.support.deployment.publisher import Publisher, SigningKey, git
 
 
 @pytest.fixture

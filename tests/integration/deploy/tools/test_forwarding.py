@@ -12,7 +12,7 @@ from typer.testing import CliRunner, Result
 
 from deploy.cli import app
 from deploy.tools.forwarding import TemporaryFailure, token_from
-from tests.support.webhook_receiver import Received, Reply, running_receiver
+from tests.support.notifications.webhook_receiver import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 

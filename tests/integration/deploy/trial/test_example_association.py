@@ -18,9 +18,9 @@ from deploy import verify
 from deploy.trial.provider import PEOPLE
 from deploy.trial.suite import open_data_folder
 from tests.integration.deploy.trial.test_up import execute
-from tests.support.example import command, copy_example, remove_postgres_files, running
-from tests.support.html_form import HtmlForm
-from tests.support.portal_client import main_of
+from tests.support.deployment.example import command, copy_example, remove_postgres_files, running
+from tests.support.pages.html_form import HtmlForm
+from tests.support.pages.portal_client import main_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from tests.support.example import command, copy_example, remove_postgres_files
+from tests.support.deployment.example import command, copy_example, remove_postgres_files
 from tests.support.tools import find_tool
 
 pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(900)]

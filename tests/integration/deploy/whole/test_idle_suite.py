@@ -7,9 +7,9 @@ from sqlalchemy import text
 
 from deploy.trial.suite import SERVICES
 from shared.db.database import Database
+from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
-from tests.support.topologies import embedded
 
 pytestmark = pytest.mark.slow
 

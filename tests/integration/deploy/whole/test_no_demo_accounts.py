@@ -16,8 +16,8 @@ from services.portal.sign_in import TOKEN
 from shared.kernel.actor import Role
 from shared.lists.columns import column_for_header
 from tests.support.eventually import eventually
-from tests.support.html_form import HtmlForm
-from tests.support.mailbox import mailbox
+from tests.support.notifications.mailbox import mailbox
+from tests.support.pages.html_form import HtmlForm
 from tests.support.postgres import TestPostgres
 
 pytestmark = pytest.mark.slow

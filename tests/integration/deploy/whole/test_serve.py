@@ -12,12 +12,12 @@ from deploy.whole.admission import SIGN_IN_RATE_LIMIT
 from deploy.whole.slots import MAX_CONCURRENT_REQUESTS, MAX_WAITING_CLIENTS
 from services.portal.sign_in import TOKEN
 from services.signin.codes import MAX_EMAILS_PER_NETWORK
-from tests.support import visitors
+from tests.support.deployment import visitors
+from tests.support.deployment.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
+from tests.support.deployment.visitors import Browser, SignInCodes
 from tests.support.eventually import eventually
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.postgres import raw_connection
-from tests.support.small_server import OFFICER, PUBLIC_URL, SmallServer, small_server
-from tests.support.visitors import Browser, SignInCodes
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -15,7 +15,7 @@ from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.kernel.ids import new_id
 from shared.kernel.time_limits import start_of
 from tests.integration.membership.office import DAY, Json, Office, Unit
-from tests.support.event_pipeline import consume_events
+from tests.support.messaging.event_pipeline import consume_events
 from tests.support.postgres import ZONE
 
 

@@ -9,7 +9,7 @@ from tests.integration.membership.bulletins.test_bulletins import advance_to_nex
 from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.office import DAY
 from tests.integration.membership.test_event_handlers import one_registrar_decides
-from tests.support.html_form import HtmlForm
+from tests.support.pages.html_form import HtmlForm
 from tests.support.suite import ISSUER
 
 REASON = {"reason": "误将意向单位名单导入。"}

@@ -11,8 +11,8 @@ from services.membership.imports.usecases.imports import MAX_IMPORT_ATTEMPTS
 from shared.lists.files.formats import XLSX
 from tests.integration.membership.imports.test_imports import COLUMNS, member_list_csv, report
 from tests.integration.membership.office import Json, Office
+from tests.support.checks.openapi_checks import document_of
 from tests.support.data import read_data_file
-from tests.support.openapi_checks import document_of
 from tests.unit.membership.imports.workbook import SHEET, sheet_of, with_parts, workbook, xml_row
 
 

@@ -14,9 +14,9 @@ from shared.kernel.chain import EMPTY_HEAD, next_head
 from tests.integration.membership.imports.test_change_lists import export_members, to_csv
 from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.office import Json, Office, Unit
+from tests.support.checks.statements import recorded_statements
 from tests.support.eventually import eventually
-from tests.support.processes import running_workers
-from tests.support.statements import recorded_statements
+from tests.support.messaging.processes import running_workers
 
 pytestmark = pytest.mark.slow
 

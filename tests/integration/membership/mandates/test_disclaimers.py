@@ -4,7 +4,7 @@ from deploy.demo.caller import if_match
 from services.membership.officers.usecases import sync_officers_from_settings
 from shared.contracts.membership_officers import MandatesDisclaimed
 from shared.kernel.actor import Role
-from tests.support.world import a_mandate
+from tests.support.requests.world import a_mandate
 
 
 async def appoint(office, unit, sub):

@@ -11,7 +11,7 @@ from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
 from shared.service import Api, Part, Service
 from tests.integration.membership.office import Office
-from tests.support.statements import recorded_statements
+from tests.support.checks.statements import recorded_statements
 from tests.support.suite import running
 
 router = APIRouter(prefix="/v1", tags=["tests"], route_class=ServiceRoute)

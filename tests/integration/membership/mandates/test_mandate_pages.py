@@ -8,7 +8,7 @@ import pytest
 from deploy.demo.caller import path_of
 from services.portal.sign_in import MEMBER
 from tests.integration.membership.office import DAY, Office, Unit
-from tests.support.html_form import HtmlForm
+from tests.support.pages.html_form import HtmlForm
 
 pytestmark = pytest.mark.slow
 

@@ -22,7 +22,7 @@ from tests.integration.http.sockets import listening
 from tests.integration.membership.office import Office
 from tests.support.eventually import eventually
 from tests.support.gateway import running_gateway
-from tests.support.mailbox import Mailbox, mailbox
+from tests.support.notifications.mailbox import Mailbox, mailbox
 from tests.support.suite import SUITE, issuer
 
 pytestmark = pytest.mark.slow

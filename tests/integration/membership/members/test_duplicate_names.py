@@ -11,7 +11,7 @@ from tests.integration.membership.imports.test_change_lists import export_member
 from tests.integration.membership.imports.test_imports import member_list_csv, report
 from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office, an_application, facts
-from tests.support.html_form import HtmlForm
+from tests.support.pages.html_form import HtmlForm
 
 NAME, RESPELLED = "华云（北京）科技有限公司", "華雲(北京) 科技有限公司"
 CONFIRMED = {"name_confirmed": True}

@@ -8,7 +8,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from tests.integration.membership.office import DAY, Office, Unit
-from tests.support.openapi_checks import document_of
+from tests.support.checks.openapi_checks import document_of
 
 pytestmark = pytest.mark.slow
 

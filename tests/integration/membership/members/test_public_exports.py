@@ -22,7 +22,7 @@ from shared.http.spreadsheet import CSV, XLSX
 from tests.integration.membership.members.test_particulars import change
 from tests.integration.membership.office import DAY, Office
 from tests.integration.membership.test_event_handlers import in_force
-from tests.support.portal_app import URL
+from tests.support.pages.portal_app import URL
 from tests.support.postgres import ZONE
 from tests.support.suite import token
 

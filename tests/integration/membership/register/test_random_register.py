@@ -11,7 +11,7 @@ from deploy.demo.caller import if_match
 from shared.contracts.membership import MemberRecordChanged
 from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Office, particulars_of
-from tests.support.register_rules import DatedValue, UnitHistory, renamings, value_on
+from tests.support.membership.register_rules import DatedValue, UnitHistory, renamings, value_on
 
 pytestmark = pytest.mark.slow
 

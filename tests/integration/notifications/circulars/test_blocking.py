@@ -7,7 +7,12 @@ from shared.kernel.actor import Role
 from shared.service import Service
 from tests.integration.membership.test_event_handlers import single_registrar_rulebook
 from tests.integration.notifications.conftest import Office
-from tests.support.public_log import deliver, monitor, office_with_log, sign_checkpoint_now
+from tests.support.notifications.public_log import (
+    deliver,
+    monitor,
+    office_with_log,
+    sign_checkpoint_now,
+)
 
 WHY = {"reasons": "误发。"}
 

@@ -14,8 +14,8 @@ from shared.db.roster_changes import apply_register_changes
 from shared.kernel.actor import Actor, Role, Subject
 from shared.kernel.versions import ANY_VERSION
 from tests.integration.notifications.conftest import Office, to_members
-from tests.support.register import tampered
-from tests.support.statements import recorded_statements
+from tests.support.checks.statements import recorded_statements
+from tests.support.membership.register import tampered
 from tests.support.suite import ISSUER, status_and_code
 
 SECRETARY = Actor(Subject(ISSUER, "secretary"), frozenset({Role.SECRETARY}))

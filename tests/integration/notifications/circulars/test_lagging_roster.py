@@ -9,9 +9,9 @@ from shared.contracts.cases import ResultPublished
 from shared.contracts.notifications import MembersMissed
 from shared.kernel.actor import Role
 from tests.integration.notifications.conftest import to_sector
-from tests.support.notice_events import example_event
-from tests.support.public_log import deliver
-from tests.support.register import SECTORS
+from tests.support.membership.register import SECTORS
+from tests.support.notifications.notice_events import example_event
+from tests.support.notifications.public_log import deliver
 
 
 async def supplement_of(office, about_id):

@@ -4,7 +4,7 @@ import pytest
 
 from tests.integration.notifications.circulars.reply_forms import ReplyForm
 from tests.integration.notifications.conftest import Office, to_members, to_sector
-from tests.support.statements import rows_read
+from tests.support.checks.statements import rows_read
 
 pytestmark = pytest.mark.own_database
 

@@ -19,9 +19,9 @@ from services.notifications.workers import Deliverer
 from shared.db.database import Database
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
-from tests.support.endpoints import create_endpoints
+from tests.support.notifications.endpoints import create_endpoints
+from tests.support.notifications.webhook_receiver import Receiver
 from tests.support.suite import SUITE
-from tests.support.webhook_receiver import Receiver
 
 KEYS = "a2V5IGZvciB0aGUgdGVzdHMgb2YgZGVsaXZlcmluZy4="
 

@@ -15,9 +15,9 @@ from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import deliverer
-from tests.support.event_pipeline import consume_events
 from tests.support.eventually import eventually
-from tests.support.webhook_receiver import (
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.webhook_receiver import (
     Received,
     Receiver,
     Reply,

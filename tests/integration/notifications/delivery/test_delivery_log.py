@@ -17,8 +17,8 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     path_of,
 )
+from tests.support.notifications.webhook_receiver import Reply, echo_challenge
 from tests.support.suite import status_and_code
-from tests.support.webhook_receiver import Reply, echo_challenge
 
 pytestmark = pytest.mark.slow
 

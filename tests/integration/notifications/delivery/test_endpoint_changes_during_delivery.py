@@ -20,7 +20,12 @@ from tests.integration.notifications.delivery.owners import (
 )
 from tests.integration.notifications.endpoints.test_secrets import rotate, verifies
 from tests.support.eventually import eventually
-from tests.support.webhook_receiver import Received, Reply, echo_challenge, running_receiver
+from tests.support.notifications.webhook_receiver import (
+    Received,
+    Reply,
+    echo_challenge,
+    running_receiver,
+)
 
 pytestmark = pytest.mark.slow
 

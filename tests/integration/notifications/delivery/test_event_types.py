@@ -18,7 +18,7 @@ from shared.kernel.actor import Subject
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import owners_of, webhook_body
-from tests.support.notice_events import NOTICE_EVENTS, example_event
+from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
 
 
 async def types_of(office: Office) -> dict[str, dict[str, Any]]:

@@ -4,8 +4,8 @@ import pytest
 
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import CIRCULAR, answering, owners_of, path_of
+from tests.support.notifications.webhook_receiver import Reply, echo_challenge
 from tests.support.suite import status_and_code
-from tests.support.webhook_receiver import Reply, echo_challenge
 
 pytestmark = pytest.mark.slow
 

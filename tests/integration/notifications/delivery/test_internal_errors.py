@@ -7,7 +7,7 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
 from tests.integration.notifications.delivery.owners import CIRCULAR, Owners, webhook_body
 from tests.support.eventually import eventually
-from tests.support.webhook_receiver import echo_challenge, running_receiver
+from tests.support.notifications.webhook_receiver import echo_challenge, running_receiver
 
 BREAK_CHECK = "UPDATE webhook_messages SET data = '{}'"
 BREAK_NOTICE = """

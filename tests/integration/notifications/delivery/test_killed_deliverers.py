@@ -24,10 +24,10 @@ from tests.integration.notifications.delivery.conftest import (
     count_pending,
     members_with_endpoints,
 )
-from tests.support.endpoints import expire_leases, make_retries_due
 from tests.support.eventually import eventually
-from tests.support.mailbox import mailbox
-from tests.support.webhook_receiver import Received, Reply, running_receiver
+from tests.support.notifications.endpoints import expire_leases, make_retries_due
+from tests.support.notifications.mailbox import mailbox
+from tests.support.notifications.webhook_receiver import Received, Reply, running_receiver
 
 pytestmark = pytest.mark.slow
 
@@ -246,7 +246,10 @@ async def test_recording_deliveries_before_sending_them_loses_webhooks(office: O
         keys = await members_with_endpoints(office, 300, receiver)
         await office.issue()
         await deliver_while_killed(
-            office, receiver.received, kills=1, module="tests.support.hasty_deliverers"
+            office,
+            receiver.received,
+            kills=1,
+            module="tests.support.notifications.hasty_deliverers",
         )
     assert keys.keys() - systems.effects.keys(), (
         "the broken build lost no webhook: the control shows nothing"
@@ -257,7 +260,7 @@ async def test_recording_deliveries_before_sending_them_loses_webhooks(office: O
 async def test_recording_emails_before_sending_them_loses_some(office: Office) -> None:
     """Negative control: e-mails that were about to be sent when the process was killed never arrive."""
     received = await mail_while_killed(
-        office, 300, kills=1, module="tests.support.hasty_deliverers"
+        office, 300, kills=1, module="tests.support.notifications.hasty_deliverers"
     )
     assert len(received) < 300
 

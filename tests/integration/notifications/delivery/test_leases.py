@@ -18,7 +18,7 @@ from services.notifications.notices.domain.attempt import AttemptResponse
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of, path_of
-from tests.support.endpoints import expire_leases
+from tests.support.notifications.endpoints import expire_leases
 from tests.support.wrong_clock import shift_timestamps
 
 pytestmark = pytest.mark.slow

@@ -4,8 +4,8 @@ from shared.contracts import amendments
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import owners_of, webhook_body
-from tests.support.events import a_numbered_event
-from tests.support.notice_events import example_event
+from tests.support.messaging.events import a_numbered_event
+from tests.support.notifications.notice_events import example_event
 
 
 async def test_a_promulgation_reaches_every_members_endpoint(office: Office) -> None:

@@ -18,7 +18,7 @@ from tests.integration.notifications.delivery.owners import (
     webhook_body,
 )
 from tests.support.eventually import eventually
-from tests.support.webhook_receiver import Reply
+from tests.support.notifications.webhook_receiver import Reply
 
 DISABLED = "notifications.endpoint.disabled.v1"
 FAILING_SINCE = """

@@ -18,7 +18,7 @@ from tests.integration.notifications.delivery.owners import (
     owners_of,
     path_of,
 )
-from tests.support.webhook_receiver import Received, Reply, echo_challenge
+from tests.support.notifications.webhook_receiver import Received, Reply, echo_challenge
 
 pytestmark = pytest.mark.slow
 

@@ -9,7 +9,7 @@ from services.notifications import workers
 from tests.integration.notifications.conftest import Office, to_members
 from tests.integration.notifications.delivery.conftest import delivering, members_with_endpoints
 from tests.support.eventually import eventually
-from tests.support.webhook_receiver import Received, Receiver, Reply, running_receiver
+from tests.support.notifications.webhook_receiver import Received, Receiver, Reply, running_receiver
 
 HANGS = Reply(after=None)
 LATE = Reply(after=14)

@@ -16,8 +16,8 @@ from tests.integration.notifications.delivery.owners import (
     path_of,
     webhook_body,
 )
+from tests.support.notifications.webhook_receiver import echo_challenge
 from tests.support.suite import status_and_code
-from tests.support.webhook_receiver import echo_challenge
 
 HOUR = timedelta(hours=1)
 CHANGED = "membership.member.particulars_changed.v1"

@@ -19,8 +19,8 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import Owners, owners_of, path_of
 from tests.support.eventually import eventually
+from tests.support.notifications.webhook_receiver import Received, Reply
 from tests.support.suite import status_and_code
-from tests.support.webhook_receiver import Received, Reply
 
 ROTATIONS = 5
 DELIVERIES_A_MINUTE = 500

@@ -11,7 +11,7 @@ from shared.contracts.notifications import AcknowledgementDue
 from shared.db.roster_changes import apply_register_changes
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office, to_members, to_sector
-from tests.support.register import tampered
+from tests.support.membership.register import tampered
 from tests.support.suite import status_and_code
 
 DUE = "notifications.circular.acknowledgement_due.v1"

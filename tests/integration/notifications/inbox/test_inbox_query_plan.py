@@ -9,8 +9,8 @@ from services.notifications.inbox import store
 from services.notifications.overview.store import find_personal
 from shared.kernel.actor import Subject
 from tests.integration.notifications.conftest import Office
+from tests.support.checks.statements import recorded_statements
 from tests.support.postgres import raw_connection
-from tests.support.statements import recorded_statements
 from tests.support.suite import ISSUER
 
 pytestmark = pytest.mark.own_database

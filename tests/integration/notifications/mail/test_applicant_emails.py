@@ -16,9 +16,9 @@ from shared.kernel.ids import min_id_at, new_id
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.mail.test_invalid_contact_addresses import report_bounce
-from tests.support.event_pipeline import consume_events
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.notice_events import example_event
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.notice_events import example_event
 from tests.support.suite import SUITE
 
 ADDRESS = "liaison@unit.example"

@@ -20,10 +20,10 @@ from tests.integration.notifications.mail.test_contact_emails import (
     mailing,
     set_contact_address,
 )
-from tests.support.event_pipeline import consume_events
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.notice_events import example_event
-from tests.support.register import SECTORS
+from tests.support.membership.register import SECTORS
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.notifications.notice_events import example_event
 from tests.support.suite import ISSUER, SUITE
 
 WRONG = "The day was wrong."

@@ -34,11 +34,11 @@ from tests.integration.notifications.mail.test_smtp_password import (
     with_password,
 )
 from tests.integration.signin import test_sign_in_by_mail as sign_in
-from tests.support.certificates import Authority
+from tests.support.deployment.certificates import Authority
 from tests.support.eventually import eventually
-from tests.support.hosted_mailbox import Provider
-from tests.support.mailbox import Mailbox, mailbox
-from tests.support.oauth_client import authorization_url
+from tests.support.notifications.hosted_mailbox import Provider
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.sign_in.oauth_client import authorization_url
 from tests.support.suite import SUITE
 from tests.support.timers import run_timer
 

@@ -8,7 +8,7 @@ import pytest
 from shared.contracts.membership import BulletinPublished
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
 
 MUTED = "/v1/inbox/muted"
 ONE_CLICK = {"List-Unsubscribe": "One-Click"}

@@ -12,9 +12,9 @@ from tests.integration.notifications.mail.test_mandate_and_officer_emails import
     notify_officers,
     service,
 )
-from tests.support.event_pipeline import consume_events
-from tests.support.mailbox import Mailbox
-from tests.support.notice_events import example_event
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.mailbox import Mailbox
+from tests.support.notifications.notice_events import example_event
 from tests.support.staff import set_officer
 
 __all__ = ["mail_server", "service"]

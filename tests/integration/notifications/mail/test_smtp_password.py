@@ -15,8 +15,8 @@ from shared.mail import PasswordNeedsTls
 from shared.mail_pool import MailPool
 from shared.settings import SuiteSettings
 from tests.integration.signin.test_sign_in_by_mail import NO_API
-from tests.support.certificates import Authority, authority
-from tests.support.mailbox import mailbox
+from tests.support.deployment.certificates import Authority, authority
+from tests.support.notifications.mailbox import mailbox
 
 SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"
 EMAIL = f"To: {RECIPIENT}\r\nMessage-ID: <1@gongyue.example>\r\n\r\nx\r\n".encode()

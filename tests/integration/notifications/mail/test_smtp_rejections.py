@@ -5,7 +5,7 @@ import pytest
 from services.notifications.mail.outbound import Mailer
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from shared.mail_pool import MailPool
-from tests.support.mailbox import mailbox
+from tests.support.notifications.mailbox import mailbox
 
 SENDER, RECIPIENT = "notices@gongyue.example", "a@unit.example"
 EMAIL = f"To: {RECIPIENT}\r\nMessage-ID: <1@gongyue.example>\r\n\r\nx\r\n".encode()

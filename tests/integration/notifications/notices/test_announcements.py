@@ -25,8 +25,8 @@ from shared.contracts.membership import BulletinPublished, MemberClaimCodeIssued
 from shared.kernel.actor import Role, Scope
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.event_pipeline import consume_events
-from tests.support.notice_events import (
+from tests.support.messaging.event_pipeline import consume_events
+from tests.support.notifications.notice_events import (
     NOTICE_EVENTS,
     TO_ALL,
     TO_OFFICERS,

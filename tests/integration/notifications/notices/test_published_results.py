@@ -10,7 +10,7 @@ from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import service
 from tests.integration.notifications.delivery.owners import webhook_body
 from tests.integration.notifications.mail.test_contact_emails import mailing, set_contact_address
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
 from tests.support.suite import SUITE
 
 __all__ = ["service"]

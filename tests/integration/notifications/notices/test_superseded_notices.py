@@ -14,7 +14,7 @@ from tests.integration.notifications.mail.test_representative_emails import (
     service,
     unit,
 )
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
 
 pytestmark = pytest.mark.slow
 

@@ -8,7 +8,7 @@ from shared.contracts.amendments import ProposalExtended
 from shared.kernel.actor import Role
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import owners_of
-from tests.support.notice_events import example_event
+from tests.support.notifications.notice_events import example_event
 
 PATH = f"/v1/wordings/{ProposalExtended.type}"
 VALID_TEMPLATE = "截止：{{ closes_at | moment }}{% if reason == 'x' %}。{% endif %}"

@@ -12,10 +12,15 @@ from deploy.backups.archive import backup, restore
 from services.notifications.notices.domain.log_entry import hashed_name
 from shared.service import Service
 from tests.integration.deploy.backups.test_backup import on_empty_databases
+from tests.support.deployment.topologies import ServiceProcess
 from tests.support.eventually import eventually
+from tests.support.notifications.public_log import (
+    SEED,
+    monitor,
+    office_with_log,
+    sign_checkpoint_now,
+)
 from tests.support.postgres import TestPostgres
-from tests.support.public_log import SEED, monitor, office_with_log, sign_checkpoint_now
-from tests.support.topologies import ServiceProcess
 
 pytestmark = pytest.mark.slow
 

@@ -8,7 +8,7 @@ from shared.contracts.membership import Ending
 from shared.db.migrations import downgrade, upgrade
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
-from tests.support.event_pipeline import consume_events
+from tests.support.messaging.event_pipeline import consume_events
 
 
 async def submit(office: Office, unit: str, title: str) -> None:

@@ -12,8 +12,8 @@ from services.amendments.text_import.domain.extraction import Extraction
 from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
 from services.amendments.text_import.errors import TextFileUnreadable
 from services.amendments.text_import.usecases.files import parse_file
+from tests.support.amendments.word_files import paragraph, word_file
 from tests.support.data import DATA
-from tests.support.word_files import paragraph, word_file
 from tests.unit.amendments.text_import.test_outline import mark_page
 from tests.unit.amendments.text_import.test_word_files import OUTLINE
 from tests.unit.amendments.text_import.test_wrapped_lines import RIGHT

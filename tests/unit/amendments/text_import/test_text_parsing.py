@@ -10,7 +10,7 @@ from services.amendments.convention.domain.headings import ProvisionKind
 from services.amendments.convention.domain.provision import ConventionText
 from services.amendments.text_import.domain.text import LeftOut, read_published_text
 from services.amendments.text_import.errors import PublishedTextUnreadable
-from tests.support.convention import TITLE, example_convention_text, published_page
+from tests.support.amendments.convention import TITLE, example_convention_text, published_page
 from tests.support.data import DATA, real_convention
 from tests.unit.amendments.generated import texts
 from tests.unit.amendments.texts import a_text, published

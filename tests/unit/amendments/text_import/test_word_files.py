@@ -4,7 +4,15 @@ import pytest
 
 from services.amendments.text_import.domain.word_numbering import Level, NumberedList
 from services.amendments.text_import.usecases.files import parse_file
-from tests.support.word_files import definition, instance, level, paragraph, run, table, word_file
+from tests.support.amendments.word_files import (
+    definition,
+    instance,
+    level,
+    paragraph,
+    run,
+    table,
+    word_file,
+)
 
 CHAPTERS = level(0, "chineseCountingThousand", "第%1章")
 ARTICLES = level(1, "japaneseCounting", "第%2条", '<w:lvlRestart w:val="0"/>')

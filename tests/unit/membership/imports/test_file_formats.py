@@ -12,7 +12,7 @@ from shared.lists.files.formats import media_type_of, open_sheets
 from shared.lists.limits import ListUnreadable
 from shared.lists.sheets import select_tables
 from tests.support.data import read_data_file
-from tests.support.register import SECTORS
+from tests.support.membership.register import SECTORS
 from tests.unit.membership.imports.test_member_list import KNOWN, TODAY
 
 EXPECTED: dict[str, Any] = json.loads(read_data_file("lists/expected.json"))

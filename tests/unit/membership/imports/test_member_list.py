@@ -16,7 +16,7 @@ from shared.lists.encodings import UNCLEAR_ENCODING
 from shared.lists.limits import MAX_COLUMNS, MAX_LINES, ListUnreadable
 from shared.lists.table import find_table
 from tests.support.data import DATA
-from tests.support.register import SECTORS
+from tests.support.membership.register import SECTORS
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 
 KNOWN = {key: key for key in SECTORS}

@@ -18,7 +18,7 @@ from shared.lists.cells import NumberedCells, non_blank_rows
 from shared.lists.files.formats import XLSX, open_sheets
 from shared.lists.limits import MAX_LINES, NO_WORKBOOK, TOO_LARGE, ListUnreadable
 from shared.lists.table import find_table
-from tests.support.register import SECTORS
+from tests.support.membership.register import SECTORS
 from tests.unit.membership.examples import ANOTHER_IDENTIFIER, IDENTIFIER
 from tests.unit.membership.imports.workbook import (
     NAMESPACE,

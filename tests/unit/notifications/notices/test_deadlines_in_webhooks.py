@@ -11,7 +11,7 @@ from shared.contracts.amendments import ProposalOpened
 from shared.contracts.base import Event
 from shared.contracts.cases import MatterUpdated
 from shared.contracts.membership import MemberEndingNotified
-from tests.support.notice_events import NOTICE_EVENTS, example_event
+from tests.support.notifications.notice_events import NOTICE_EVENTS, example_event
 
 ZONE = ZoneInfo("Asia/Shanghai")
 UNIT = f"mem_{'a' * 32}"

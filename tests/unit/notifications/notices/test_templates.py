@@ -34,7 +34,7 @@ from shared.contracts.base import Classification, Event
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Rulebook
 from shared.kernel.text import Language, Text
 from tests.architecture.source_code import SERVICES
-from tests.support.notice_events import NOTICE_EVENTS, TO_OFFICERS, example_event
+from tests.support.notifications.notice_events import NOTICE_EVENTS, TO_OFFICERS, example_event
 
 ZONE = ZoneInfo("Asia/Shanghai")
 UNIT = f"mem_{'1' * 32}"

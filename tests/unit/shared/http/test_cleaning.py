@@ -22,7 +22,7 @@ from services.notifications.notices.domain.reply_slip import parse_questions
 from shared.http.spreadsheet import MAX_CELL_LENGTH, SHORTENED, as_csv, as_xlsx
 from shared.kernel.text import IGNORABLE, clean_text
 from shared.lists.cells import unescape_cell
-from tests.support.convention import example_convention_text
+from tests.support.amendments.convention import example_convention_text
 
 COPIED = "\u202aa\uffffb\ufffe\u200b\u202c"
 NOT_CLEANED = {

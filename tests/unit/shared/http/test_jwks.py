@@ -7,7 +7,7 @@ import json
 import pytest
 
 from shared.http import jwks
-from tests.support.access_tokens import (
+from tests.support.sign_in.access_tokens import (
     EC,
     ED,
     KEY_SET,

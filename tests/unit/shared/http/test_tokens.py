@@ -16,7 +16,7 @@ from jwt.utils import base64url_encode
 from shared.http.strict import SubjectBody
 from shared.http.tokens import MAX_CACHED_TOKENS
 from shared.kernel.actor import Actor, Issuer, Role, Subject
-from tests.support.access_tokens import (
+from tests.support.sign_in.access_tokens import (
     EC,
     ED,
     ISSUER,

@@ -22,7 +22,7 @@ from tests.integration.notifications.delivery.outbound.targets import (
     post,
     target,
 )
-from tests.support.hostile_receivers import SCRIPTS, MockReceivers, running_receivers
+from tests.support.notifications.hostile_receivers import SCRIPTS, MockReceivers, running_receivers
 
 SECONDS = 0.5
 """The deadline of attempts that must time out."""

@@ -16,7 +16,7 @@ from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, post
-from tests.support.hostile_receivers import running_receivers
+from tests.support.notifications.hostile_receivers import running_receivers
 
 
 @contextmanager

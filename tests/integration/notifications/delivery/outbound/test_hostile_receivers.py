@@ -13,8 +13,8 @@ from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.notices.domain.attempt import AttemptOutcome
 from tests.integration.notifications.delivery.outbound.targets import LOOPBACK, fake_dns, post
-from tests.support.certificates import Authority, authority
-from tests.support.hostile_receivers import MockReceivers, running_receivers
+from tests.support.deployment.certificates import Authority, authority
+from tests.support.notifications.hostile_receivers import MockReceivers, running_receivers
 
 pytestmark = pytest.mark.slow
 

@@ -21,7 +21,7 @@ from tests.integration.notifications.delivery.outbound.targets import (
     fake_dns,
     post,
 )
-from tests.support.hostile_receivers import MockReceivers, running_receivers
+from tests.support.notifications.hostile_receivers import MockReceivers, running_receivers
 
 UNRESOLVED = AttemptResponse(AttemptOutcome.UNRESOLVED)
 FORBIDDEN = AttemptResponse(AttemptOutcome.FORBIDDEN_ADDRESS)

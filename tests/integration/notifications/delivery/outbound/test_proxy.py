@@ -9,9 +9,9 @@ from services.notifications.delivery.outbound.sender import Sender
 from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
 from services.notifications.settings import NotificationsSettings
 from tests.integration.notifications.delivery.outbound.targets import post
-from tests.support.certificates import Authority, authority
-from tests.support.connect_proxy import proxy
-from tests.support.hostile_receivers import running_receivers
+from tests.support.deployment.certificates import Authority, authority
+from tests.support.notifications.connect_proxy import proxy
+from tests.support.notifications.hostile_receivers import running_receivers
 
 HOST = "hooks.example.com"
 

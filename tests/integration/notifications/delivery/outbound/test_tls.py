@@ -18,8 +18,8 @@ from tests.integration.notifications.delivery.outbound.targets import (
     post,
     target,
 )
-from tests.support.certificates import Authority, authority
-from tests.support.hostile_receivers import MockReceivers, running_receivers
+from tests.support.deployment.certificates import Authority, authority
+from tests.support.notifications.hostile_receivers import MockReceivers, running_receivers
 
 HOST = "hooks.example.com"
 TLS_FAILED = AttemptResponse(AttemptOutcome.TLS_FAILED)

@@ -1,0 +1,1 @@
+"""The test convention, its founding and its Word files."""

@@ -1,0 +1,1 @@
+"""Checks that many tests share: responses, statements and costs."""

@@ -1,0 +1,1 @@
+"""Whole installations and releases, run as processes."""

@@ -1,0 +1,1 @@
+"""Helpers for tests of events: relays, consumers and their processes."""

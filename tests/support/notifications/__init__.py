@@ -1,0 +1,1 @@
+"""Mail servers, webhook receivers and other counterparts of the notifications service."""

@@ -1,0 +1,1 @@
+"""Clients for the web pages, and readers of their forms and documents."""

@@ -1,0 +1,1 @@
+"""Tokens, authenticators and OAuth clients."""
