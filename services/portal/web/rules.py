@@ -4,7 +4,8 @@ from services.portal.client.lookups import Ratio, Term
 from services.portal.client.models import Text
 from services.portal.web.i18n import _, localized, ngettext, pgettext
 from shared.kernel.rule_names import RULE_NAMES
-from shared.kernel.rulebook import HOLIDAYS_PREFIX, RETENTION_PREFIX
+from shared.kernel.rulebook import RETENTION_PREFIX
+from shared.kernel.switches import is_on, is_switch
 
 
 def rule_name(key: str) -> str:
@@ -13,11 +14,11 @@ def rule_name(key: str) -> str:
 
 
 def describe_rule(key: str, value: Ratio | Term) -> str:
-    """Put a value into words. Two-person approval and public holidays are switches that are stored as numbers."""
+    """Put a value into words."""
+    if is_switch(key):
+        return pgettext("switch", "on") if is_on(key, value) else pgettext("switch", "off")
     if isinstance(value, Ratio):
         return _describe_ratio(key, value)
-    if key.startswith(HOLIDAYS_PREFIX):
-        return _switch(bool(value.months or value.days))
     if key.startswith(RETENTION_PREFIX) and not (value.months or value.days):
         return _("not set")
     months = ngettext("%(num)d month", "%(num)d months", value.months)
@@ -29,9 +30,6 @@ def describe_rule(key: str, value: Ratio | Term) -> str:
 
 def _describe_ratio(key: str, ratio: Ratio) -> str:
     share = f"{ratio.numerator}/{ratio.denominator}"
-    if key == "organ.four_eyes":
-        excess = 2 * ratio.numerator - ratio.denominator
-        return _switch(excess > 0 or (excess == 0 and not ratio.inclusive))
     if key.endswith("_share"):
         return _("after %(share)s of the period", share=share)
     if ratio.inclusive:
@@ -39,7 +37,3 @@ def _describe_ratio(key: str, ratio: Ratio) -> str:
     if ratio.numerator:
         return _("more than %(share)s of all members", share=share)
     return _("one member is enough")
-
-
-def _switch(is_on: bool) -> str:
-    return pgettext("switch", "on") if is_on else pgettext("switch", "off")

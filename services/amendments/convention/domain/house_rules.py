@@ -15,17 +15,16 @@ from shared.kernel.pending import Change
 from shared.kernel.provisions import is_within
 from shared.kernel.ratio import Ratio
 from shared.kernel.rulebook import (
-    HOLIDAYS_PREFIX,
     REFERENCE_RULEBOOK,
     RETENTION_PREFIX,
     Rulebook,
     Sector,
     has_sectors,
 )
+from shared.kernel.switches import TWO_PERSON_RULE, is_on, is_switch
 from shared.kernel.text import Text
 from shared.kernel.time_limits import Term
 
-TWO_PERSON_RULE = "organ.four_eyes"
 NOTICE_PERIOD = timedelta(days=10)
 """The advance notice that members get before two-person approval is switched off."""
 
@@ -138,9 +137,8 @@ def _article_count(version: Version) -> str:
 
 def _format_rule_value(rulebook: Rulebook, key: str) -> Text:
     value = rulebook.entries[key].value
-    if key == TWO_PERSON_RULE or key.startswith(HOLIDAYS_PREFIX):
-        is_on = rulebook.has_four_eyes if key == TWO_PERSON_RULE else value != Term()
-        return Text("已开启", "on") if is_on else Text("未开启", "off")
+    if is_switch(key):
+        return Text("已开启", "on") if is_on(key, value) else Text("未开启", "off")
     if key.startswith(RETENTION_PREFIX) and value == Term():
         return Text("未设定", "not set")
     if isinstance(value, Ratio):

@@ -17,7 +17,6 @@ from services.portal.client.amendments.proposal_drafts import TextInput
 from services.portal.client.lookups import Rule, Rulebook
 from services.portal.views.convention.rule_fields import (
     TOPICS,
-    TWO_PERSON_APPROVAL,
     RuleFields,
     initial_values,
     topic_of,
@@ -38,11 +37,12 @@ from services.portal.web.forms import Form, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.rules import rule_name
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
+from shared.kernel.switches import TWO_PERSON_RULE
 from shared.kernel.text import shortened
 
 FILE_TYPES = ".docx,.pdf,.doc,.wps"
 """The old formats can be chosen too, so that the page can explain how to convert them."""
-MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_APPROVAL, "holidays.CN")
+MAIN_RULES = ("amendment.adoption", "amendment.initiative", TWO_PERSON_RULE, "holidays.CN")
 """The rules that most associations must decide on. The form folds the others away."""
 
 

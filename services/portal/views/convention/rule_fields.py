@@ -4,14 +4,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from services.portal.client.amendments.proposal_drafts import RatioInput, TermInput
-from services.portal.client.lookups import Ratio, Rule, Term
+from services.portal.client.lookups import Rule, Term
 from services.portal.web.fields import Field, IntegerField, RadioField
 from services.portal.web.forms import Row, RowsField
 from services.portal.web.i18n import _l, _lp
-from shared.kernel import ratio
-from shared.kernel.rulebook import HOLIDAYS_PREFIX
-
-TWO_PERSON_APPROVAL = "organ.four_eyes"
+from shared.kernel.switches import is_on, is_switch
 
 TOPICS: Mapping[str, str] = {
     "office": _lp("rules", "Office work"),
@@ -35,22 +32,11 @@ def topic_of(key: str) -> str:
     return next((topic for topic, own in _PREFIXES.items() if prefix in own), "office")
 
 
-def is_switch(key: str) -> bool:
-    """Whether the rule is on or off, although the API stores it as a number."""
-    return key == TWO_PERSON_APPROVAL or key.startswith(HOLIDAYS_PREFIX)
-
-
-def is_on(value: Ratio | Term) -> bool:
-    if isinstance(value, Term):
-        return bool(value.months or value.days)
-    return ratio.Ratio(value.numerator, value.denominator, value.inclusive).needed_of(2) == 2
-
-
 def initial_values(rule: Rule) -> dict[str, Any]:
     """Return the present value of a rule as the data of ``RuleFields``."""
     value = rule.value
     if is_switch(rule.key):
-        return {"switch": "on" if is_on(value) else "off"}
+        return {"switch": "on" if is_on(rule.key, value) else "off"}
     if isinstance(value, Term):
         return {"months": value.months, "days": value.days}
     comparison = "at_least" if value.inclusive else "more_than"

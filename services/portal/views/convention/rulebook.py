@@ -18,11 +18,8 @@ from services.portal.client.approvals import Deletable
 from services.portal.client.lookups import Convention, Ratio, Rule, Rulebook, Term
 from services.portal.views.convention.rule_fields import (
     TOPICS,
-    TWO_PERSON_APPROVAL,
     RuleFields,
     initial_values,
-    is_on,
-    is_switch,
     topic_of,
 )
 from services.portal.views.convention.sector_fields import SectorFields, initial_sectors
@@ -34,6 +31,7 @@ from services.portal.web.i18n import _, _l, using_language
 from services.portal.web.page import Back, Page, PublicPage
 from services.portal.web.rules import describe_rule, rule_name
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, RETENTION_PREFIX
+from shared.kernel.switches import TWO_PERSON_RULE, is_on, is_switch
 
 router = APIRouter(prefix="/rulebook")
 
@@ -133,7 +131,7 @@ async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullTex
             page.site.texts.forget()
             return page.redirect(f"interpretations/{issued.id}", CHANGED)
     needs_approval = any(
-        one.key == TWO_PERSON_APPROVAL and is_on(one.value) for one in rulebook.entries
+        one.key == TWO_PERSON_RULE and is_on(one.key, one.value) for one in rulebook.entries
     )
     action = Action(
         _("Change the rule “%(rule)s”", rule=rule_name(rule.key)),
@@ -184,7 +182,7 @@ def describe_change(key: str, new: RatioInput | TermInput, language: str) -> str
         if not is_switch(key):
             words = describe_rule(key, value)
             return _("The rule “%(rule)s” is changed to: %(value)s.", rule=name, value=words)
-        if is_on(value):
+        if is_on(key, value):
             return _("The rule “%(rule)s” is switched on.", rule=name)
         return _("The rule “%(rule)s” is switched off.", rule=name)
 

@@ -12,7 +12,7 @@ from services.portal.client.membership.members import Member
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.page import Back, Page
-from shared.kernel import ratio
+from shared.kernel.switches import TWO_PERSON_RULE, is_on
 
 ENDING_KINDS = {
     "withdrawn": _lp("termination", "Withdrawal"),
@@ -48,10 +48,8 @@ async def rules_of(page: Page) -> dict[str, Ratio | Term]:
 
 async def needs_approval(page: Page) -> bool:
     """Whether two-person approval is on. If the rules cannot be read, this assumes that it is."""
-    share = (await rules_of(page)).get("organ.four_eyes")
-    if not isinstance(share, Ratio):
-        return True
-    return ratio.Ratio(share.numerator, share.denominator, share.inclusive).needed_of(2) == 2
+    share = (await rules_of(page)).get(TWO_PERSON_RULE)
+    return not isinstance(share, Ratio) or is_on(TWO_PERSON_RULE, share)
 
 
 async def lacks_second_registrar(page: Page) -> bool:

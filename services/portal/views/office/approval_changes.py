@@ -13,7 +13,8 @@ from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, _l, _lp, localized, ngettext, pgettext
 from shared.kernel.ids import short_id
 from shared.kernel.rule_names import RULE_NAMES
-from shared.kernel.rulebook import HOLIDAYS_PREFIX, RETENTION_PREFIX
+from shared.kernel.rulebook import RETENTION_PREFIX
+from shared.kernel.switches import is_on, is_switch
 
 MAX_COMPARED_LENGTH = 3_000
 """Longer texts are shown without highlights, because comparing them takes quadratic time."""
@@ -121,19 +122,15 @@ def rule_name(key: str) -> str:
 
 
 def rule_value(rule: RuleChange) -> str:
-    """Describe a rule's new value. Two-person approval and public holidays are switches that are stored as numbers."""
+    """Describe a rule's new value."""
     value = rule.value
-    on, off = pgettext("switch", "on"), pgettext("switch", "off")
+    if is_switch(rule.key):
+        return pgettext("switch", "on") if is_on(rule.key, value) else pgettext("switch", "off")
     if value.denominator is not None:
-        if rule.key == "organ.four_eyes":
-            excess = 2 * value.numerator - value.denominator
-            return on if excess > 0 or (excess == 0 and not value.inclusive) else off
         share = f"{value.numerator}/{value.denominator}"
         if value.inclusive:
             return _("at least %(share)s", share=share)
         return _("more than %(share)s", share=share)
-    if rule.key.startswith(HOLIDAYS_PREFIX):
-        return on if value.months or value.days else off
     if rule.key.startswith(RETENTION_PREFIX) and not (value.months or value.days):
         return _("not set")
     return _period(value)

@@ -9,6 +9,7 @@ from services.portal.client.amendments.proposals import Change
 from services.portal.client.lookups import Convention, Provision, Ratio, Rule, Rulebook, Term
 from services.portal.client.models import Text
 from shared.kernel.provisions import PROVISION_ID_PATTERN, UNNUMBERED_START, is_within
+from shared.kernel.switches import is_on, is_switch
 
 ANNEXES = "anx"
 
@@ -69,7 +70,10 @@ class RuleValues:
     def of(cls, key: str, value: Ratio | Term) -> "RuleValues":
         if isinstance(value, Term):
             return cls(
-                key, months=value.months, days=value.days, is_on=bool(value.months or value.days)
+                key,
+                months=value.months,
+                days=value.days,
+                is_on=is_switch(key) and is_on(key, value),
             )
         comparison = "at_least" if value.inclusive else "more_than"
         return cls(key, comparison, value.numerator, value.denominator)

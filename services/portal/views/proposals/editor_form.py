@@ -36,7 +36,7 @@ from services.portal.web.fields import (
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp, current_language, localized
 from services.portal.web.rules import describe_rule, rule_name
-from shared.kernel.rulebook import HOLIDAYS_PREFIX
+from shared.kernel.switches import HOLIDAYS_PREFIX
 from shared.kernel.text import shortened
 
 
