@@ -10,6 +10,7 @@ from fastapi import Request
 
 from shared.http.dependencies import READ_METHODS, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
+from shared.http.state import state_of
 from shared.kernel.actor import READS_ALL, Actor, Former, Grant, Role, Scope, Subject, subject_of
 from shared.kernel.errors import Forbidden, NotFound, Refusal
 from shared.kernel.text import Text
@@ -109,7 +110,7 @@ class Access:
         The mandates are read in the request's database session, so that the check and the change share one transaction.
         """
         represented = partial(request.app.state.service.represented, db)
-        request.state.actor = await self.check(request, request.state.actor, represented)
+        state_of(request).actor = await self.check(request, state_of(request).actor, represented)
 
     async def check(self, request: Request, actor: Actor, represented: MandateLookup) -> Actor:
         """Authorize the caller and return the ``Actor``, including the member that they act for.
@@ -145,7 +146,7 @@ class Access:
         async def nobody(*_: object) -> Sequence[str]:
             return ()
 
-        await self.check(request, request.state.actor, nobody)
+        await self.check(request, state_of(request).actor, nobody)
 
     def _admits_without_member(self, actor: Actor, named: str | None) -> bool:
         if self.signed_in or actor.has(*self.roles):

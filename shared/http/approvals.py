@@ -17,6 +17,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import ApprovalRequest, Transaction
 from shared.http.bodies import BodyRule
 from shared.http.problems import problem
+from shared.http.state import state_of
 from shared.http.views import SubjectOut, View, response_example
 from shared.http.withheld_actions import SentenceOut, WithheldActions, WithheldOut
 from shared.kernel.actor import Actor, subject_of
@@ -138,7 +139,7 @@ async def store_for_approval(
     If another officer has already submitted an identical request, this one counts as the approval, and the stored
     request is run.
     """
-    tx, actor = request.state.tx, request.state.actor
+    tx, actor = state_of(request).transaction, state_of(request).actor
     stored = await _as_pending(request, route.name, rule)
     before = await pending.find_by_digest(tx, stored.digest, lock=False)
     await tx.rollback()
@@ -161,9 +162,9 @@ async def store_for_approval(
 
 
 async def _as_pending(request: Request, operation: str, rule: BodyRule) -> PendingRequest:
-    if rule.spooled:
-        request.state.upload.file.seek(0)
-        body = content = request.state.upload.file.read()
+    if upload := state_of(request).upload:
+        upload.file.seek(0)
+        body = content = upload.file.read()
     else:
         body = content = await request.body()
     if body and rule.is_json:  # key order must not affect the digest
@@ -184,7 +185,7 @@ async def _as_pending(request: Request, operation: str, rule: BodyRule) -> Pendi
 async def _create_pending_act(
     request: Request, tx: Transaction, stored: PendingRequest, approval_request: ApprovalRequest
 ) -> PendingAct:
-    (question, events), actor = approval_request, request.state.actor
+    (question, events), actor = approval_request, state_of(request).actor
     rulebook = await rulebook_in_force(tx)
     calendar = rulebook.countries, rulebook.days
     last_day = working_days_after(tx.today, APPROVAL_WORKING_DAYS, *calendar)
@@ -217,7 +218,7 @@ async def _update_question(tx: Transaction, act: PendingAct, question: ApprovalQ
 
 async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
-    actor, represented = request.state.actor, request.app.state.service.represented
+    actor, represented = state_of(request).actor, request.app.state.service.represented
     act.check(
         action, actor, await pending.members_represented_by(tx, represented, actor, [act]), tx.now
     )
@@ -229,7 +230,7 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
     Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
     description of the changes is saved, and the response is the ``ChangedSince`` error.
     """
-    service, actor = request.app.state.service, request.state.actor
+    service, actor = request.app.state.service, state_of(request).actor
     await check_action(request, tx, act, PendingAction.AGREEMENT)
     if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
         raise SecondOfficerNeeded  # another officer has become eligible to decide
@@ -246,13 +247,13 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
         again, _ = await pending.get_pending(tx, act.id, actor)
         if again.status is PendingStatus.WAITING:
             await _update_question(tx, again, question)
-        request.state.is_refused = True
+        state_of(request).is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, act)))
     await pending.save_pending(tx, act)
     await pending.publish_pending_status(tx, service.pending_event, act)
-    request.state.changed = urlsplit(response.headers.get("Location", "")).path or stored.path
+    state_of(request).changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
-        await record_act(tx, author, stored.operation, request.state.changed, request_id.get())
+        await record_act(tx, author, stored.operation, state_of(request).changed, request_id.get())
     return response
 
 
@@ -273,8 +274,8 @@ def pending_act_view(
 
     ``own`` contains the ids of the members that the caller represents.
     """
-    allowed, withheld = act.actions_of(request.state.actor, own, now)
-    is_officer = bool(request.state.actor.roles)  # members can read public pending requests too
+    allowed, withheld = act.actions_of(state_of(request).actor, own, now)
+    is_officer = bool(state_of(request).actor.roles)  # members can read public pending requests too
     return PendingActOut.from_row(
         act,
         object="pending_act",

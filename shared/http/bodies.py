@@ -18,6 +18,7 @@ from starlette.types import Receive, Scope
 from shared.db.files import Upload
 from shared.http.large_bodies import cut_invalid_lists
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
+from shared.http.state import state_of
 from shared.http.strict import MAX_ITEMS, parse_json
 from shared.kernel.headers import JSON, allows_utf8, media_type_in
 
@@ -148,7 +149,7 @@ async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterat
     """
     read = LimitedRequest(request.scope, request.receive, rule, model)
     if rule.spooled:
-        upload = read.state.upload = await read.spool()
+        upload = state_of(read).upload = await read.spool()
         with upload.file:
             if upload.size:
                 check_media_type(read, rule)
@@ -164,8 +165,8 @@ async def read_body(request: Request, rule: BodyRule, model: Any) -> AsyncIterat
 
 async def current_upload(request: Request) -> Upload:
     """Return the uploaded file of a route whose ``BodyRule`` is spooled. An empty body is a validation error."""
-    upload: Upload = request.state.upload
-    if not upload.size:
+    upload = state_of(request).upload
+    if not (upload and upload.size):
         raise RequestValidationError([{"type": "missing", "loc": ("body",)}])
     return upload
 

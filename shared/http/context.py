@@ -8,6 +8,7 @@ from shared.db.transaction import Reader, Transaction
 from shared.http.dependencies import CurrentReader
 from shared.http.etags import set_version
 from shared.http.idempotency import REPLAYED, claimed_key
+from shared.http.state import state_of
 from shared.http.views import View
 from shared.kernel.actor import Actor, Issuer, Subject, member_of, subject_of
 from shared.settings import SuiteSettings
@@ -46,7 +47,7 @@ class RequestContext:
 
         The class itself is not used as the dependency, because FastAPI would call it in a worker thread.
         """
-        return cls(request, response, db, request.state.actor)
+        return cls(request, response, db, state_of(request).actor)
 
     @property
     def tx(self) -> Transaction:

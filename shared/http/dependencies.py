@@ -7,6 +7,7 @@ from fastapi import Depends, Path, Request
 
 from shared.db.transaction import Reader, Transaction
 from shared.db.wakeups import Topic
+from shared.http.state import state_of
 from shared.kernel.actor import Actor
 from shared.kernel.ids import ID_DIGITS, id_pattern
 
@@ -23,12 +24,12 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
         async with state.database.read() as db:
             yield db
         return
-    if hasattr(request.state, "tx"):  # an approved request reuses the approval's transaction
-        yield request.state.tx
+    if of_approval := state_of(request).tx:  # an approved request reuses the approval's transaction
+        yield of_approval
         return
     async with state.writers.slot(), state.database.begin() as tx:
         tx.wakes.add(Topic.TIMERS)  # the request may have set a deadline
-        request.state.tx = tx
+        state_of(request).tx = tx
         yield tx
 
 
@@ -45,8 +46,7 @@ async def current_transaction(session: CurrentReader) -> Transaction:
 
 async def current_actor(request: Request) -> Actor:
     """Return the caller, including the member that they act for, as determined by the route's access rule."""
-    actor: Actor = request.state.actor
-    return actor
+    return state_of(request).actor
 
 
 async def public_url(request: Request) -> str:

@@ -9,6 +9,7 @@ from fastapi import Depends, Header, Request, Response
 
 from shared.http.declarations import declares
 from shared.http.problems import PreconditionRequired
+from shared.http.state import state_of
 from shared.kernel.versions import ANY_VERSION, NO_VERSION, Expected, Outdated
 
 _ETAG = re.compile(r'^(?:W/)?"(\d{1,9})-[^"]+"$')
@@ -57,7 +58,7 @@ def add_cache_headers(response: Response, *, is_public: bool) -> None:
 
 async def secret_url(request: Request) -> None:
     """A dependency of routes whose URL is a secret. It keeps their responses out of shared caches."""
-    request.state.has_secret_url = True
+    state_of(request).has_secret_url = True
 
 
 def mark_gzip_etag(headers: RawHeaders) -> RawHeaders:

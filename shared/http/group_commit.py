@@ -16,6 +16,7 @@ from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.http.access import Access, MandateLookup
 from shared.http.problems import Unavailable, refusal_for
+from shared.http.state import state_of
 from shared.kernel.actor import Former, Grant, Subject
 from shared.kernel.errors import Refusal
 
@@ -128,7 +129,7 @@ class BatchAccess(Access):
         self, request: Request, represented: Annotated[MandateLookup, Depends(mandates_in_batch)]
     ) -> None:
         """Authorize the caller, and store the member that they claim to act for."""
-        request.state.actor = await self.check(request, request.state.actor, represented)
+        state_of(request).actor = await self.check(request, state_of(request).actor, represented)
 
 
 async def group_commit(request: Request) -> GroupCommit:

@@ -10,7 +10,6 @@ A response that contains a secret is not stored. Its route is called again, with
 import hashlib
 import json
 import re
-from dataclasses import dataclass
 from typing import Any
 
 from fastapi import Request, Response
@@ -20,6 +19,7 @@ from shared.db.errors import LOCK_NOT_AVAILABLE, sqlstate_of
 from shared.db.event_tables import idempotency_keys
 from shared.db.transaction import Transaction
 from shared.http.problems import KeyMalformed, KeyUsedDifferently, StillRunning
+from shared.http.state import ClaimedKey, state_of
 from shared.kernel.headers import cache_directives
 
 HEADER = "Idempotency-Key"
@@ -42,22 +42,9 @@ class IdempotentReplay(Exception):
         self.response = response
 
 
-@dataclass(slots=True)
-class ClaimedKey:
-    """The idempotency key of the current request.
-
-    ``reference`` is for routes whose response contains a secret. It identifies what the key's last request created,
-    and must not be a secret itself.
-    """
-
-    row: dict[str, str]
-    reference: str | None = None
-    is_repeated: bool = False
-
-
 def claimed_key(request: Request) -> ClaimedKey | None:
     """Return the key that ``claim_key`` has inserted for this request, if any."""
-    return getattr(request.state, "claimed_key", None)
+    return state_of(request).claimed_key
 
 
 async def claim_key(request: Request) -> None:
@@ -70,7 +57,7 @@ async def claim_key(request: Request) -> None:
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
-    key, tx, actor = request.headers[HEADER], request.state.tx, request.state.actor
+    key, tx, actor = request.headers[HEADER], state_of(request).transaction, state_of(request).actor
     if not _WELL_FORMED.match(key):
         raise KeyMalformed
     path, query = request.url.path, request.url.query
@@ -107,7 +94,9 @@ async def claim_key(request: Request) -> None:
         headers = {**claimed.headers, REPLAYED: "true"}
         raise IdempotentReplay(Response(claimed.body, status_code=claimed.status, headers=headers))
     reference = claimed.headers.get("reference")
-    request.state.claimed_key = ClaimedKey(key_row, reference, is_repeated=reference is not None)
+    state_of(request).claimed_key = ClaimedKey(
+        key_row, reference, is_repeated=reference is not None
+    )
 
 
 def _first_url(stored: Any) -> str | None:
@@ -119,7 +108,7 @@ def _first_url(stored: Any) -> str | None:
 
 async def _content(request: Request) -> bytes:
     """Return the bytes to fingerprint: the request body, or the checksum of a spooled upload."""
-    upload = getattr(request.state, "upload", None)
+    upload = state_of(request).upload
     if upload is None:
         return await request.body()
     return str(upload.sha256).encode() if upload.size else b""

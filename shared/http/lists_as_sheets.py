@@ -14,6 +14,7 @@ from pydantic import BaseModel
 from shared.http.column_order import ColumnOrder, column_order
 from shared.http.export_cache import Build, ExportCache
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
+from shared.http.state import state_of
 from shared.http.validation import Handle, fields_of
 from shared.kernel.actor import PUBLIC
 from shared.kernel.headers import JSON, preferred_media_type
@@ -40,7 +41,7 @@ class ReleasedColumns:
 
     async def __call__(self, request: Request) -> None:
         """Store the column names on the request, for ``with_spreadsheet_export``."""
-        request.state.released_columns = self._names
+        state_of(request).released_columns = self._names
 
 
 def requested_spreadsheet_type(request: Request) -> str | None:
@@ -50,7 +51,7 @@ def requested_spreadsheet_type(request: Request) -> str | None:
 
 
 def _released_columns(request: Request) -> Sequence[str]:
-    return getattr(request.state, "released_columns", ())
+    return state_of(request).released_columns
 
 
 def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel]) -> Handle:
@@ -87,7 +88,7 @@ async def _shared_if_public(request: Request, operation: str, kind: str, build: 
     """
     app = request.app.state
     read_state = app.service.list_states.get(operation)
-    if read_state is None or request.state.actor is not PUBLIC:
+    if read_state is None or state_of(request).actor is not PUBLIC:
         return await build()
     async with app.database.read() as db:  # the request holds no connection while it waits
         state = await read_state(db)

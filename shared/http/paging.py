@@ -18,6 +18,7 @@ from shared.db.transaction import CACHED_STATEMENTS, Reader
 from shared.http.declarations import declares
 from shared.http.lists_as_sheets import requested_spreadsheet_type
 from shared.http.problems import CursorInvalid, TableTooLong
+from shared.http.state import state_of
 
 DEFAULT_LIMIT, MAX_PAGE_SIZE = 50, 200
 MAX_SPREADSHEET_ROWS = 100_000
@@ -123,7 +124,7 @@ async def _pager(
         ),
     ] = None,
 ) -> Pager:
-    query_params, actor = request.query_params, request.state.actor
+    query_params, actor = request.query_params, state_of(request).actor
     filters = {
         k: ",".join(query_params.getlist(k)) for k in query_params if k not in ("limit", "cursor")
     }

@@ -14,6 +14,7 @@ from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from shared.db.rulebooks import rulebook_in_force
 from shared.http.problems import invalid_request
+from shared.http.state import state_of
 from shared.kernel.errors import Invalid, Refusal
 from shared.kernel.rulebook import Rulebook
 
@@ -53,8 +54,8 @@ def with_all_errors(handle: Handle, body: Any) -> Handle:
         given = given if isinstance(given, dict) else {}
         if isinstance(refusal, Invalid) and not refusal.errors:
             refusal.add_locations(*_error_locations(request, body, given, refusal.places))
-        if (ruled := list(_values_with_rules(body, given))) and hasattr(request.state, "tx"):
-            rulebook = await rulebook_in_force(request.state.tx)
+        if (ruled := list(_values_with_rules(body, given))) and (tx := state_of(request).tx):
+            rulebook = await rulebook_in_force(tx)
             for pointer, rule, value in ruled:
                 _apply_rule(rule, value, rulebook, pointer, refusal)
         raise refusal

@@ -24,6 +24,7 @@ from shared.http.access import PUBLIC_ACCESS
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.declarations import declares
 from shared.http.route import ServiceRoute
+from shared.http.state import state_of
 from shared.http.strict import COPIED_LINES, Body, Prose
 from shared.http.views import View, request_example
 from shared.kernel.time_limits import CalendarOverrides, is_day_off
@@ -212,7 +213,7 @@ async def enter_days_off(
     In all services, a pending deadline that now falls on a non-working day moves to the next working day. Deadlines
     never move to an earlier date.
     """
-    request.state.is_preview = dry_run
+    state_of(request).is_preview = dry_run
     change = await record_days_off(ctx.tx, body.texts(), dry_run=dry_run)
     before, after = change.before, change.after
     result = await _calendar_out(ctx, body.year, ctx.tx.today, after)

@@ -55,6 +55,7 @@ from shared.http.files import FILE_BODY, FILE_RESPONSE, download
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.document_numbers import DocumentNumberQuery
+from shared.http.state import state_of
 from shared.kernel.actor import Actor, Former, Role, Scope, subject_of
 from shared.kernel.errors import NotFound
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
@@ -70,7 +71,7 @@ class AccessWithOutsiders(Access):
 
     async def __call__(self, request: Request, db: CurrentReader) -> None:
         """Reject an unauthorized caller, or store the caller's member or appointed case on the request's actor."""
-        actor: Actor = request.state.actor
+        actor = state_of(request).actor
         represented = partial(request.app.state.service.represented, db)
         try:
             actor, is_admitted = await self.check(request, actor, represented), True
@@ -83,7 +84,7 @@ class AccessWithOutsiders(Access):
             actor = replace(actor, only_case=named.only_case if named else None)
         if not is_admitted and actor.only_case is None:
             raise NotFound
-        request.state.actor = actor
+        state_of(request).actor = actor
 
     def described(self, method: str) -> str:
         """Return the description of the permitted callers for the API reference."""

@@ -19,6 +19,7 @@ from shared.http.etags import IfMatch, set_version
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
 from shared.http.routes.agenda import DeadlineFinder, agenda_router
+from shared.http.state import state_of
 from shared.http.strict import Body, Prose
 from shared.http.views import request_example
 from shared.kernel.actor import TOKEN_ROLES, Actor, Role, Scope
@@ -145,7 +146,7 @@ def _add_read_route(router: APIRouter, service: str) -> None:
         """Returns the changes that the request would make, and the submitted data. Members can also read a request if
         it was submitted when no other officer was eligible to decide.
         """
-        actor, represented = request.state.actor, request.app.state.service.represented
+        actor, represented = state_of(request).actor, request.app.state.service.represented
         act, now = await pending.get_pending(db, act_id, actor)
         own = await pending.members_represented_by(db, represented, actor, [act])
         is_orphaned = bool(await pending.ids_with_dismissed_author(db, [act]))
@@ -173,7 +174,7 @@ def _add_decisions(router: APIRouter, service: str) -> None:
         """Approves the request, which takes effect immediately, as submitted. If it can no longer be carried out, the
         response explains why and the request remains pending.
         """
-        act, _ = await pending.get_pending(tx, act_id, request.state.actor)
+        act, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
         expected.check(act.version)
         approval_response = await run_pending(request, tx, act)
         return (
@@ -210,9 +211,9 @@ def _add_decisions(router: APIRouter, service: str) -> None:
 async def _close_pending_act(
     request: Request, tx: Transaction, act_id: str, action: PendingAction, reasons: str | None
 ) -> PendingActOut:
-    act, _ = await pending.get_pending(tx, act_id, request.state.actor)
+    act, _ = await pending.get_pending(tx, act_id, state_of(request).actor)
     await check_action(request, tx, act, action)
-    act.settle(action, request.state.actor, tx.now)
+    act.settle(action, state_of(request).actor, tx.now)
     act.reasons = reasons
     await pending.save_pending(tx, act)
     await pending.publish_pending_status(tx, request.app.state.service.pending_event, act)
