@@ -8,7 +8,7 @@ from services.membership.bulletins.store import save_checkpoint_copy
 from services.membership.endings import usecases as endings
 from services.membership.members.usecases import note_refused_email
 from services.membership.overview.usecases import follow_days
-from services.membership.personal_data.store import replace_open_matters
+from services.membership.personal_data.store.held import replace_open_matters
 from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import Annulment, AnnulmentOutcome, Cancellation
 from services.membership.register.usecases import certify_roll

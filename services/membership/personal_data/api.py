@@ -11,7 +11,11 @@ from pydantic import Field
 from services.membership.members.api import READERS, CurrentContext
 from services.membership.personal_data.domain import RETENTION_RULES, DeletionRequest, RequestStatus
 from services.membership.personal_data.errors import AlreadyRequested
-from services.membership.personal_data.store import VISIBLE_REQUESTS, get_request, visibility_params
+from services.membership.personal_data.store.requests import (
+    VISIBLE_REQUESTS,
+    get_request,
+    visibility_params,
+)
 from services.membership.personal_data.usecases import (
     DeletionRequestActions,
     find_deletable,

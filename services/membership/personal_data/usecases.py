@@ -6,7 +6,6 @@ A deletion on request needs the approval of two registrars.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from services.membership.personal_data import store
 from services.membership.personal_data.domain import (
     DEFERRED_DELETION_REASONS,
     ENTRUSTED_PART,
@@ -23,14 +22,24 @@ from services.membership.personal_data.domain import (
     without_unit,
 )
 from services.membership.personal_data.errors import AlreadyRequested
-from services.membership.personal_data.store import (
-    find_held_data,
-    find_permanent_data,
-    get_request,
+from services.membership.personal_data.store.erasure import (
+    contacts_entered_at,
+    erase_applications,
+    erase_contacts,
+    erase_copies,
+    erase_invitations,
+    erase_mandate_names,
+    erase_stored_responses,
     list_deletions,
+    members_applied_for,
+    record_deletions,
+)
+from services.membership.personal_data.store.held import find_held_data, find_permanent_data
+from services.membership.personal_data.store.requests import (
+    get_request,
+    lock_requests_of,
     lock_running_requests,
     open_requests,
-    record_deletions,
     save_request,
 )
 from services.membership.register.usecases import lock_register
@@ -70,19 +79,19 @@ async def _delete(tx: Transaction, places: Sequence[DataLocation]) -> None:
     ids = {kind: sorted({p.id for p in places if p.kind is kind}) for kind in PlaceKind}
     contacts = [place for place in places if place.kind is PlaceKind.CONTACT]
     applications = [place for place in places if place.kind is PlaceKind.APPLICATION]
-    values, last = await store.erase_contacts(tx, contacts)
-    values |= await store.erase_applications(tx, applications)
-    values |= await store.erase_mandate_names(tx, ids[PlaceKind.MANDATE])
-    values |= await store.erase_invitations(tx, ids[PlaceKind.INVITATION])
-    await store.erase_copies(tx, [place.id for place in places], values)
-    await store.record_deletions(tx, places)
+    values, last = await erase_contacts(tx, contacts)
+    values |= await erase_applications(tx, applications)
+    values |= await erase_mandate_names(tx, ids[PlaceKind.MANDATE])
+    values |= await erase_invitations(tx, ids[PlaceKind.INVITATION])
+    await erase_copies(tx, [place.id for place in places], values)
+    await record_deletions(tx, places)
     deleted = DataDeleted(
         deletion_id=new_id("del"),
         application_ids=sorted({p.id for p in applications if p.version != ENTRUSTED_PART}),
         representative_ids=ids[PlaceKind.MANDATE],
         former_contacts=[id for id in ids[PlaceKind.CONTACT] if id not in last],
         last_contacts=sorted(last),
-        returning_members=await store.members_applied_for(tx, applications),
+        returning_members=await members_applied_for(tx, applications),
     )
     await redact_events(tx, deleted)
     await tx.publish(deleted)
@@ -93,7 +102,7 @@ async def delete_as_promised(tx: Transaction) -> int:
 
     These deletions were requested earlier by the people concerned. Returns the number of locations erased.
     """
-    deferred = set(await store.list_deletions(tx, waiting=True))
+    deferred = set(await list_deletions(tx, waiting=True))
     if not deferred:
         return 0
     await lock_register(tx)
@@ -182,7 +191,7 @@ class DeletionRequestActions:
         """
         tx, own = self.tx, subject_of(self.by)
         if subject == own:
-            await store.lock_requests_of(tx, own)
+            await lock_requests_of(tx, own)
             if await open_requests(tx, Actor(own)):
                 raise AlreadyRequested
         rulebook = await rulebook_in_force(tx)
@@ -214,7 +223,7 @@ class DeletionRequestActions:
         if now or later:
             await require_approval(tx, _approval_summary(request, [found[p] for p in now + later]))
         await erase_locations(tx, now)
-        await store.record_deletions(tx, later, waiting=True)
+        await record_deletions(tx, later, waiting=True)
         return await self._end(request, RequestAction.DELETION, findings)
 
     async def close(self, request_id: str, reasons: str) -> DeletionRequest:
@@ -229,7 +238,7 @@ class DeletionRequestActions:
         named = {request.address, request.subject and request.subject.sub}
         request.end(action, self.tx.now, findings)
         await save_request(self.tx, request)
-        await store.erase_stored_responses(self.tx, [request.id], {one for one in named if one})
+        await erase_stored_responses(self.tx, [request.id], {one for one in named if one})
         email = request.subject and self.issuer.email_of(request.subject)
         if email and request.subject != self.by.subject:
             await self.tx.publish(DeletionAnswered(request_id=request.id, email=email))
@@ -276,7 +285,7 @@ async def repeat_deletions(tx: Transaction, listed: Sequence[ListedDeletion]) ->
     once. Returns the number of locations erased.
     """
     exact = [one for one in listed if one.entered_at]
-    present = await store.contacts_entered_at(tx, [one.id for one in exact])
+    present = await contacts_entered_at(tx, [one.id for one in exact])
     matching = [one for one in exact if present.get(_place_of(one)) == one.entered_at]
     others = [one for one in listed if not one.entered_at]
     missing = {_place_of(one) for one in others if not one.is_promised}

@@ -1,4 +1,4 @@
-"""Queries that find and erase personal data, and that store deletion requests and the deletion list.
+"""Erases personal data, and keeps the deletion list.
 
 Erased text is replaced with an empty string, so that earlier releases can still read the rows.
 """
@@ -9,25 +9,38 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import Boolean, bindparam, or_, select
-
 from services.membership.personal_data.domain import (
     CONTACT_PART,
     ENTRUSTED_PART,
     WHOLE_APPLICATION,
     DataLocation,
-    DeletionRequest,
-    HeldData,
-    RequestStatus,
 )
-from services.membership.personal_data.tables import deletion_requests, open_matters
-from services.membership.register.store.rows import row_or_404
-from shared.db.pagination import paginated
-from shared.db.personal import findings_from_rows, person_params, with_acts
-from shared.db.rows import from_row, to_row
 from shared.db.transaction import Reader, Transaction
-from shared.kernel.actor import Actor, Role, Subject
-from shared.kernel.personal import Finding, PlaceKind
+from shared.kernel.personal import PlaceKind
+
+
+def is_not_erased(account: str) -> str:
+    """Return the SQL condition that the column ``account`` still names a person.
+
+    An account is stored as its issuer, a space and the person's id. Erasure removes the id, so the space is then last.
+    """
+    return f"{account} NOT LIKE '% '"
+
+
+_ERASE_APPLICANTS = f"""
+    WITH files AS (DELETE FROM application_documents WHERE application_id = ANY (:ids)),
+    uploads AS (DELETE FROM idempotency_keys WHERE substring(operation FROM '/applications/([^/]+)/documents') = ANY (:ids))
+    UPDATE applications AS a
+    SET particulars = CAST(CAST(a.particulars AS jsonb) || '{{"legal_representative": ""}}' AS json),
+        applicant = split_part(a.applicant, ' ', 1) || ' ',
+        legal_representative_subject = split_part(a.legal_representative_subject, ' ', 1) || ' ',
+        remark = NULL, clerk = NULL, paper = CAST(CAST(a.paper AS jsonb) - 'returned_because' - 'document_id' AS json),
+        version = a.version + 1, updated_at = :now
+    FROM applications AS old WHERE a.id = ANY (:ids) AND old.id = a.id AND {is_not_erased("old.applicant")}
+    RETURNING ARRAY[old.particulars ->> 'legal_representative', old.clerk ->> 'name',
+                    substring(old.applicant FROM ' (.*)'),
+                    substring(old.legal_representative_subject FROM ' (.*)')] AS removed
+    """  # noqa: S608 - only constants are inserted
 
 
 async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) -> set[str]:
@@ -61,23 +74,7 @@ async def erase_applications(tx: Transaction, places: Sequence[DataLocation]) ->
         """,
         ids=[place.id for place in places if place.version in (WHOLE_APPLICATION, ENTRUSTED_PART)],
     )
-    rest = await tx.rows(
-        """
-        WITH files AS (DELETE FROM application_documents WHERE application_id = ANY (:ids)),
-        uploads AS (DELETE FROM idempotency_keys WHERE substring(operation FROM '/applications/([^/]+)/documents') = ANY (:ids))
-        UPDATE applications AS a
-        SET particulars = CAST(CAST(a.particulars AS jsonb) || '{"legal_representative": ""}' AS json),
-            applicant = split_part(a.applicant, ' ', 1) || ' ',
-            legal_representative_subject = split_part(a.legal_representative_subject, ' ', 1) || ' ',
-            remark = NULL, clerk = NULL, paper = CAST(CAST(a.paper AS jsonb) - 'returned_because' - 'document_id' AS json),
-            version = a.version + 1, updated_at = :now
-        FROM applications AS old WHERE a.id = ANY (:ids) AND old.id = a.id AND old.applicant NOT LIKE '% '
-        RETURNING ARRAY[old.particulars ->> 'legal_representative', old.clerk ->> 'name',
-                        substring(old.applicant FROM ' (.*)'),
-                        substring(old.legal_representative_subject FROM ' (.*)')] AS removed
-        """,
-        ids=whole,
-    )
+    rest = await tx.rows(_ERASE_APPLICANTS, ids=whole)
     return _removed([*contacts, *entrusted, *rest])
 
 
@@ -334,205 +331,3 @@ async def record_deletions(
         versions=[place.version for place in places],
         at=None if waiting else tx.now,
     )
-
-
-_c = deletion_requests.c
-VISIBLE_REQUESTS = paginated(
-    select(deletion_requests).where(
-        or_(bindparam("is_registrar", type_=Boolean), _c.subject == bindparam("subject"))
-    ),
-    _c.id,
-    descending=True,
-)
-"""Paginated query for the deletion requests visible to a caller, newest first.
-
-Use ``visibility_params`` to build its parameters.
-"""
-
-_OPEN = VISIBLE_REQUESTS.where(_c.status == RequestStatus.SUBMITTED)
-
-
-def visibility_params(actor: Actor) -> dict[str, Any]:
-    """Return the bind parameters that restrict ``VISIBLE_REQUESTS`` to the deletion requests that ``actor`` may see."""
-    return {"is_registrar": actor.has(Role.REGISTRAR), "subject": actor.subject}
-
-
-_ONE = VISIBLE_REQUESTS.where(_c.id == bindparam("id"))
-_LOCKED = _ONE.with_for_update()
-
-
-async def get_request(db: Reader, id: str, actor: Actor) -> DeletionRequest:
-    """Return a deletion request that ``actor`` may see, or raise ``NotFound``.
-
-    If ``db`` is a transaction, the row is locked.
-    """
-    row = await db.row(
-        _LOCKED if isinstance(db, Transaction) else _ONE, id=id, **visibility_params(actor)
-    )
-    return from_row(DeletionRequest, row_or_404(row))
-
-
-async def lock_requests_of(tx: Transaction, person: Subject) -> None:
-    """Take a lock that blocks concurrent deletion requests by the same person until this transaction ends."""
-    await tx.run(
-        "SELECT pg_advisory_xact_lock(hashtextextended(:key, 0))",
-        key=f"deletion requests of {person}",
-    )
-
-
-async def open_requests(db: Reader, actor: Actor) -> list[DeletionRequest]:
-    """Return the open deletion requests that ``actor`` may see."""
-    return [
-        from_row(DeletionRequest, row) for row in await db.rows(_OPEN, **visibility_params(actor))
-    ]
-
-
-_RUNNING = _OPEN.where(_c.due_on >= bindparam("today")).with_for_update()
-
-
-async def lock_running_requests(tx: Transaction) -> list[DeletionRequest]:
-    """Lock and return the open deletion requests whose response deadline has not passed."""
-    rows = await tx.rows(_RUNNING, today=tx.today, is_registrar=True, subject=None)
-    return [from_row(DeletionRequest, row) for row in rows]
-
-
-async def save_request(tx: Transaction, request: DeletionRequest) -> None:
-    """Insert or update a deletion request."""
-    await tx.save(deletion_requests, to_row(deletion_requests, request))
-
-
-_HELD = """
-    WITH asked AS (
-        SELECT CAST(:subject AS text) AS subject, lower(CAST(:address AS text)) AS address,
-               CAST(:issuer AS text) AS issuer, CAST(:sub AS text) AS sub, CAST(:all AS boolean) AS is_all,
-               coalesce(CAST(:now AS timestamptz), procedure_now()) AS now
-    ), units AS (
-        SELECT member_id, CASE WHEN every(ended_at IS NOT NULL) THEN max(ended_at) END AS left_at
-        FROM periods GROUP BY member_id
-    ), held AS (
-        SELECT 'application' AS kind, a.id, part AS version, NULL AS member_id, a.particulars AS unit, false AS is_last,
-               CASE WHEN status NOT IN ('submitted', 'returned', 'approved') THEN updated_at END AS over_at,
-               CASE part
-                   WHEN 1 THEN contact
-                   WHEN 2 THEN jsonb_build_object('account', sub, 'name', e.name)
-                   ELSE CASE WHEN is_contact AND NOT is_basis THEN contact ELSE '{}' END || jsonb_build_object(
-                       'account', sub, 'name', coalesce(e.name, CASE WHEN subject = applicant THEN clerk ->> 'name' END),
-                       'legal_representative', particulars ->> 'legal_representative',
-                       'remark', CASE WHEN subject = applicant THEN remark END,
-                       'documents', (SELECT string_agg(title, '; ' ORDER BY id) FROM application_documents
-                                     WHERE application_id = a.id AND subject = applicant))
-               END AS found, part = 0 AND is_basis AS is_basis
-        FROM asked, applications AS a,
-             LATERAL (SELECT
-                 coalesce(subject IN (applicant, legal_representative_subject), false) AS is_own,
-                 particulars ->> 'contact_email' <> ''
-                     AND (subject = applicant OR address = lower(particulars ->> 'contact_email')) AS is_contact,
-                 jsonb_build_object('contact_email', particulars ->> 'contact_email',
-                                    'contact_phone', particulars ->> 'contact_phone') AS contact,
-                 NOT is_all AND status = 'acceded' AND EXISTS (
-                     SELECT FROM periods WHERE member_id = a.member_id AND ended_at IS NULL) AS is_basis) AS c,
-             LATERAL (SELECT min(one ->> 'name') AS name FROM json_array_elements(entrusted) AS one
-                      WHERE one #>> '{subject,issuer}' = issuer AND one #>> '{subject,sub}' = sub) AS e,
-             LATERAL (VALUES (0, is_all OR is_own), (1, is_contact), (2, e.name IS NOT NULL)) AS parts (part, is_theirs)
-        WHERE applicant NOT LIKE '% ' AND is_theirs AND (part = 0 OR is_basis OR NOT is_own)
-        UNION ALL
-        SELECT 'mandate', m.id, 0, m.member_id, NULL, false,
-               least(valid_until, removed_at, p.ended_at), jsonb_build_object('name', name), false
-        FROM asked, mandates AS m JOIN periods AS p ON p.id = m.period_id
-        WHERE kind = 'entrusted' AND name <> '' AND (is_all OR m.subject = asked.subject)
-        UNION ALL
-        SELECT 'invitation', c.id, 0, member_id, NULL, false, least(used_at, superseded_at, expires_at),
-               jsonb_build_object('name', invitation ->> 'name', 'account', sub), false
-        FROM asked, claim_codes AS c
-        WHERE (invitation ->> 'name' <> '' OR c.subject NOT LIKE '% ')
-          AND (is_all OR c.subject = asked.subject OR invitation #>> '{subject,sub}' = sub OR EXISTS (
-              SELECT FROM mandates AS m WHERE m.member_id = c.member_id AND m.subject = asked.subject
-                                          AND m.name = invitation ->> 'name' AND used_at IS NOT NULL))
-        UNION ALL
-        SELECT 'contact', p.member_id, entered_version, p.member_id, NULL, is_present AND left_at IS NOT NULL,
-               CASE WHEN is_present THEN left_at ELSE timezone(:zone, CAST(valid_until AS timestamp)) END,
-               jsonb_build_object('contact_email', contact_email, 'contact_phone', contact_phone), false
-        FROM asked, particulars AS p JOIN units USING (member_id), LATERAL (SELECT EXISTS (
-            SELECT FROM particulars AS same
-            WHERE same.member_id = p.member_id AND lower(same.contact_email) = lower(p.contact_email)
-              AND coalesce(same.valid_until > CAST(timezone(:zone, least(now, left_at)) AS date), true)
-        ) AS is_present) AS present
-        WHERE (contact_email <> '' OR contact_phone IS NOT NULL) AND (is_all OR lower(contact_email) = address)
-    )
-    SELECT kind, id, version, member_id, is_last, is_basis, CAST(jsonb_strip_nulls(found) AS text) AS found,
-           CASE WHEN over_at <= now THEN CAST(timezone(:zone, over_at) AS date) END AS over_on,
-           coalesce(unit ->> 'legal_name_zh', legal_name_zh) AS unit_zh,
-           coalesce(unit ->> 'legal_name_en', legal_name_en) AS unit_en,
-           EXISTS (SELECT FROM open_matters AS o WHERE o.member_id = held.member_id) AS has_open_matter
-    FROM asked, held LEFT JOIN LATERAL (
-        SELECT legal_name_zh, legal_name_en FROM particulars AS n WHERE n.member_id = held.member_id
-        ORDER BY is_pending, valid_from DESC, entered_version DESC LIMIT 1
-    ) AS named ON true
-    ORDER BY kind, id, version
-"""
-"""SQL query for erasable personal data, with one ``UNION`` branch for each kind of location.
-
-``is_present`` is true if the address is the unit's current one, or was when the unit left. ``part`` is the part of an
-application (see ``WHOLE_APPLICATION``). ``is_basis`` protects an application only from deletion requests, not from
-retention periods, which are the association's own decision.
-"""
-
-
-async def find_held_data(
-    db: Reader, subject: Subject | None = None, address: str | None = None
-) -> list[HeldData]:
-    """Return the stored personal data that can eventually be deleted, for an account or e-mail address.
-
-    If both are None, the data of all people is returned. For a single person, an application includes only that
-    person's own data, unless they submitted it.
-    """
-    rows = await db.rows(
-        _HELD,
-        subject=subject and str(subject),
-        issuer=subject and subject.issuer,
-        sub=subject and subject.sub,
-        address=address,
-        all=subject is None and address is None,
-    )
-    return [
-        HeldData(
-            place=DataLocation(PlaceKind(row.kind), row.id, row.version),
-            path=f"members/{row.member_id}" if row.member_id else f"applications/{row.id}",
-            unit_zh=row.unit_zh,
-            unit_en=row.unit_en,
-            values=json.loads(row.found),
-            over_on=row.over_on,
-            is_last=row.is_last,
-            is_basis=row.is_basis,
-            has_open_matter=row.has_open_matter,
-        )
-        for row in rows
-    ]
-
-
-_PERMANENT_DATA = with_acts("""
-    SELECT CASE kind WHEN 'legal_representative' THEN kind ELSE 'account' END, 'members/' || member_id, 'record',
-           json_build_object('account', CAST(:sub AS text), 'name', CASE WHEN kind <> 'entrusted' THEN name END,
-                             'valid_from', valid_from, 'valid_until', least(valid_until, removed_at))
-    FROM mandates WHERE subject = :subject
-    UNION ALL
-    SELECT 'officer', 'officers/' || id, 'record', json_build_object('account', account, 'name', name)
-    FROM officers WHERE subject = :subject OR account = :address
-    UNION ALL
-    SELECT 'founding', 'founding', 'record', json_build_object('contact_email', contact_email)
-    FROM periods JOIN particulars USING (member_id)
-    WHERE basis = 'founding' AND entered_version = opened_version AND lower(contact_email) = :address
-""")
-
-
-async def find_permanent_data(
-    db: Reader, subject: Subject | None, address: str | None
-) -> list[Finding]:
-    """Return the data about a person that is retained permanently as part of the association's records."""
-    return findings_from_rows(await db.rows(_PERMANENT_DATA, **person_params(subject, address)))
-
-
-async def replace_open_matters(tx: Transaction, service: str, member_ids: Sequence[str]) -> None:
-    """Replace the stored list of former members that have an open matter in ``service``."""
-    await tx.run("DELETE FROM open_matters WHERE service = :service", service=service)
-    await tx.add(open_matters, *({"service": service, "member_id": id} for id in member_ids))
