@@ -12,7 +12,7 @@ from sqlalchemy.dialects.postgresql import insert
 from sqlalchemy.ext.asyncio import AsyncConnection, AsyncTransaction
 
 from shared.contracts.base import Envelope, Event, envelope
-from shared.db.sql_time import TODAY
+from shared.db.sql_time import NOW, TODAY
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, PendingAct
@@ -44,7 +44,7 @@ def _upsert(table: Table, columns: frozenset[str]) -> Executable:
     return statement.on_conflict_do_update(index_elements=key, set_=changed)
 
 
-_TODAY = select(TODAY)
+_NOW, _TODAY = select(NOW), select(TODAY)
 
 
 class Reader:
@@ -82,6 +82,11 @@ class Reader:
         """Run ``statement`` and return the first column of the first row, or None."""
         row = await self.row(statement, **values)
         return None if row is None else row[0]
+
+    async def read_now(self) -> datetime:
+        """Return the time on the database clock."""
+        now: datetime = await self.value(_NOW)
+        return now
 
     async def read_today(self) -> date:
         """Return the database clock's date in the association's time zone. It is read once for each reader."""

@@ -66,6 +66,8 @@ EXCEPTIONS = {("sqlalchemy", "Row")}
 PURE_LIBRARIES = sys.stdlib_module_names | {"holidays", "stdnum", "uuid_utils"}
 """The libraries that domains and the kernel may use. ``.importlinter`` excludes the standard library's I/O modules."""
 
+SQL = re.compile(r"\s*(SELECT|WITH|INSERT INTO|UPDATE|DELETE FROM)\s")
+
 ERROR_BASES = {"Conflict", "Forbidden", "Invalid", "NotFound", "Refusal", "TooOften"}
 
 VAGUE_NAMES = {"base", "common", "core", "helpers", "manager", "misc", "utils"}
@@ -126,6 +128,15 @@ def commits_and_rollbacks(service: Path) -> Iterator[str]:
     """Yield the locations of commits and rollbacks. Only ``shared`` manages transactions, one per request."""
     for file, node in nodes_in(service):
         if isinstance(node, ast.Attribute) and node.attr in {"commit", "rollback"}:
+            yield f"{file}:{node.lineno}"
+
+
+def misplaced_sql(service: Path) -> Iterator[str]:
+    """Yield the locations of SQL text outside the ``store`` and ``tables`` layers."""
+    allowed = {*layer_files(service, "store"), *layer_files(service, "tables")}
+    for file, node in nodes_in(service):
+        is_text = isinstance(node, ast.Constant) and isinstance(node.value, str)
+        if is_text and SQL.match(node.value) and file not in allowed:
             yield f"{file}:{node.lineno}"
 
 
@@ -192,6 +203,7 @@ PLANTED: list[tuple[Check, str, str]] = [
     (commits_and_rollbacks, "petitions/store.py", "tx.commit()"),
     (misplaced_tables, "petitions/store.py", 'Table("planted", metadata, Column("id"))'),
     (misplaced_errors, "circulars/domain/reply.py", AN_ERROR),
+    (misplaced_sql, "petitions/usecases.py", 'COUNT = "SELECT count(*) FROM petitions"'),
     (untested_domains, "circulars/domain/planted.py", ""),
     (untested_domains, "inbox/domain.py", ""),
 ]
