@@ -92,10 +92,9 @@ class CircularsContext(NotificationsContext):
 
 CurrentCircularsContext = Annotated[CircularsContext, Depends(CircularsContext.of_request)]
 
-WRITING, SENDING, FOLLOWING, ARCHIVE = (
+WRITING, SENDING, ARCHIVE = (
     "Write circulars",
     "Send and correct circulars",
-    "See who has acknowledged",
     "Read the archive of circulars",
 )
 MEMBERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS)

@@ -10,6 +10,7 @@ Every field takes a ``label``, a ``hint`` and these options:
 ``value`` is the typed input. It is empty if the field does not count.
 """
 
+from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -138,17 +139,17 @@ class HiddenField(TextField):
         super().__init__("", required=False, **options)
 
 
-class _ParsedField(Field):
+class _ParsedField(Field, ABC):
     """A field whose text is converted. After an error, it shows the text as it was typed."""
 
     kind = "input"
     input_type: ClassVar[str]
 
-    def parse(self, text: str) -> Any:
-        raise NotImplementedError
+    @abstractmethod
+    def parse(self, text: str) -> Any: ...
 
-    def invalid_message(self) -> str:
-        raise NotImplementedError
+    @abstractmethod
+    def invalid_message(self) -> str: ...
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         self.data = None
