@@ -25,7 +25,7 @@ class Deletion(BaseModel, frozen=True):
 
     ``entered_at`` is set for contact details and is the time at which their register version was recorded. After a
     restore, the register reuses lost version numbers for other changes, so the version alone could identify a different
-    address. Lines written by release 4706886b do not have this field.
+    address. Lines written by the later build of 0.2.0 do not have this field.
     """
 
     kind: PlaceKind

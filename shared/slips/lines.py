@@ -156,7 +156,7 @@ def read_line(line: str) -> Question | str | None:
 
 
 def _curly_quotes(text: str) -> str:
-    # Release 4706886b uses the question as the name of a form field, and browsers alter straight quotes in those.
+    # The later build of 0.2.0 uses the question as a form field's name, and browsers alter straight quotes in those.
     return re.sub(r'"([^"]*)"', r"“\1”", text).replace('"', "”")
 
 

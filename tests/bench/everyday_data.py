@@ -7,7 +7,7 @@ from tests.bench.goal import size
 from tests.bench.rosters import MEMBER, REPRESENTATIVE, SECTOR
 from tests.support.suite import ISSUER
 
-MEMBERS, MATTERS = size(1_200, 20), size(100_000, 2_000)
+MEMBERS, MATTERS = size(1_200, 20), size(10_000, 200)
 RECIPIENTS, NOTICES = size(500, 20), size(1_500, 50)
 
 REGISTER = (

@@ -17,7 +17,6 @@ from tests.bench.parts import LISTENER, consumer, in_background
 from tests.bench.peers import consumer as peer_consumer
 from tests.bench.peers.database import pool_with
 from tests.bench.servers import Servers, open_database
-from tests.support.eventually import eventually
 from tests.support.membership.register import FakeRegister
 
 EVENTS = size(6_000, 100)
@@ -57,7 +56,9 @@ async def measure(servers: Servers) -> Measured:
         await has_all()  # opens a connection, as the peer's pool does
         with CpuTime() as used:
             async with in_background(*consumer(database, bus, ROSTER_HANDLERS, lambda *_: None)):
-                await eventually(has_all, within=TIMEOUT_SECONDS)
+                async with asyncio.timeout(TIMEOUT_SECONDS):
+                    while not await has_all():  # noqa: ASYNC110 - frequent polls would count as our work
+                        await asyncio.sleep(0.25)
         compare("roster", await _roster(database), workload)
         await database.close()
         return len(workload.sent) / used.seconds

@@ -108,7 +108,7 @@ async def test_the_example_association_survives_a_downgrade_and_upgrade(
     async with running_world(services, parts=NO_WEBHOOKS, issuer=issuer) as today:
         await eventually(
             lambda: has_sent_all_events(today)
-        )  # as docs/operations/containers.md requires
+        )  # as docs/operations/upgrading.md requires
     await fresh_topology(rabbit.url, [service.name for service in services])
     async with serving_release(code, services, issuer, rabbit.url) as release:
         reads = read_all(release, commit, headers_by_role(issuer, original))
