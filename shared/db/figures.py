@@ -50,7 +50,7 @@ def select_overdue(
     )
 
 
-def sum_up_overdue(*parts: Select[Any]) -> Select[Any]:
+def sum_up_overdue(*parts: Select[str, str, str, date]) -> Select[Any]:
     """Build the query for the number of late items and the longest delay, by kind and officer."""
     late = union_all(*parts).subquery().c
     groups = late["kind", "role", "officer"]

@@ -12,7 +12,7 @@ from functools import cache
 from importlib import resources
 from typing import Any
 
-from shared.http.docs.json_schema import Schema, objects_in, ref_name
+from shared.http.docs.json_schema import Schema, ref_name
 from shared.http.problems import MEDIA_TYPE
 
 _FIRST_ERROR = re.compile(r"- `(\w+)`: (.*)")
@@ -57,8 +57,11 @@ def add_examples_by_path(paths: Mapping[str, Schema]) -> None:
             if path.endswith("/assessments")
             else path.removeprefix("/v1/").partition("/")[0]
         )
-        for media in (one for one in objects_in(item) if "schema" in one):
-            if example := recorded_examples().get(f"{ref_name(media['schema'])} of {kind}"):
+        responses = (one for operation in item.values() for one in operation["responses"].values())
+        for media in (
+            one for response in responses for one in response.get("content", {}).values()
+        ):
+            if example := recorded_examples().get(f"{ref_name(media.get('schema', {}))} of {kind}"):
                 media["example"] = example
 
 

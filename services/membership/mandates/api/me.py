@@ -11,7 +11,6 @@ from services.membership.mandates import store
 from services.membership.mandates.domain import Office
 from services.membership.mandates.schemas import MANDATE, MandateOut
 from services.membership.members.api import CurrentContext
-from services.membership.overview.store import own_records
 from services.membership.register.domain.mandate import effective_scopes
 from shared.http.access import SIGNED_IN
 from shared.http.route import ServiceRoute
@@ -120,7 +119,7 @@ async def read_me(
     held = await ctx.db.rows(store.MANDATES_HELD, subject=me, day=None)
     office = await store.read_office(ctx.db, me)
     names = [office.name, *(row.name for row in reversed(held))]
-    records = await own_records(ctx.db, ctx.actor) if summary else None
+    records = await store.own_records(ctx.db, ctx.actor) if summary else None
     return MeOut(
         summary=records
         and OwnSummaryOut.from_row(records, has_appointed_case=office.only_case is not None),
