@@ -7,6 +7,7 @@
 
 import asyncio
 import json
+import re
 import sys
 from collections import Counter
 from itertools import count
@@ -39,6 +40,11 @@ async def association(http):
     return Association(http, issuer, usable, asyncio.sleep)
 
 
+def describe(response):
+    reason = re.search(r'"detail": ?"([^"]{,60})', response.text)
+    return f"{response.status_code} {response.url.path} {reason[1] if reason else ''}".strip()
+
+
 async def load(http):
     people, numbers = await association(http), count()
     outcomes, accepted = Counter(), []
@@ -60,7 +66,7 @@ async def load(http):
         while not closed.done():
             try:
                 response = await send(next(numbers))
-                outcomes["ok" if response.is_success else str(response.status_code)] += 1
+                outcomes["ok" if response.is_success else describe(response)] += 1
             except httpx.HTTPError as error:
                 outcomes[type(error).__name__] += 1
             await asyncio.sleep(PAUSE_SECONDS)
