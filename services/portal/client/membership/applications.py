@@ -47,6 +47,7 @@ class Period(Model):
     ended_on: date | None
     ending: str | None
     evidence: str | None
+    entered_by_mistake: bool = False
 
 
 class FormerMembership(Model):
