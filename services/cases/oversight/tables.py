@@ -16,5 +16,5 @@ oversight_reports = Table(
     Column("authority_key", LargeBinary, comment="The public key that was set then"),
     Column("sealed", LargeBinary, nullable=False),
     Column("hour", Instant, nullable=False),
-    Column("retry_key", String(64), index=True, unique=True),
+    Column("retry_key", String(64), index=True),
 )

@@ -9,9 +9,7 @@ down_revision = "0025"
 
 def upgrade() -> None:
     op.add_column("oversight_reports", sa.Column("retry_key", sa.String(64)))
-    op.create_index(
-        "ix_oversight_reports_retry_key", "oversight_reports", ["retry_key"], unique=True
-    )
+    op.create_index("ix_oversight_reports_retry_key", "oversight_reports", ["retry_key"])
 
 
 def downgrade() -> None:
