@@ -67,7 +67,7 @@ class CoveringVisitor(Walker):
                 before[name],
                 before["initial_digests"],
             )
-            if response.status_code != 409 or "You both changed this" not in response.text:
+            if response.status_code != 412 or "You both changed this" not in response.text:
                 self.errors.append(f"{route} does not show a colleague's change of {name}")
 
     async def follow_download(self, name: str) -> None:

@@ -175,6 +175,8 @@ async def test_a_member_connects_its_system(browser, suite, office, screenshots)
         await they.become("member-c")
         await they.open("/deliveries")
         they.opened.add(("member", "/deliveries"))  # it redirects
+        # Its link is gone as soon as an address is verified, so it is opened below, in a lasting state.
+        they.opened.add(("member", "/webhook-endpoints/{id}/enabling"))
         await they.follow("Add a group chat")
         await they.keep_snapshot("robot")
         await they.open("/webhook-endpoints/new")

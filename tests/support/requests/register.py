@@ -116,7 +116,8 @@ async def list_imported_entries(world: World) -> Request:
 
 
 async def annul_imported_entries(world: World) -> Request:
-    json = {"reason": "误将意向单位名单导入。", "member_id": await world.imported_member()}
+    member_id = await world.imported_member(just_now=True)
+    json = {"reason": "误将意向单位名单导入。", "member_id": member_id}
     return post(f"/v1/imports/{world.import_id}/annulment", Who.REGISTRAR, json)
 
 

@@ -223,9 +223,9 @@ class World:
         body = a_mandate(sub, kind=kind, scopes=list(scopes or ("vote",)))
         return f"{path}/{(await self.as_(Who.FULL, unit).post(path, body, expect=201))['id']}"
 
-    async def imported_member(self) -> str:
+    async def imported_member(self, *, just_now: bool = False) -> str:
         """Return the id of an unused imported member that has no representatives, importing more if needed."""
-        if not self._imported:
+        if just_now or not self._imported:
             registrar = self.as_(Who.REGISTRAR)
             file = {"content": invented_member_list(20, self._draw.randrange(2**31))}
             csv = {"Content-Type": "text/csv"}

@@ -234,7 +234,7 @@ async def test_untouched_fields_get_a_colleague_s_values_and_nothing_is_saved(br
         "incidents": [{"facts": "一"}, {"facts": "二"}],
     }
     merged = await send(browser, {"text": "我的"}, await opened_before(browser, api, theirs))
-    assert (merged.status_code, api.writes) == (409, [])
+    assert (merged.status_code, api.writes) == (412, [])
     await send(browser, {}, merged)
     assert (
         api.body.items()
@@ -253,7 +253,7 @@ async def test_untouched_fields_get_a_colleague_s_values_and_nothing_is_saved(br
 )
 async def test_a_field_that_both_changed_shows_both_values(browser, api, theirs, mine, shown):
     merged = await send(browser, mine, await opened_before(browser, api, theirs))
-    assert (merged.status_code, api.writes) == (409, [])
+    assert (merged.status_code, api.writes) == (412, [])
     assert f"would replace theirs: {shown}" in text_of(merged)
     assert all(HtmlForm(merged).values[name] == [value] for name, value in mine.items())
     assert (await send(browser, {}, merged)).status_code == 303

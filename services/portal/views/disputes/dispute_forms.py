@@ -24,7 +24,7 @@ from services.portal.web.formats import Formats
 from services.portal.web.forms import Action, Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.member_field import MemberField
-from shared.kernel.dated_lines import Line, mentioned_dates
+from shared.kernel.dated_lines import Line, lines_with_invalid_date, mentioned_dates
 
 NEW = Action(
     _l("Open a dispute"),
@@ -231,6 +231,9 @@ class OfferForm(Form):
 
     def chosen_dates(self, today: date, formats: Formats) -> list[Line] | None:
         """Return the dates in the text that the author has ticked, or ask about them and return None."""
+        if invalid := lines_with_invalid_date(self.text.value):
+            self.text.add_error(_("The date in “%(line)s” does not exist.", line=invalid[0]))
+            return None
         found = {
             fingerprint(one.due_on, one.words): one
             for one in mentioned_dates(self.text.value, today)

@@ -7,7 +7,7 @@ from services.portal.client.notifications.association import Profile
 from services.portal.web.fields import TextField
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form
-from services.portal.web.i18n import _l
+from services.portal.web.i18n import _, _l
 from services.portal.web.page import Back, Page, PublicPage
 
 router = APIRouter(prefix="/association")
@@ -45,8 +45,14 @@ class ProfileForm(Form):
     )
 
 
+class _LogoField(FileField):
+    @property
+    def too_large(self) -> str:
+        return _("The image is larger than 500 kB. Resize it: a width of 400 pixels is enough.")
+
+
 class LogoForm(Form):
-    file = FileField(
+    file = _LogoField(
         _l("Image"),
         _l("PNG or JPEG. A square works best."),
         max_bytes=500 * 1024,

@@ -204,10 +204,11 @@ async def test_resubmitting_after_a_validation_error_still_detects_a_concurrent_
     path = edit_path(await create_draft(author, "art_8", "第一稿。"))
     form = await author.open_form(path)
     await author.complete(path, {"changes-0-texts": "同事的。"})
-    for title, status in (("长" * 2000, 422), ("改正", 412), ("改正", 303)):
+    for title, status in (("长" * 2000, 412), ("长" * 2000, 422), ("改正", 303)):
         answer = await author.send(form, {"title": title})
         assert answer.status_code == status
         form = form if answer.is_redirect else HtmlForm(answer)
+    assert (await saved(author, answer))["changes"][0]["texts"]["zh"] == "同事的。"
 
 
 async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: PortalClient) -> None:
@@ -228,9 +229,9 @@ async def test_an_annex_asks_for_its_sector_and_gets_a_free_number(author: Porta
     ]
     page = await edit(author, await author.get_page(edit_path(drafts[1])), remove="changes-2")
     page = await edit(author, page, press="anx_1")
+    assert "changes-0-id" not in HtmlForm(await edit(author, page, remove="changes-0")).names
     changed = await save(author, page, {"changes-3-texts": "限制夜间时段。"})
     assert [one["id"] for one in changed["changes"]] == [one["id"] for one in drafts[1]["changes"]]
-    assert "changes-0-id" not in HtmlForm(await edit(author, page, remove="changes-0")).names
 
     assert CALLS_BALLOT in await author.text(f"{page_of(drafts[0])}/submission")
     made = [await submit_draft(author, draft) for draft in drafts]

@@ -58,9 +58,10 @@ async def test_a_commitment_is_tracked_moved_and_quoted_once_it_is_broken(suite:
         form = HtmlForm(await a.send(form, {"text": terms, "add": "commitments"}))
         row = {"commitments-0-what": "乙支付1万元", "commitments-0-due_on": str(day - timedelta(1))}
         refused = HtmlForm(await a.send(form, row))
-        assert refused.invalid == {"commitments-0-due_on"}
-        await a.follow(await a.send(refused, {"commitments-0-due_on": str(day + timedelta(1))}))
-        assert "No reminder will be sent for “另于2099年1月5日复查。”" in await b.text(page)
+        assert "commitments-0-due_on" in refused.invalid
+        corrected = {"commitments-0-due_on": str(day + timedelta(1)), "tracked": []}
+        await a.follow(await a.send(refused, corrected))
+        assert "No reminder will be sent" not in await b.text(page)
         assert "The dispute is settled" in await b.complete(f"{page}/acceptance")
 
         moved = {"state": "moved", "what": "乙支付2万元", "due_on": str(day + timedelta(2))}

@@ -69,7 +69,9 @@ async def import_list(suite: Suite, file: bytes, status: str = "done", **fields:
     usual = dict.fromkeys(form.names & {"joins_today"}, "false")
     sent = await registrar.send(form, {"file": ("会员名单", file), **usual, **fields})
     path, job = await finished(registrar, sent)
-    if job["status"] == "checked" and status != "checked" and job["rows_accepted"]:
+    if job["status"] == "checked" and status != "checked":
+        if 'value="import"' not in await registrar.html(path):  # no row would change anything
+            return path
         path, job = await finished(registrar, await registrar.submit(path, {"press": "import"}))
     assert job["status"] == status, await registrar.text(path)
     return path
@@ -155,7 +157,7 @@ async def test_extras_are_visible_to_officers_partly_to_the_unit_not_publicly(
         file = (await public.download(address)).decode()
         assert not any(text in file for text in ("extras", "联系人", "王芳"))
     header = (await registrar_of(suite).download("/files/members.csv")).decode().split()[0]
-    assert all(name.startswith("extras_") for name in header.split(",")[-5:])
+    assert sum(name.startswith("extras_") for name in header.split(",")) == 5
 
 
 async def test_registrar_edits_extras_on_the_member_page(suite: Suite) -> None:

@@ -44,12 +44,14 @@ async def test_a_double_click_saves_one_draft_with_its_files(secretary: PortalCl
     assert await file_names(secretary, first) == ["议程.pdf", "表.docx"]
 
 
-async def test_a_refused_file_leaves_the_draft_and_the_other_files(secretary: PortalClient) -> None:
+async def test_a_refused_file_leaves_the_text_and_names_the_other_files(
+    secretary: PortalClient,
+) -> None:
     large = ("录像.mp4", b"0" * (20 * 2**20 + 1))
     sent = await secretary.submit(NEW, {**TEXT, "files": [large, AGENDA]})
-    assert "The draft is saved" in text_of(sent)
+    assert "议程.pdf" in text_of(sent)
     assert "录像.mp4 is too large" in text_of(sent)
-    again = await secretary.send(HtmlForm(sent), {"files": ("录像.zip", b"PK")})
+    again = await secretary.send(HtmlForm(sent), {"files": [AGENDA, ("录像.zip", b"PK")]})
     draft = await saved_by(secretary, again)
     assert draft["body"]["zh"] == "请出席。"
     assert await file_names(secretary, draft) == ["议程.pdf", "录像.zip"]

@@ -35,7 +35,7 @@ async def test_the_second_reply_shows_the_first_and_keeps_its_own_input(suite, o
     first, second = await member.open_form(f"{path}/reply"), await member.open_form(f"{path}/reply")
     assert (await member.send(first, {"q0": "参加", "rows-0-q1": "张示"})).status_code == 303
     late = await member.send(second, {"q0": "参加", "rows-0-q1": "李示"})
-    assert (late.status_code, HtmlForm(late).values["rows-0-q1"]) == (409, ["李示"])
+    assert (late.status_code, HtmlForm(late).values["rows-0-q1"]) == (412, ["李示"])
     assert "would replace theirs: 张示" in text_of(late)
     reply = (await member.api.get(f"/v1{path}"))["reply"]
     assert reply["answers"][0]["姓名"] == "张示"
@@ -58,7 +58,7 @@ async def test_a_draft_gets_one_secretary_s_text_and_the_other_s_title(office, s
     await li.complete(f"{page_of(draft)}/change", {"body_zh": "会议改在三楼。"})
     merged = await wang.send(opened, {"title_zh": "关于开会的通知"})
     assert (merged.status_code, (await li.api.get(path_of(draft)))["title"]) == (
-        409,
+        412,
         draft["title"],
     )
     await wang.follow(await wang.send(HtmlForm(merged)))

@@ -53,6 +53,9 @@ async def test_a_settled_dispute_says_so_and_announces_no_deadline(work):
     scenario, author, other = work.scenario, member(work, REPORTER), member(work, OTHER)
     dispute = await scenario.dispute(REPORTER, OTHER)
     form = await author.open_form(f"{page_of(dispute)}/offer", "zh")
+    assert "does not exist" in text_of(
+        await author.submit(f"{page_of(dispute)}/offer", {"text": "2099-02-30 pays"})
+    )
     asked = await author.send(form, {"text": "乙方于2190年7月15日前付款。"})
     assert "甲方（云川青禾网络科技有限公司）" in text_of(asked)
     assert len(await scenario.docket(author.api, dispute)) == 1, "nothing is sent before the choice"

@@ -227,17 +227,6 @@ async def test_settlement_terms_still_bind_a_party_that_withdrew_from_the_disput
 
 
 @pytest.mark.slow
-async def test_author_is_warned_about_an_invalid_date(office: CaseOffice, pages: CasePages) -> None:
-    path, warning = (
-        await dispute(office, B, text="2099-02-30 is a claim"),
-        "No reminder will be sent",
-    )
-    assert warning not in await pages.open(B, path)
-    await office.unit(B).post(f"{path}/offer", {"text": "2099-02-30 pays\n2099-03-01 stops"})
-    assert (await pages.open(B, path)).count(warning) == 1
-
-
-@pytest.mark.slow
 async def test_watched_day_on_a_holiday_is_due_on_the_next_working_day(office: CaseOffice) -> None:
     case, off = await Case.open(office), date(2026, 10, 1)
     observed = Entry("holidays.CN", Term(days=1), "22", "house")
