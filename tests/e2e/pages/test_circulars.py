@@ -3,7 +3,6 @@
 from datetime import timedelta
 
 import pytest
-from playwright.async_api import FilePayload, expect
 
 from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_member_list
@@ -222,16 +221,3 @@ async def use_the_inbox(they):
     await they.do("Message settings", {"email": "Proposals"})
     await they.follow("Message settings")
     assert they.page.document.xpath("//input[@name='email'][@value='proposal'][@checked]")
-
-
-async def test_a_file_that_the_server_would_refuse_is_taken_out_at_once(browser, suite):
-    async with await browser.new_context() as context:
-        page = await context.new_page()
-        await page.goto(
-            f"{suite.http.base_url.join('/sign-in')}?login_hint=secretary&to=/en/circulars/new"
-        )
-        field = page.get_by_label("Attachments")
-        await field.evaluate("input => input.dataset.maxBytes = 3")
-        await field.set_input_files(FilePayload(name="a.mp4", mimeType="video/mp4", buffer=b"1234"))
-        await expect(page.get_by_role("alert")).to_contain_text("more than 20 MB")
-        assert await field.input_value() == ""

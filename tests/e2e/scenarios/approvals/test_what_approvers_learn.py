@@ -64,7 +64,7 @@ async def test_a_registrar_can_read_a_circular_only_while_its_block_is_pending(
     assert circular["body"]["zh"] in await registrar.text(page_of(waits))
     page = await registrar.text(page_of(circular))
     assert circular["body"]["zh"] in page
-    assert "list.txt" in page
+    assert "Attachment: list" in page
     await registrar.api.act(waits, "declining", {"reasons": "无须屏蔽。"})
     assert await answers() == {404}
 

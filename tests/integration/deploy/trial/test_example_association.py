@@ -37,6 +37,7 @@ TASKS = {
     "ballot_officer": ("Voting is open",),
     "case_officer": ("Their installer",),
     "case_officer-2": ("Publish the result",),
+    "case_officer-3": ("Their installer",),
     "mediator": ("copies our product data",),
     "authority": (COMPLAINT,),
     "operator": ("disabled after failures: 1",),

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import mmap
 import os
 import time
 from itertools import cycle, islice
@@ -133,7 +134,10 @@ async def test_a_client_with_only_a_timeout_per_read_exceeds_the_deadline() -> N
 async def test_the_loop_monitor_detects_a_blocked_loop_and_growing_memory() -> None:
     pulse = LoopMonitor()
     beating = asyncio.create_task(pulse.beat())
-    held = b"x" * 150 * MEGABYTE
+    held = mmap.mmap(
+        -1, 150 * MEGABYTE
+    )  # new pages: the allocator may have as much memory to spare
+    held[:: mmap.PAGESIZE] = b"x" * (len(held) // mmap.PAGESIZE)
     for _ in range(3):
         await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
         until = time.perf_counter() + 0.2
@@ -141,6 +145,6 @@ async def test_the_loop_monitor_detects_a_blocked_loop_and_growing_memory() -> N
             pass
     await asyncio.sleep(LoopMonitor.EVERY_SECONDS)
     beating.cancel()
-    assert len(held) == 150 * MEGABYTE
+    held.close()
     assert pulse.lag_p99 > 0.1
     assert pulse.grown_bytes > 100 * MEGABYTE
