@@ -21,6 +21,7 @@ async def test_axe_finds_no_problem_on_the_documentation_pages() -> None:
         found = []
         for path in PAGES:
             await page.goto(f"http://127.0.0.1:{server.port}/docs{path}")
+            await page.locator("main").wait_for()
             options = {"exclude": ["#reference"]} if path == "/notifications" else None
             results = await Axe().run(page, context=options)
             found += [(path, problem["id"]) for problem in results.response["violations"]]
