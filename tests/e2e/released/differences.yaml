@@ -7,7 +7,9 @@ answers:
     reason: The promises do not cover wording.
     where:
       - "/v1/wordings body.items.builtin.*"
+      - "/v1/wordings body.items.description.*"
       - "/v1/event-types body.items.description.*"
+      - "/v1/event-types body.description_??:*"
       - "/v1/event-types body.items.payload_schema.*.description:*"
       - "*.withheld_actions.reason.*"
       - "*.withheld_actions.who_can.*"
