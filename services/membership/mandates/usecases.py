@@ -148,7 +148,8 @@ async def disclaim_mandates(tx: Transaction, by: Actor, member_id: str) -> Row[A
     office = await store.read_office(tx, officer)
     if member_id not in office.disclaimed:
         has_acted = await store.has_acted_for(tx, officer, member_id)
-        domain.check_disclaimer(member, officer, office, tx.now, has_acted=has_acted)
+        given_at = await store.mandates_given_at(tx, member_id)
+        domain.check_disclaimer(member, officer, office, given_at, tx.now, has_acted=has_acted)
         names = particulars_row_on(tx.today, member.particulars).particulars
         event = MandatesDisclaimed(
             disclaimer_id=new_id("dcl"),

@@ -28,9 +28,9 @@ def belongs_to_a_party(person: str) -> str:
     They have held a mandate of the unit since the matter was opened, and either got it before their appointment, or
     have made a docket entry with it. Recording the unit's letter does not count.
 
-    If the time of the appointment is unknown, the opening of the matter stands in for
-    it until the officer disclaims the mandate. An external person then counts as belonging to the unit, because the
-    appointment alone would show them the reporter.
+    If the time of the appointment is unknown, the opening of the matter stands in for it until the officer disclaims
+    the mandate. An external person then counts as belonging to the unit, because the appointment alone would show them
+    the reporter.
     """
     given_at = "coalesce(m.recorded_at, m.valid_from)"
     return f"""EXISTS (

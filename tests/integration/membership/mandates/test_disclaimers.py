@@ -1,5 +1,7 @@
 """Officers disclaim the mandates that a member has given them without their consent."""
 
+from datetime import timedelta
+
 from deploy.demo.caller import if_match
 from services.membership.officers.usecases import sync_officers_from_settings
 from shared.contracts.membership_officers import MandatesDisclaimed
@@ -70,3 +72,20 @@ async def test_the_mandate_of_a_member_that_has_left_can_be_disclaimed(office):
     await appoint(office, unit, "registrar")
     await office.withdraw(unit)
     await disclaim(office.registrar, unit)
+
+
+async def test_an_officer_of_unknown_standing_can_disclaim_a_removed_mandate(office):
+    """Otherwise a member could appoint a mediator, file a dispute, and remove the mandate to exclude them for good."""
+    unit = await office.member()
+    given = await appoint(office, unit, "mediator")
+    await office.chair(unit).post(f"{unit.path}/representatives/{given['id']}/removal")
+    await disclaim(office.app.as_("mediator", Role.MEDIATOR), unit)
+
+
+async def test_a_mandate_given_before_taking_office_is_own_even_if_it_starts_later(office):
+    unit = await office.member()
+    async with office.database.begin() as tx:
+        mandate = a_mandate("early", valid_from=(tx.now + timedelta(days=9)).isoformat())
+    await office.chair(unit).post(f"{unit.path}/representatives", mandate, 201)
+    refusal = await disclaim(await take_office(office, "early"), unit, 409)
+    assert refusal["code"] == "mandate_is_own"
