@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Literal
 
-from services.cases.docket.domain.lifecycle import procedure_of
+from services.cases.docket.domain.lifecycle import HANDLERS, procedure_of
 from services.cases.docket.store.alerts import is_hidden_from_an_officer
 from services.cases.docket.store.matters import get_matter
 from shared.contracts.cases import (
@@ -14,7 +14,7 @@ from shared.contracts.cases import (
     OfficerAddressed,
     OfficersAlerted,
 )
-from shared.db.officers import find_officer_copy, get_officer_copy, known_officers
+from shared.db.officers import find_officer_copy, known_officers
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, Role, Subject, subject_of
 from shared.kernel.addresses import is_mail_address
@@ -44,29 +44,39 @@ async def report_delay(tx: Transaction, case_id: str, by: Actor, how: Delay) -> 
     """Tell the other case officers that ``by`` has delayed a case in a way that needs no approval."""
     if not await is_hidden_from_an_officer(tx, [case_id]):
         await tx.publish(CaseDelayed(turn_id=new_id("trn"), how=how))
-    for officer in sorted(await known_officers(tx), key=lambda one: str(one.subject)):
-        if officer.has(Role.CASE_OFFICER) and officer.subject != by.subject:
-            address = (await get_officer_copy(tx, subject_of(officer))).account
-            if is_mail_address(address) and await _can_see(tx, officer, case_id):
-                await tx.publish(
-                    DelayReported(turn_id=new_id("trn"), email=address, how=how, matter_id=case_id)
-                )
+    # Roles from an identity provider are unknown here, so those colleagues are found by their part in the case.
+    case = await get_matter(tx, case_id, by)
+    people = {holder for capacity in HANDLERS for holder in case.holders_of(capacity)}
+    people |= {str(officer.subject) for officer in await known_officers(tx)}
+    for person in sorted(people - {str(by.subject)}):
+        colleague = Actor(Subject.parse(person), frozenset({Role.CASE_OFFICER}))
+        address = await _address_of(tx, colleague)
+        if address and await _can_see(tx, colleague, case_id):
+            await tx.publish(
+                DelayReported(turn_id=new_id("trn"), email=address, how=how, matter_id=case_id)
+            )
+
+
+async def _address_of(tx: Transaction, person: Actor) -> str | None:
+    """Return an officer's e-mail address, or None if they have none or are known to lack the role."""
+    officer = await find_officer_copy(tx, subject_of(person))
+    if officer is None or (officer.roles is not None and person.roles.isdisjoint(officer.roles)):
+        return None
+    return officer.account if is_mail_address(officer.account) else None
 
 
 async def _email_officer(
     tx: Transaction, person: Actor, stage: AlertStage, matter_ids: Sequence[str]
 ) -> None:
-    officer = await find_officer_copy(tx, subject_of(person))
-    if officer is None or not is_mail_address(officer.account):
-        return
-    if officer.roles is not None and person.roles.isdisjoint(officer.roles):
+    address = await _address_of(tx, person)
+    if address is None:
         return
     for matter_id in matter_ids:
         if await _can_see(tx, person, matter_id):
             await tx.publish(
                 OfficerAddressed(
                     turn_id=new_id("trn"),
-                    email=officer.account,
+                    email=address,
                     stage=stage,
                     kind=procedure_of(matter_id).path,
                     matter_id=matter_id,

@@ -44,3 +44,14 @@ async def test_before_the_decision_only_a_suspension_by_an_unassigned_officer_is
     await suspend(case, 30, by=1)
     await suspend(case, 60, by=4)
     assert await told(office) == (["suspended"], [])
+
+
+async def test_with_an_identity_provider_the_assigned_officers_are_emailed(office):
+    for number in (1, 6):
+        await set_officer(office, f"officer {number}", account=f"{number}@a.example")
+    async with office.database.begin() as tx:
+        await tx.run("UPDATE officers SET roles = NULL")
+    case = await Case.open(office)
+    await case.serve()
+    await suspend(case, 60, by=4)
+    assert await told(office) == (["suspended"], ["1"])
