@@ -30,10 +30,13 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 REQUEST_RATE_LIMIT = (1000, 10)
-"""Rate limit for all requests from one IP address, as ``(burst size, seconds to refill)``.
+"""Rate limit for the requests from one IP address, as ``(burst size, seconds to refill)``.
 
 Many users can share an address, so the limit is only meant to stop floods.
 """
+
+PREFLIGHT_RATE_LIMIT = (2000, 10)
+"""The separate, higher limit for CORS preflights. If one is refused, the browser hides the 429 from the frontend."""
 
 SIGN_IN_RATE_LIMIT = (600, 60)
 """Rate limit for sign-in form submissions from one IP address, as ``(burst size, seconds to refill)``.
@@ -98,7 +101,7 @@ class AdmissionControl:
     async def _admit(self, scope: Scope, visit: "_Visit", visitor: str) -> None:
         path = scope["path"].rstrip("\n")  # a route also matches its path with a trailing newline
         signs_in = scope["method"] == "POST" and path == f"{PREFIX}/authorize"
-        self._check_limits(visitor, signs_in=signs_in)
+        self._check_limits(visitor, scope["method"], signs_in=signs_in)
         if path == "/metrics":
             raise _Rejected(404)
         await visit.read_ahead()
@@ -127,9 +130,12 @@ class AdmissionControl:
         else:
             await app(scope, receive, send)
 
-    def _check_limits(self, visitor: str, *, signs_in: bool) -> None:
+    def _check_limits(self, visitor: str, method: str, *, signs_in: bool) -> None:
         try:
-            self._limits.check(visitor, *REQUEST_RATE_LIMIT)
+            if method == "OPTIONS":
+                self._limits.check((method, visitor), *PREFLIGHT_RATE_LIMIT)
+            else:
+                self._limits.check(visitor, *REQUEST_RATE_LIMIT)
             if signs_in:
                 self._limits.check((PREFIX, visitor), *SIGN_IN_RATE_LIMIT)
         except TooOften:

@@ -130,6 +130,8 @@ async def test_requests_over_the_rate_limit_get_429(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr("deploy.whole.admission.REQUEST_RATE_LIMIT", (2, LONG))
     http = client_for(AdmissionControl(RecordingApp()))
     assert [(await http.get("/")).status_code for _ in range(3)] == [200, 200, 429]
+    monkeypatch.setattr("deploy.whole.admission.PREFLIGHT_RATE_LIMIT", (1, LONG))
+    assert [(await http.options("/")).status_code for _ in range(2)] == [200, 429]
 
 
 async def test_without_a_free_slot_forms_get_503_but_health_checks_succeed() -> None:

@@ -26,7 +26,7 @@ async def echo_real_ip(request: Request) -> Response:
     return Response(request.headers.get("x-real-ip", "nobody"))
 
 
-APP = Starlette(routes=[Route("/{path:path}", echo_real_ip, methods=["GET", "POST"])])
+APP = Starlette(routes=[Route("/{path:path}", echo_real_ip, methods=["GET", "POST", "OPTIONS"])])
 
 
 def strict_limit_behind_proxy(configuration: str) -> str:
@@ -97,6 +97,7 @@ async def test_rate_limit_error_is_html_for_browsers_and_json_otherwise() -> Non
 async def test_a_frontend_on_another_origin_can_read_the_gateway_s_own_errors() -> None:
     async with gateway(APP, change=strict_limit_behind_proxy) as http:
         await http.get("/")
+        assert await statuses(http, 3, "OPTIONS") == {200: 3}
         limited = await http.get("/")
     async with running_gateway(free_port()) as port, httpx.AsyncClient(trust_env=False) as http:
         down = await http.get(f"http://127.0.0.1:{port}/v1/members")
