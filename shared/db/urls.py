@@ -1,11 +1,20 @@
 """Converts a PostgreSQL URL, as a provider or libpq writes it, for SQLAlchemy and for asyncpg."""
 
+from inspect import signature
 from urllib.parse import urlencode
 
+import asyncpg
 from sqlalchemy import URL, make_url
 
 _ONLY_IN_DSN = ("sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword", "sslcrl")
 """The options of libpq that asyncpg reads from a connection string, but does not take as arguments."""
+
+
+def unsupported_options(url: str) -> list[str]:
+    """Return the query parameters with which every connection would fail, such as ``channel_binding``."""
+    of_dialect = ("prepared_statement_cache_size", "async_fallback")
+    known = {*_ONLY_IN_DSN, *signature(asyncpg.connect).parameters, *of_dialect}
+    return sorted(make_url(url).query.keys() - known)
 
 
 def engine_url(url: str) -> URL:

@@ -34,6 +34,11 @@ async def test_a_url_is_accepted_as_providers_write_it(postgres, scheme):
     await database.close()
 
 
+def test_an_option_that_the_driver_lacks_is_named():
+    with pytest.raises(ValueError, match="Remove channel_binding "):
+        AmendmentsSettings(database_url="postgres://a@b/c?sslmode=require&channel_binding=require")
+
+
 async def test_a_url_that_requires_tls_never_connects_without_it():
     async def refuse_tls(reader, writer):
         received.append(await reader.read(8))
