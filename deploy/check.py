@@ -256,6 +256,8 @@ async def _workers(services: Sequence[Service]) -> str:
     for service in services:
         if service.name in service.suite.services:
             async with _reader(service) as db:
+                if await db.value("SELECT to_regclass('heartbeats') IS NULL"):
+                    continue  # the service is still on 0.3.0
                 seconds = await db.value(HEARTBEAT_AGE)
             stale += (
                 [f"{service.name} for {seconds:.0f} seconds"] if seconds > STALE_SECONDS else []
