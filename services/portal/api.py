@@ -4,13 +4,13 @@ import base64
 import binascii
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
 
 import httpx
 
-from shared.http.idempotency import REPEATED, REPLAYED
+from shared.http.idempotency import HEADER, REPEATED, REPLAYED
 from shared.http.paging import MAX_PAGE_SIZE
 from shared.http.tokens import roles_in
 from shared.kernel.headers import allows_shared_cache, media_type_in
@@ -105,10 +105,10 @@ class Answer(NamedTuple):
 
 @dataclass
 class ResponseNotes:
-    """Whether shared caches must not store one of a page's responses, and whether the API had seen a write before."""
+    """Whether shared caches must not store one of a page's responses, and which of its writes the API had seen before."""
 
     is_private: bool = False
-    is_repeated: bool = False
+    repeats: list[bool] = field(default_factory=list)
 
 
 class Api:
@@ -185,7 +185,8 @@ class Api:
             raise Refused(503, UNREACHABLE) from None
         if not (response.is_error or allows_shared_cache(response.headers.get("cache-control"))):
             self._notes.is_private = True
-        self._notes.is_repeated |= any(name in response.headers for name in (REPLAYED, REPEATED))
+        if method != "GET" and HEADER in response.request.headers and not response.is_error:
+            self._notes.repeats.append(REPLAYED in response.headers or REPEATED in response.headers)
         return _checked(response)
 
     async def stream(self, path: str) -> httpx.Response:

@@ -2,12 +2,13 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
+from hashlib import sha256
 from http import HTTPStatus
 from typing import Any
 
 from starlette.datastructures import UploadFile
 
-from services.portal.api import Refused
+from services.portal.api import Api, Refused
 from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
 from services.portal.client.root import Client
@@ -23,6 +24,11 @@ MAX_FORM_BYTES = 20 * 2**20
 class ChosenFile:
     name: str
     content: bytes
+
+    def client(self, api: Api, key: str) -> Client:
+        """Return a client that stores this file only once for each ``key``, unless that is empty."""
+        digest = sha256(f"{key} {self.name} ".encode() + self.content).hexdigest()
+        return Client(api.with_headers({"Idempotency-Key": digest} if key else {}))
 
 
 class FileField(Field):
@@ -107,7 +113,7 @@ class UploadsField(FileField):
         self, label: str, hint: str = "", *, required: bool = False, **options: Any
     ) -> None:
         super().__init__(label, hint, required=required, **{"multiple": True, **options})
-        self.upload: Callable[[ChosenFile], Awaitable[Upload]] | None = None
+        self.upload: Callable[[Client, ChosenFile], Awaitable[Upload]] | None = None
         self.uploaded: list[Attachment] = []
 
     def process_data(self, value: Sequence[Attachment] | None) -> None:
@@ -118,19 +124,21 @@ class UploadsField(FileField):
         earlier = (one.partition(" ") for one in valuelist if one and isinstance(one, str))
         self.uploaded = [Attachment(id=id, title=title) for id, _space, title in earlier]
 
-    async def prepare(self, api: Client) -> None:
-        await super().prepare(api)
+    async def store(self, connection: Api, form_key: str) -> None:
+        """Upload the files. If the form is sent again, they get the same ids, so the API recognizes the form."""
         for file in self.files:
+            api = file.client(connection, form_key and f"{form_key} {self.name}")
             try:
                 stored = await (
-                    self.upload(file) if self.upload else api.lookups.upload(file.content)
+                    self.upload(api, file) if self.upload else api.lookups.upload(file.content)
                 )
             except Refused as refusal:
                 if refusal.status == HTTPStatus.UNAUTHORIZED:
                     raise
                 self.reject(_upload_error(file, refusal))
             else:
-                self.uploaded.append(Attachment(id=stored.id, title=file.name))
+                if all(one.id != stored.id for one in self.uploaded):
+                    self.uploaded.append(Attachment(id=stored.id, title=file.name))
 
     @property
     def entered(self) -> list[list[str]]:

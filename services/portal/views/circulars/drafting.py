@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Sequence
-from hashlib import sha256
 from http import HTTPStatus
 from typing import Annotated
 
@@ -11,7 +10,6 @@ from fastapi import APIRouter, Query, Response
 from services.portal.api import Refused
 from services.portal.client.lookups import Term
 from services.portal.client.notifications.circulars import AudienceInput, Circular, Document
-from services.portal.client.root import Client
 from services.portal.views.circulars.draft_form import (
     AUDIENCES,
     DraftForm,
@@ -174,10 +172,11 @@ async def _attach(
     page: Page, circular: Circular, files: Sequence[ChosenFile], done: str
 ) -> Response:
     """Upload files to a saved draft. If any is refused, say so and offer the upload form."""
+    key = str(page.formdata.get("key", "")) if page.formdata else ""
     refused = []
     for file in files:
         try:
-            client = _client_for(page, file)
+            client = file.client(page.connection, key)
             await client.circulars.attach(circular.id, file.name[-LINE_LENGTH:], file.content)
         except Refused as refusal:
             refused.append(_refusal_of(file, refusal))
@@ -185,13 +184,6 @@ async def _attach(
         return page.redirect(f"circulars/{circular.id}", done)
     form = AttachForm(page.connection, None, "", {})
     return await _render_attach_form(page, form, circular, refused)
-
-
-def _client_for(page: Page, file: ChosenFile) -> Client:
-    """Give each file of a form its own idempotency key, so that a double click attaches it once."""
-    key = page.formdata.get("key") if page.formdata else None
-    digest = sha256(f"{key} {file.name} ".encode() + file.content).hexdigest()
-    return Client(page.connection.with_headers({"Idempotency-Key": digest} if key else {}))
 
 
 def _refusal_of(file: ChosenFile, refusal: Refused) -> str:

@@ -2,7 +2,6 @@
 
 import asyncio
 from collections.abc import Sequence
-from functools import partial
 from typing import Literal
 
 from fastapi import APIRouter, Response
@@ -231,8 +230,12 @@ async def first_reply_form(page: Page, message: Message | None) -> ReplyForm | N
 
 
 async def _reply_form(page: Page, message: Message) -> ReplyForm:
-    upload = partial(page.api.inbox.upload, message.id)
-    return await reply_form(page, message.questions, message.reply, upload)
+    return await reply_form(
+        page,
+        message.questions,
+        message.reply,
+        lambda api, title, content: api.inbox.upload(message.id, title, content),
+    )
 
 
 @router.api_route("/{id}/reply", methods=FORM)

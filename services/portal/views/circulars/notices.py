@@ -2,7 +2,6 @@
 
 import asyncio
 import re
-from functools import partial
 from http import HTTPStatus
 
 import httpx
@@ -192,8 +191,12 @@ async def download_reply_files(page: CurrentPage, id: str) -> Response:
 @router.api_route("/{id}/replies/{member_id}", methods=FORM)
 async def enter_reply(page: CurrentPage, id: str, member_id: str) -> Response:
     notice, member = await _find_reply(page, id, member_id)
-    upload = partial(page.api.notices.upload, id, member_id)
-    form = await reply_form(page, notice.questions, member.reply, upload)
+    form = await reply_form(
+        page,
+        notice.questions,
+        member.reply,
+        lambda api, title, content: api.notices.upload(id, member_id, title, content),
+    )
     if await form.is_valid():
         with form.sending() as api:
             await api.notices.enter_reply(id, member_id, form.answers(), member.reply)

@@ -10,6 +10,7 @@ from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
 from services.portal.client.notifications.circulars import Question
 from services.portal.client.notifications.notices import Answers, Reply
+from services.portal.client.root import Client
 from services.portal.web.fields import (
     CheckboxesField,
     Field,
@@ -27,7 +28,7 @@ from shared.http.strict import LINE_LENGTH
 MAX_ROWS = 200
 """The most that the API accepts."""
 
-Uploader = Callable[[str, bytes], Awaitable[Upload]]
+Uploader = Callable[[Client, str, bytes], Awaitable[Upload]]
 
 
 class ReplyForm(Form):
@@ -94,8 +95,8 @@ async def reply_form(
     """Create the form for these questions, filled in with an earlier ``reply``."""
     form = await page.form(_form_class(questions), **_initial_values(questions, reply))
 
-    async def store(file: ChosenFile) -> Upload:
-        return await upload(file.name[-LINE_LENGTH:], file.content)
+    async def store(api: Client, file: ChosenFile) -> Upload:
+        return await upload(api, file.name[-LINE_LENGTH:], file.content)
 
     for field in form.walk():
         if isinstance(field, UploadsField):

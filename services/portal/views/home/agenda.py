@@ -17,6 +17,7 @@ from services.portal.client.models import Service
 from services.portal.client.root import Client
 from services.portal.views.home.labels import consequence_of, deadline_name
 from services.portal.views.home.tasks import reference_of, task_of
+from services.portal.web.fields import HiddenField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l, localized
 from services.portal.web.menu import APPROVERS
@@ -44,6 +45,12 @@ SUBSCRIBE = Action(
     "",
     button=_l("Create the address"),
 )
+
+
+class CalendarForm(Form):
+    """The form carries the new secret, so that reloading the result does not replace the address."""
+
+    secret = HiddenField()
 
 
 @router.get("/agenda")
@@ -75,10 +82,11 @@ async def agenda_of_a_service(page: PublicPage) -> Response:
 @router.api_route("/agenda/calendar", methods=FORM)
 async def subscribe(page: CurrentPage) -> Response:
     page.require("signed-in")
-    form = await page.form(Form)
+    form = await page.form(CalendarForm)
+    form.secret.data = secret = form.secret.value or secrets.token_urlsafe(32)
     if await form.is_valid():
         with form.sending():
-            secret = await _new_calendar(page.api)
+            await _open_calendar(page.api, secret)
             address = page.site.url + page.formats.url("calendar", f"{secret}.ics")
             return await page.render("home/calendar_address.html", address=address)
     return await page.render_form(
@@ -107,9 +115,8 @@ async def calendar_feed(page: OfflinePage, secret: str) -> Response:
     return Response(bytes(calendar.to_ical()), media_type="text/calendar")
 
 
-async def _new_calendar(api: Client) -> str:
-    """Give the visitor a calendar in each service that has deadlines for them, and return its secret."""
-    secret = secrets.token_urlsafe(32)
+async def _open_calendar(api: Client, secret: str) -> None:
+    """Give the visitor a calendar in each service that has deadlines for them."""
 
     async def open_in(service: Service) -> bool:
         await api.agenda.open_calendar(service, secret)
@@ -117,7 +124,6 @@ async def _new_calendar(api: Client) -> str:
 
     if not any([await _if_allowed(open_in(service)) for service in SERVICES]):
         raise Refused(HTTPStatus.NOT_FOUND, {"title": _("You have no deadlines to subscribe to.")})
-    return secret
 
 
 async def _if_allowed(call: Awaitable[T]) -> T | None:

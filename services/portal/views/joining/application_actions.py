@@ -2,14 +2,12 @@
 
 from collections.abc import Sequence
 from datetime import datetime, time
-from hashlib import sha256
 from typing import Any, Literal
 
 from fastapi import APIRouter, Response
 
 from services.portal.api import Refused
 from services.portal.client.membership.applications import Application, Document
-from services.portal.client.root import Client
 from services.portal.views.joining.application_forms import (
     ACTIONS,
     DOCUMENTS,
@@ -233,8 +231,7 @@ async def upload_documents(page: Page, id: str, files: Sequence[ChosenFile]) -> 
     """Each file has its own idempotency key, so that neither a double click nor a retry adds it twice."""
     added = []
     for file in files:
-        key = sha256(f"{id} {file.name} ".encode() + file.content).hexdigest()
-        api = Client(page.connection.with_headers({"Idempotency-Key": key}))
+        api = file.client(page.connection, id)
         title = file.name[-MAX_TITLE_LENGTH:]
         added.append(await api.applications.add_document(id, title, file.content))
     return added

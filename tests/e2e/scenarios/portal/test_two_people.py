@@ -136,3 +136,42 @@ async def test_a_soft_line_break_is_a_line_break_and_a_refused_character_is_loca
     sent = await member.send(HtmlForm(refused), {"text": "第一行\v第二行"})
     petition = await member.api.get(sent.headers["location"].replace("/en/", "/v1/"))
     assert petition["text"] == "第一行\n第二行"
+
+
+async def test_a_form_with_a_file_is_recognized_when_it_is_sent_again(suite, office):
+    member = PortalClient.of_unit(suite, office.units[0])
+    other = (await member.api.get(f"/v1/members/{office.units[1]}"))["legal_name_zh"]
+    form = await member.open_form("/disputes/new")
+    fields = {
+        "parties": other,
+        "title": "欠款",
+        "text": "未付。",
+        "documents": ("a.pdf", b"%PDF-1.7"),
+    }
+    await member.send(form, fields | {"text": ""})
+    first, again = [text_of(await member.follow(await member.send(form, fields))) for _ in range(2)]
+    assert ("nothing was added" in first, "nothing was added" in again) == (False, True)
+    changed = await member.send(form, fields | {"text": "另一笔。"})
+    await member.follow(await member.send(HtmlForm(changed)))
+    assert len(await member.api.list_all("/v1/disputes")) == 2
+
+
+async def test_a_repeated_draft_with_a_new_file_does_not_say_that_nothing_was_added(
+    office, secretaries
+):
+    li = secretaries[0]
+    form = await li.open_form("/circulars/new")
+    fields = {"title_zh": "通知", "body_zh": "请参加。", "category": "self_discipline"}
+    await li.follow(await li.send(form, fields))
+    fields["files"] = ("议程.pdf", b"%PDF-1.7")
+    added, again = [text_of(await li.follow(await li.send(form, fields))) for _ in range(2)]
+    assert ("nothing was added" in added, "nothing was added" in again) == (False, True)
+
+
+async def test_reloading_the_calendar_address_keeps_it(office, secretaries):
+    li = secretaries[0]
+    form, new = [await li.open_form("/agenda/calendar") for _ in range(2)]
+    first, again, other = [
+        re.findall(r"[\w-]+\.ics", (await li.send(one)).text) for one in (form, form, new)
+    ]
+    assert first == again != other
