@@ -52,8 +52,8 @@ def came_in_time(
 ) -> bool:
     """Check whether a letter arrived within the deadline of the step in ``matter`` that it answers.
 
-    This is the last step before the day of receipt, because the letter may be recorded after later steps. A request for
-    reconsideration always answers the latest ruling. Raises ``ReceiptOutOfRange``.
+    This is the last step before the day of receipt, because the letter may be recorded after later steps, or a step
+    on that day. A request for reconsideration always answers the latest ruling. Raises ``ReceiptOutOfRange``.
     """
     rules = ANSWERED_STEPS[action]
     steps = [(civil_day(e.entered_at, zone), e) for e in matter.entries if e.action in rules]
@@ -62,9 +62,15 @@ def came_in_time(
     earliest = steps[0][0]
     if not earliest <= received_on <= today:
         raise ReceiptOutOfRange(earliest_on=earliest.isoformat(), latest_on=today.isoformat())
+    if any(day == received_on and _is_within(matter, rules[e.action], day) for day, e in steps):
+        return True
     answered = next((e for day, e in reversed(steps) if day < received_on), steps[0][1])
     rule = rules[answered.action]
     restarts = (e for _, e in steps if e.number > answered.number and rules[e.action] == rule)
     if restart := next(restarts, None):
         matter, _ = replay(matter, restart.number - 1, rulebook, zone)
-    return rule in matter.deadlines and received_on <= matter.deadlines[rule].due_on
+    return _is_within(matter, rule, received_on)
+
+
+def _is_within(matter: Matter, rule: str, day: date) -> bool:
+    return rule in matter.deadlines and day <= matter.deadlines[rule].due_on

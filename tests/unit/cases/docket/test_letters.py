@@ -27,8 +27,8 @@ def is_in_time(day):
     return came_in_time(CASE, Action.RESPONSE, received_on, REFERENCE_RULEBOOK, today, ZONE)
 
 
-def test_a_letter_answers_the_last_step_before_its_day_of_receipt():
-    assert [day for day in range(41) if not is_in_time(day)] == [*range(16, 21), *range(31, 41)]
+def test_a_letter_answers_the_last_step_up_to_its_day_of_receipt():
+    assert [day for day in range(41) if not is_in_time(day)] == [*range(16, 20), *range(31, 41)]
 
 
 @pytest.mark.parametrize("day", [-1, 41])
