@@ -172,5 +172,7 @@ async def test_letters_and_annulled_entries_open_after_a_rollback(postgres, rabb
             for path in (member, f"{member}/history", path_of(pending), path_of(job)):
                 await registrar.get(path)
             assert await officer.list_all("/v1/violation-cases")
+            for reader in (officer, office.unit(0)):
+                await reader.get(case)
             (*_, entry) = await office.unit(0).list_all(f"{case}/docket")
             assert entry["details"]["received_on"] == letter["received_on"]

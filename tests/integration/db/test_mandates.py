@@ -33,3 +33,5 @@ async def test_old_mandates_end_when_the_unit_is_a_member_again(
         assert await acting(unit) == []
         register.appoint(unit, after)
         assert await acting(unit) == [after]
+        register.end(unit, entered_by_mistake=True)
+        assert after not in await acting(unit), "an annulled entry leaves no access"

@@ -76,6 +76,7 @@ class FakeRegister:
         since: date | None = None,
         into: str | None = None,
         case: str | None = None,
+        **more: Any,
     ) -> None:
         """Terminate a membership today, or retroactively from ``since``. ``into`` is the successor's member id."""
         self._record(
@@ -86,6 +87,7 @@ class FakeRegister:
             effective_on=since or self.today,
             ground_case_id=case,
             successor_member_id=into,
+            **more,
         )
 
     def change_particulars(self, member_id: str, *sectors: str, name: str = "新名") -> None:

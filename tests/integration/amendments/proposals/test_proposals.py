@@ -7,6 +7,7 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from services.amendments.drafts.store import proposed_annexes
+from services.amendments.proposals.store.entries import members_on
 from shared.kernel.actor import Role, Scope, Subject
 from shared.kernel.time_limits import OFFICE_OPENING_TIME
 from tests.integration.amendments.convention.test_texts import (
@@ -326,3 +327,12 @@ async def test_proposals_can_be_filtered_by_their_current_status(
     assert [item["id"] for item in listed["items"]] == [expected["id"]]
     officer = office.app.as_("another officer", Role.BALLOT_OFFICER)
     assert (await officer.get(path_of(opened)))["allowed_actions"] == ["extension"]
+
+
+async def test_an_annulled_entry_counts_for_no_threshold(office: Office) -> None:
+    units = await office.members(21)
+    office.register.end(units[-1], entered_by_mistake=True)
+    await office.sync_roster()
+    assert (await office.propose(office.as_member(units[0])))["needed"]["needed"] == 2
+    async with office.database.begin() as tx:
+        assert await members_on(tx, tx.today) == 20

@@ -4,6 +4,7 @@ from typing import Any
 
 import pytest
 
+from services.cases.docket.store.roster import memberships_of
 from shared.kernel.actor import Scope
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.violation_case import STATEMENT
@@ -77,3 +78,20 @@ async def test_inspected_units_cannot_see_which_other_units_were_asked(office: C
     (entry,) = await office.officer().list_all(f"{path}/docket")
     assert (entry["details"]["audience"]["members"], len(entry["salt"])) == (named, 32)
     assert len(await office.officer().list_all(f"/v1/inspections?unit={other}")) == 1
+
+
+async def test_an_annulled_entry_owes_no_answer_until_it_is_restored(office: CaseOffice) -> None:
+    unit, officer = office.units[A], office.officer()
+    asked = {**ASKED, "audience": {"kind": "members", "members": [unit]}}
+    path = f"/v1/inspections/{(await officer.post('/v1/inspections', asked, 201))['id']}/unanswered"
+
+    async def counts() -> tuple[int, int]:
+        await office.sync_roster()
+        async with office.database.begin() as tx:
+            periods = await memberships_of(tx, unit)
+        return len(await officer.list_all(path)), len(periods)
+
+    office.register.end(unit, entered_by_mistake=True)
+    assert await counts() == (0, 0)
+    office.register.reinstate(unit)
+    assert await counts() == (1, 1)

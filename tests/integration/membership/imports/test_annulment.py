@@ -68,6 +68,15 @@ async def test_annulled_entries_are_in_no_list_or_figure_and_need_a_second_regis
     assert (bulletin["joined_count"], bulletin["ceased_count"]) == (1, 0)
 
 
+async def test_an_annulment_ends_the_access_code_and_leaves_nobody_to_invite(office):
+    await one_registrar_decides(office)
+    path, (unit,) = await imported(office, 1)
+    issued = await office.registrar.post(f"{unit.path}/claim-code", {"reasons": "x"}, 201)
+    await office.registrar.post(f"{path}/annulment", REASON)
+    await office.app.as_("li.min").post("/v1/claims", {"code": issued["code"]}, 409)
+    assert await office.registrar.list_all("/v1/member-access") == []
+
+
 async def test_an_entry_is_protected_by_a_sign_in_and_after_thirty_days(office):
     await one_registrar_decides(office)
     path, (used, mistaken, late) = await imported(office, 3)
