@@ -18,6 +18,7 @@ from services.cases.docket.domain.lifecycle import (
     DISPUTE,
     HANDLERS,
     INSPECTION,
+    ORGAN_DEADLINES,
     STORED_AS,
     VIOLATION_CASE,
     Action,
@@ -294,6 +295,8 @@ async def _publish(
         reminder = payload if entry.action is Action.REMINDER and isinstance(payload, Due) else None
         step = "letter" if content.letter else entry.action.value
         step = "commitment" if "watched_day" in content.more else step
+        if entry.action is Action.MISSED and payload.deadline in ORGAN_DEADLINES:
+            step = ""  # a unit would think that it has missed the deadline itself
         announced = [] if concludes_dispute(matter) else changed
         await notify_units(tx, matter, recipients, step, payload, announced, reminder)
 

@@ -3,7 +3,7 @@
 from datetime import timedelta
 
 from services.cases.docket.store.representatives import belongs_to_a_party
-from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterUpdated
+from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterStepNamed, MatterUpdated
 from shared.kernel.actor import Role
 from tests.integration.cases.officers.test_appointed_by_a_party import appoint
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
@@ -157,3 +157,11 @@ async def test_a_letter_answers_an_open_inspection_and_a_request_for_more(office
 
     await officer.post(f"{path}/closure", STATEMENT)
     await officer.post(f"{path}/incoming-letter", await letter(office, 0, **member), 409)
+
+
+async def test_only_the_members_own_deadline_is_announced_to_it_as_missed(office):
+    case = await served(office)
+    await office.advance_days(120)
+    actions = [one["action"] for one in await docket(office.unit(C), case.path)]
+    steps = [one["step"] for one in await office.published_events(MatterStepNamed.type)]
+    assert (actions.count("missed"), steps.count("missed")) == (2, 1)
