@@ -16,10 +16,12 @@ from pydantic_core import to_jsonable_python
 from pydantic_settings import BaseSettings
 
 from services.cases.docket.domain.lifecycle import DISPUTE
+from services.notifications.notices.domain.announcement import CitedCircular
 from services.notifications.notices.wording import TEMPLATES, NoticeRenderData, render_announcement
 from shared.contracts.amendments import ConventionDescribed
 from shared.contracts.catalog import CATALOG, published_examples
 from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.text import Text
 from shared.settings import SuiteSettings
 from tests.architecture.changes import changes_as_lines
 from tests.architecture.diagram import lifecycle_diagram
@@ -67,7 +69,9 @@ def _notices() -> Iterator[str]:
     yield "This page is for staff and integrators. It shows the notice that is sent for each event, filled in with example data."
     yield "Source: `services/notifications/templates`."
     described = published_examples()[ConventionDescribed.type]["data"]
-    background = NoticeRenderData(version=ConventionDescribed(**described))
+    cited = Text("关于开展自查的通知", "On the self-inspection")
+    circular = CitedCircular(cited, "云互协〔2026〕8号", has_slip=False)
+    background = NoticeRenderData(version=ConventionDescribed(**described), circular=circular)
     for type_, template in TEMPLATES.items():
         event = CATALOG[type_].event.model_validate(published_examples()[type_]["data"])
         notice = render_announcement(event, SuiteSettings().organ_zone, background=background)

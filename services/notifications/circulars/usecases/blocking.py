@@ -31,7 +31,7 @@ from shared.kernel.actor import Actor, Role
 from shared.kernel.errors import NotFound
 from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, Change
-from shared.kernel.text import Text
+from shared.kernel.text import Text, quoted_title
 from shared.kernel.time_limits import civil_day
 
 MAX_UNITS_PER_EVENT = 3_000
@@ -128,11 +128,13 @@ async def _finish_blocking(
     zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
     title = (
         Text(
-            f"撤回通知《{zh}》的附件“{file}”",
+            f"撤回通知{quoted_title(zh, 'zh')}的附件“{file}”",
             f"Withdraw the attachment “{file}” from the circular “{en}”",
         )
         if file
-        else Text(f"撤回通知《{zh}》的正文", f"Withdraw the text of the circular “{en}”")
+        else Text(
+            f"撤回通知{quoted_title(zh, 'zh')}的正文", f"Withdraw the text of the circular “{en}”"
+        )
     )
     names = (f"{n.number or civil_day(n.issued_at, tx.zone)} {n.title.zh}" for n in sent)
     changes = tuple(Change(Text("所涉通知", "Circulars affected"), None, name) for name in names)

@@ -97,12 +97,14 @@ async def preview_circular(db: Reader, circular_id: str, on: date | None = None)
     The default deadline counts from ``on``, or else from today.
     """
     found = await visibility.get_reach(db, circular_id)
+    corrects = found.circular.corrects
     preview = found.circular.preview(
         register_version=found.watermark,
         reach=found.addressed,
         rulebook=await rulebook_in_force(db),
         today=on or found.today,
-        corrected=await find_issued_slip(db, found.circular.corrects),
+        corrected=await find_issued_slip(db, corrects),
+        original=await visibility.get_any_circular(db, corrects) if corrects else None,
     )
     titles = [row.title for row in await documents_of(db, circular_id)]
     return replace(preview, body=with_documents(preview.body, titles))
@@ -352,6 +354,7 @@ async def _issue(tx: Transaction, circular: Circular, by: Subject | None) -> Non
         now=tx.now,
         today=tx.today,
         corrected=await find_issued_slip(tx, circular.corrects),
+        original=corrected or None,
     )
     await circulars.save_circular(tx, circular)
     titles = [row.title for row in await documents_of(tx, circular.id)]

@@ -55,7 +55,7 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
         raise NobodyMissed
     audience = Audience(AudienceKind.MEMBERS, member_ids=ids)
     if notice.kind == CIRCULAR_ISSUED:
-        draft = await _copy_circular(tx, notice.about_id, audience)
+        draft = await _copy_circular(tx, notice.about_id, notice.title, audience)
     else:
         zh, en = (f"{public_url}/{to}{notice.link.removeprefix('/v1')}" for to in ("zh", "en"))
         body = Wording(f"{notice.body.zh}\n\n{zh}", notice.body.en and f"{notice.body.en}\n\n{en}")
@@ -65,14 +65,16 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
     return draft
 
 
-async def _copy_circular(tx: Transaction, circular_id: str, audience: Audience) -> Circular:
+async def _copy_circular(
+    tx: Transaction, circular_id: str, title: Wording, audience: Audience
+) -> Circular:
     original = await circulars.lock_circular(tx, circular_id)
     if original.is_text_blocked:
         raise ContentBlocked
     due_on = original.content.acknowledge_by
     content = replace(
         original.content,
-        title=original.notice_title,
+        title=title,
         audience=audience,
         acknowledge_by=due_on if due_on and due_on > tx.today else None,
     )

@@ -228,9 +228,18 @@ def test_title_of_a_correction_has_the_date_of_the_corrected_circular() -> None:
     )
 
 
+def test_title_of_a_correction_has_the_document_number_and_a_replaced_title() -> None:
+    original = replace(issued(replace(CONTENT, title=Wording("旧", "Old"))), document_number="A/1")
+    correction = original.open_correction("cir_2", NOW, ZONE)
+    correction.content = replace(CONTENT, title=Wording("新", "New"))
+    assert correction.notice_title(original) == Wording(
+        "更正A/1《旧》：新", "Correction of circular A/1 “Old”: New"
+    )
+
+
 def test_correction_of_an_untranslated_title_is_untranslated() -> None:
     circular = issued(replace(CONTENT, title=Wording("通知", None)))
-    assert circular.open_correction("cir_2", NOW, ZONE).notice_title == Wording(
+    assert circular.open_correction("cir_2", NOW, ZONE).notice_title(circular) == Wording(
         "更正2026年3月10日的通知：通知", None
     )
 
