@@ -19,6 +19,9 @@ _HEADING = re.compile("[一二三四五六七八九十]+、[^。]{1,24}")
 _EXTENSION = re.compile(
     r"(?<=.)\.(pdf|ofd|docx?|xlsx?|pptx?|wps|et|csv|txt|zip|rar|jpe?g|png)$", re.I
 )
+_LIST_ITEM = re.compile(r"(?:[(（]?\w{1,3}[.．、)）]|\W)\t[^\t]*")
+"""Word puts a tab after the number or bullet of an item."""
+_GREETINGS = ("各", "尊敬的", "Dear ", "To ")
 _MAX_SALUTATION_LENGTH = 40
 _NUMERALS = "零一二三四五六七八九"
 
@@ -94,9 +97,8 @@ def _is_chinese(line: str) -> bool:
 def letter_text(text: Text) -> list[Block]:
     """Split a whole letter into blocks, and recognize its salutation, headings such as 一、时间, and pasted tables."""
     blocks: list[Block] = []
-    for has_tabs, group in groupby(localized(text).splitlines(), lambda line: "\t" in line.strip()):
-        lines = list(group)
-        blocks += [_pasted(lines)] if has_tabs and len(lines) > 1 else written("\n".join(lines))
+    for _has_tabs, group in groupby(localized(text).splitlines(), lambda line: "\t" in line):
+        blocks += _with_table(list(group))
     for number, one in enumerate(blocks):
         if isinstance(one, Table):
             continue
@@ -108,10 +110,23 @@ def letter_text(text: Text) -> list[Block]:
             number == 0
             and is_short
             and one.text.endswith(("：", ":", ","))
-            and not introduces_table
+            and (one.text.startswith(_GREETINGS) or not introduces_table)
         ):
             blocks[number] = replace(one, style="flush")
     return blocks
+
+
+def _with_table(lines: Sequence[str]) -> list[Block]:
+    """Make a table of the lines from the first row to the last. An indented line or a list item does not start one."""
+    rows = [n for n, line in enumerate(lines) if "\t" in line.lstrip()]
+    starts = (
+        n for n in rows if "\t" in (line := lines[n].strip()) and not _LIST_ITEM.fullmatch(line)
+    )
+    first = next(starts, None)
+    if first is None or first == rows[-1]:
+        return [*written("\n".join(lines))]
+    before, table, after = lines[:first], lines[first : rows[-1] + 1], lines[rows[-1] + 1 :]
+    return [*written("\n".join(before)), _pasted(table), *written("\n".join(after))]
 
 
 def _pasted(lines: Sequence[str]) -> Table:

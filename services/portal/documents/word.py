@@ -143,10 +143,11 @@ class _Writer:
         if self._language != "zh" or len(title) <= limit:
             self._write(title, "Title")
             return
-        if max(map(len, document.title_parts)) <= limit:
+        if len(document.title_parts) > 1:
             lines = [""]
             for part in document.title_parts:
-                lines += [""] if len(lines[-1] + part) > limit else []
+                used = len(lines[-1]) % limit or limit  # Word wraps a part that exceeds a line
+                lines += [""] if lines[-1] and used + len(part) > limit else []
                 lines[-1] += part
             self._write("\n".join(lines), "Title")
             return

@@ -68,6 +68,9 @@ async def test_every_document_is_reached_from_its_record(browser, suite, screens
         assert letter[0].startswith("云川市互联网行业协会文件")
         assert "反馈回执" in letter[-1]
         assert "是否参加□参加□不参加姓名" in slip
+        short = await work.circular(body={"zh": "请参加。"}, reply_slip=None)
+        await they.page.goto(f"{they.url}/zh{page_of(short)}")
+        assert len(await printed_copy(browser, they.page)) == 1
         await they.open(page_of(circular))
         await they.follow("Print for members without e-mail")
         await they.follow("Print addressed copies")
