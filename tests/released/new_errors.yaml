@@ -194,3 +194,8 @@ reasons:
     codes:
       invalid_request: [read_me, suggest_number_for_cases, suggest_number_for_circulars, suggest_number_for_promulgations,
         suggest_number_for_results]
+
+  - reason: >-
+      Only for an offer with `commitments`, which no release had.
+    codes:
+      commitment_in_past: [make_offer]

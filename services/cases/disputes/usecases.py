@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from services.cases.disputes.errors import TooFewParties
-from services.cases.docket.domain.acts import Acceptance, ActionInput, MediatorAssignment
+from services.cases.disputes.errors import CommitmentInPast, TooFewParties
+from services.cases.docket.domain.acts import Acceptance, ActionInput, MediatorAssignment, Offer
 from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.domain.rules import may_mediate
@@ -66,6 +66,17 @@ async def file_dispute(
         content = await with_earlier_settlements(tx, content, earlier, units)
     parties = dict.fromkeys(units, Capacity.PARTY)
     return await open_matter(tx, DISPUTE, parties, Action.FILING, actor, content, source_id=follows)
+
+
+async def make_offer(
+    tx: Transaction, dispute_id: str, actor: Actor, content: Content[Offer]
+) -> Matter:
+    """Record an offer with the present parties, which its text may call Party A, Party B and so on."""
+    matter = await lock_matter(tx, dispute_id, actor)
+    if any(one.due_on < tx.today for one in content.payload.commitments):
+        raise CommitmentInPast
+    more = {"present_parties": sorted(matter.holders_of(Capacity.PARTY))}
+    return await act(tx, matter, Action.OFFER, actor, replace(content, more=more))
 
 
 async def accept_offer(

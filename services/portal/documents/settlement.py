@@ -12,9 +12,14 @@ from services.portal.web.i18n import _, current_language, localized, pgettext
 _CHINESE_LETTERS = "甲乙丙丁戊己庚辛壬癸"
 
 
-def party_labels(parties: Sequence[str], claimant: str | None) -> dict[str, str]:
-    """Call all parties of a dispute 甲方, 乙方 and so on, by id. The claimant is the first."""
-    ids = sorted(set(parties), key=lambda party: (party != claimant, party))
+def party_labels(
+    parties: Sequence[str], claimant: str | None, signers: Sequence[str] = ()
+) -> dict[str, str]:
+    """Call the ``parties`` at the time of an offer 甲方, 乙方 and so on, by id. The claimant is the first.
+
+    Any other ``signers`` follow. An offer of release 0.3.0 records no parties, so only its signers get labels.
+    """
+    ids = sorted({*parties, *signers}, key=lambda one: (one not in parties, one != claimant, one))
     letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
     if len(ids) > len(letters):
         return {id: _("Party %(number)d", number=n) for n, id in enumerate(ids, 1)}

@@ -12,6 +12,7 @@ import pytest
 from services.portal.client.models import Text
 from services.portal.documents.model import Document, Issuer, Link, Paragraph, Table
 from services.portal.documents.office import enclosures, letter_text, numbered, quoted
+from services.portal.documents.settlement import party_labels
 from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
 from services.portal.web.i18n import using_language
@@ -121,6 +122,33 @@ def test_pasted_rows_become_a_table():
         ["9:00", "签到", ""],
         ["9:30", "选举", "三楼"],
     ]
+
+
+def test_a_table_keeps_its_salutation_and_its_rows_with_one_cell():
+    with using_language("zh"):
+        first, table = letter_text(
+            Text(zh="各会员单位：\n时间\t内容\n上午\t\n\t签到\n1.\t选举\n散会\t")
+        )
+    assert first.style == "flush"
+    assert table.rows == [["上午", ""], ["", "签到"], ["1.", "选举"], ["散会", ""]]
+
+
+def test_a_list_from_word_is_not_a_table():
+    with using_language("zh"):
+        blocks = letter_text(Text(zh="1.\t签到\n（二）\t选举\n•\t合影\n•\t散会"))
+    assert [type(one) for one in blocks] == [Paragraph] * 4
+
+
+def test_a_long_part_of_a_title_does_not_break_the_names_in_word():
+    title = "长" * 38 + "云川市协会的通知"
+    file = read_word(word_file([replace(PLAIN, title=title, unbroken=["云川市协会"])], "zh"))
+    assert "<w:br/><w:t>云川市协会的通知" in file.source
+
+
+def test_parties_keep_the_labels_that_they_had_at_the_offer():
+    with using_language("zh"):
+        assert party_labels(["b", "c"], "c", ["a", "c"]) == {"c": "甲方", "b": "乙方", "a": "丙方"}
+        assert party_labels([], "c", ["b", "c"]) == {"c": "甲方", "b": "乙方"}, "as in 0.3.0"
 
 
 def test_a_title_breaks_around_names_and_other_titles():

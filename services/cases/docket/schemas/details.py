@@ -19,6 +19,7 @@ class Common:
     ``watched_day`` reports on a dated commitment: ``words`` is its text, and ``is_done`` says whether it was met.
     ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows. ``received_on`` marks a
     member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
+    ``present_parties`` lists the parties to a dispute at the time of an offer.
     """
 
     document_number: str | None = None
@@ -27,6 +28,7 @@ class Common:
     is_done: bool | None = None
     settlements: Sequence[str] = ()
     broken_terms: Sequence[str] = ()
+    present_parties: Sequence[str] = ()
     received_on: date | None = None
     is_in_time: bool | None = None
 

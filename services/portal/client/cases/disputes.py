@@ -58,6 +58,7 @@ class Details(Model):
     to: list[str] | None = None
     settles: str = "all"
     commitments: list[ChosenDate] = []
+    present_parties: list[str] = []
     offer: int | None = None
     taken_over_from: Subject | None = None
     taken_over_by: Subject | None = None

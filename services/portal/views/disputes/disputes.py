@@ -132,7 +132,7 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
     form.to.is_omitted = len(others) < 2
     dates = (row.due_on for row in form.commitments.rows)
     claimant = next((one.member_id for one in file.docket if one.action == "filing"), None)
-    labels = party_labels([one.member_id or "" for one in file.dispute.parties], claimant)
+    labels = party_labels(file.dispute.current_party_ids, claimant)
     form.text.description = _(
         "The agreement calls the parties: %(parties)s",
         parties=_(", ").join(

@@ -57,7 +57,7 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
         conclusion,
         consents,
         parties=list(members.values()),
-        labels=party_labels([one.member_id or "" for one in dispute.parties], claim.member_id),
+        labels=party_labels(offer.details.present_parties, claim.member_id, list(members)),
         mediator=await _name_of(page, mediator) if mediator or offer.member_id is None else None,
     )
     back = Back(f"disputes/{id}", _("Dispute %(reference)s", reference=short_id(id)))
