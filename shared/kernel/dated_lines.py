@@ -5,7 +5,6 @@ Examples: ``2027-03-01 B pays 10,000 yuan``, ``2027年3月1日前支付1万元``
 
 import re
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 
@@ -68,13 +67,22 @@ def untracked_commitments(text: str | None, today: date) -> list[str]:
 
 def mentioned_dates(text: str, today: date) -> list[Line]:
     """Return each future date that an untracked line of ``text`` mentions in full, with that line."""
-    found = []
+    found = (Line(day, line) for day, line in _mentions(text, today) if day and day > today)
+    return list(dict.fromkeys(found))
+
+
+def lines_with_unclear_date(text: str, today: date) -> list[str]:
+    """Return the untracked lines of ``text`` that mention an incomplete or invalid date."""
+    return list(dict.fromkeys(line for day, line in _mentions(text, today) if day is None))
+
+
+def _mentions(text: str, today: date) -> Iterator[tuple[date | None, str]]:
     for line in untracked_commitments(text, today):
         for day in _DAY_WITHIN.finditer(line):
-            with suppress(ValueError):
-                if day[1] and (due_on := date(*map(_number, day.groups()[:3]))) > today:
-                    found.append(Line(due_on, line))
-    return list(dict.fromkeys(found))
+            try:
+                yield (date(*map(_number, day.groups()[:3])) if day[1] else None), line
+            except ValueError:
+                yield None, line
 
 
 def _names_coming_day(line: str, today: date) -> bool:

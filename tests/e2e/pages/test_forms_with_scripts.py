@@ -126,12 +126,9 @@ async def test_a_complaint_with_a_shrunk_photo_is_filed_once_and_leaves_no_trace
         await expect(page.get_by_role("button", name="Copied")).to_be_visible()
         assert await page.evaluate("navigator.clipboard.readText()") == code
 
-        await page.reload()  # the browser has dropped the copy, so the form comes back
-        await expect(page.locator("main")).to_contain_text("现场-reduced.jpg is empty")
-        for send_again in (lambda: send(page), page.reload):
-            await send_again()
-            await expect(page.locator("main")).to_contain_text("You had already sent this form")
-            assert await page.inner_text(".once code") == code
+        await page.reload()  # the browser has dropped the copy, and sends an empty file
+        await expect(page.locator("main")).to_contain_text("You had already sent this form")
+        assert await page.inner_text(".once code") == code
         assert await page.context.storage_state() == {"cookies": [], "origins": []}
     assert (await suite.http.get("/en/oversight")).headers["cache-control"] == "no-store"
     assert len(await office.with_role(Role.AUTHORITY).list_all("/v1/oversight-reports")) == 1

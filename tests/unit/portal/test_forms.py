@@ -416,3 +416,8 @@ async def test_an_error_is_a_page_with_the_request_id(browser, path, status):
 async def test_input_survives_a_crash(browser):
     page = await browser.post("/en/crash", data={"text": "说明"})
     assert (page.status_code, HtmlForm(page).values) == (500, {"text": ["说明"]})
+
+
+async def test_an_officer_who_represented_a_party_is_offered_the_disclaimer(browser, api):
+    api.answer = refusal(403, code="represents_unit")
+    assert 'href="/en/disclaimers/new"' in (await send(browser, {})).text

@@ -45,3 +45,13 @@ async def test_the_log_page_tells_a_missing_log_from_an_outage(api, says_none):
     async with portal_browser(api) as browser:
         page = (await browser.get("/en/log")).raise_for_status()
     assert ("The association keeps no public log" in text_of(page)) == says_none
+
+
+async def test_a_complaint_with_an_empty_file_is_not_filed_without_it():
+    async with portal_browser(not_found) as browser:
+        form = HtmlForm(await browser.get("/en/oversight"))
+        page = await browser.post(
+            **form.request({"text": "未回避。", "attachments": ("a.jpg", b"")})
+        )
+    assert "a.jpg is empty" in text_of(page)
+    assert "It is filed only once" in text_of(page)

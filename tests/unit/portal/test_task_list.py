@@ -2,9 +2,21 @@
 
 from datetime import date
 
+from services.cases.docket.domain.lifecycle import REPORT, VIOLATION_CASE
 from services.portal.client.agenda import Agenda
 from services.portal.client.notifications.inbox import Heading
-from services.portal.views.home.tasks import Principal, Task, in_order, news_in, overflow, tasks_in
+from services.portal.views.circulars.inbox import DAILY_REMINDER, threads_of
+from services.portal.views.home.tasks import (
+    MATTER_UPDATED,
+    Principal,
+    Task,
+    headline_of,
+    in_order,
+    news_in,
+    overflow,
+    tasks_in,
+)
+from services.portal.web.i18n import using_language
 
 FIRST, SECOND = Principal("mem_1", "甲"), Principal("mem_2", "乙")
 
@@ -73,3 +85,18 @@ def test_a_task_that_its_reader_is_barred_from_is_only_waited_for():
 
     assert is_waiting("handler_is_party")
     assert not is_waiting("rules_not_accepted")  # the registrar can still return or refuse it
+
+
+def test_a_merged_case_is_not_called_the_complaint_of_the_accused():
+    def headline(path):
+        link = f"https://g.example/v1/{path}_{'a' * 32}"
+        return headline_of(Heading.model_construct(kind=MATTER_UPDATED, step="joining", link=link))
+
+    with using_language("en"):
+        assert "merged" in headline(f"violation-cases/{VIOLATION_CASE.prefix}")
+        assert "Your complaint" in headline(f"reports/{REPORT.prefix}")
+
+
+def test_the_inbox_shows_only_the_latest_daily_reminder():
+    messages = [Heading.model_construct(id=id, kind=DAILY_REMINDER, topic=None) for id in "ba"]
+    assert threads_of(messages) == [messages[:1]]

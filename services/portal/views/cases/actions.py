@@ -117,7 +117,7 @@ ACTIONS = {
         _l("Update a commitment"),
         _l(
             "Everybody who can read the commitment can read your update. The member reports what it has done, and a "
-            "case officer closes the commitment."
+            "case officer closes the commitment. An update cannot be edited, but you can add another."
         ),
         _l("Your update has been recorded."),
         button=_l("Save"),
@@ -175,7 +175,8 @@ ACTIONS = {
         _l("Merge into another case"),
         _l(
             "Use this if two cases concern the same facts. This case ends, and the other one takes over its "
-            "complaints. To carry over allegations, serve them in the other case. This cannot be undone."
+            "complaints. To carry over allegations, serve them in the other case. This cannot be undone. The member "
+            "is notified if the allegations have been served."
         ),
         _l("The case has been merged."),
     ),

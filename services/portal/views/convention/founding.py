@@ -57,7 +57,9 @@ ACTIONS = {
     ),
     "publication": Action(
         _l("Publish the convention"),
-        _l("The convention comes into force today. This cannot be undone."),
+        _l(
+            "The convention comes into force today. This cannot be undone. All members are notified."
+        ),
         _l("The convention has been published, and is in force."),
     ),
 }

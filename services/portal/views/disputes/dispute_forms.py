@@ -24,7 +24,12 @@ from services.portal.web.formats import Formats
 from services.portal.web.forms import Action, Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
 from services.portal.web.member_field import MemberField
-from shared.kernel.dated_lines import Line, lines_with_invalid_date, mentioned_dates
+from shared.kernel.dated_lines import (
+    Line,
+    lines_with_invalid_date,
+    lines_with_unclear_date,
+    mentioned_dates,
+)
 
 NEW = Action(
     _l("Open a dispute"),
@@ -238,14 +243,24 @@ class OfferForm(Form):
             fingerprint(one.due_on, one.words): one
             for one in mentioned_dates(self.text.value, today)
         }
+        unclear = lines_with_unclear_date(self.text.value, today)
+        seen = " ".join([*found, *map(fingerprint, unclear)])
         self.tracked.is_omitted = not found
         self.tracked.choices = {
             key: Option(formats.day(one.due_on), one.words) for key, one in found.items()
         }
-        if self.dates_seen.value == " ".join(found) or not found:
+        if self.dates_seen.value == seen or not seen:
             return [one for key, one in found.items() if key in self.tracked.data]
-        self.tracked.data, self.dates_seen.data = list(found), " ".join(found)
-        self.tracked.add_error(_("Untick any date that is not a deadline."))
+        self.tracked.data, self.dates_seen.data = list(found), seen
+        self.tracked.is_omitted = False
+        if found:
+            self.tracked.add_error(_("Untick any date that is not a deadline."))
+        for line in unclear:
+            message = _(
+                "A date in “%(line)s” cannot be tracked. For a reminder, add it as a commitment below.",
+                line=line,
+            )
+            self.tracked.add_error(message)
         return None
 
     @property

@@ -105,6 +105,7 @@ HEADLINES = {
     "replaced": _l("Decision changed"),
     "annulled": _l("Decision set aside"),
     "reopening": _l("Case reopened"),
+    "merged": _l("The case has been merged into another"),
     "effect": _l("The membership has ended"),
     "publication": _lp("case event", "Result published"),
     "letter": _l("Your letter has been recorded"),

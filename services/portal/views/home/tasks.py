@@ -113,7 +113,8 @@ def in_order(tasks: Iterable[Task]) -> list[Task]:
 def headline_of(message: Heading) -> str:
     if not (reference := reference_of(message.link)) or message.kind != MATTER_UPDATED:
         return localized(message.title)
-    if headline := HEADLINES.get(message.step or ""):
+    is_merger = message.step == "joining" and "/violation-cases/" in message.link
+    if headline := HEADLINES.get("merged" if is_merger else message.step or ""):
         return f"{headline} {reference}"
     return _("Update on %(reference)s", reference=reference)
 

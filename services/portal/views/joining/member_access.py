@@ -16,7 +16,7 @@ INVITE = Action(
     _l("Invite members by e-mail"),
     _l(
         "Each contact address below gets an e-mail, and can then sign in to read and answer circulars. It cannot "
-        "vote or handle cases, because it may be a shared mailbox."
+        "vote or handle cases, because it may be a shared mailbox. The e-mails cannot be recalled."
     ),
     _l("The invitations are being sent."),
     button=_l("Send the invitations"),

@@ -15,7 +15,7 @@ CORRECT = Action(
     _l("Publish a correction"),
     _l(
         "The correction is published at once under a new number, and cannot be withdrawn. "
-        "The original stays as it is, with a link to the correction."
+        "The original stays as it is, with a link to the correction. All members are notified."
     ),
     _l("The correction has been published."),
 )

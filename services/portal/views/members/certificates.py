@@ -22,7 +22,7 @@ MEMBERSHIP = Action(
     _l("Get a certificate of membership"),
     _l(
         "It states that the organization is a member today, and since when. You can print it or save it as a PDF. "
-        "Anybody can verify it by scanning its QR code."
+        "Anybody can verify it by scanning its QR code. Once issued, it cannot be edited or deleted."
     ),
     _ISSUED,
     _ISSUE,
@@ -31,7 +31,7 @@ PAST_MEMBERSHIP = Action(
     _l("Get a certificate of past membership"),
     _l(
         "It states the first and last day of the latest membership that has ended, but not why it ended. "
-        "Anybody can verify it by scanning its QR code."
+        "Anybody can verify it by scanning its QR code. Once issued, it cannot be edited or deleted."
     ),
     _ISSUED,
     _ISSUE,
@@ -40,7 +40,7 @@ CLEARANCE = Action(
     _l("Get a no-violation certificate"),
     _l(
         "It states that no published result has found a violation of the convention by the organization. "
-        "Anybody can verify it by scanning its QR code."
+        "Anybody can verify it by scanning its QR code. Once issued, it cannot be edited or deleted."
     ),
     _ISSUED,
     _ISSUE,

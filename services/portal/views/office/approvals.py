@@ -27,7 +27,9 @@ router = APIRouter()
 ACTIONS = {
     "agreement": Action(
         _lp("approval", "Approve"),
-        _l("The request is carried out at once, as shown below. Its author is notified."),
+        _l(
+            "The request is carried out at once, as shown below. Its author is notified. An approval cannot be withdrawn."
+        ),
         _l("Approved. The request has been carried out."),
     ),
     "declining": Action(

@@ -14,11 +14,13 @@ from wtforms import ValidationError
 
 from services.portal.api import Refused
 from services.portal.client.cases.oversight import EncodedFile
+from services.portal.client.endpoints import Optionals
+from services.portal.client.root import Client
 from services.portal.web.fields import HiddenField, TextAreaField, TextField
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import FORM, Action, Form
 from services.portal.web.i18n import _, _l
-from services.portal.web.page import Back, OfflinePage, PublicPage
+from services.portal.web.page import Back, OfflinePage, Page, PublicPage
 from services.portal.web.params import OptionalBool
 
 router = APIRouter()
@@ -118,7 +120,7 @@ async def complain_to_authority(page: OfflinePage) -> Response:
         status = HTTPStatus.CONFLICT if form.is_posted else HTTPStatus.OK
         return await page.render("oversight/no_key.html", status, text=form.text.value)
     # The page with the replies posts only the code, to continue a complaint without putting the code in an address.
-    if form.pressed != "continue" and await form.is_valid():
+    if form.pressed != "continue" and (await form.is_valid() or await _was_filed(page, form)):
         with form.sending() as api, _explaining_wrong_code():
             filed = await api.oversight.file(
                 form.text.value,
@@ -132,6 +134,20 @@ async def complain_to_authority(page: OfflinePage) -> Response:
                 "oversight/sent.html", filed=filed, file_names=names, form=form
             )
     return await page.render_form(form, COMPLAIN, Back("", _("Home")), "oversight/form.html")
+
+
+async def _was_filed(page: Page, form: ComplaintForm) -> bool:
+    """Recognize the reload of a filed complaint, in which the browser sends each shrunk photo as an empty file."""
+    if all(upload.size for upload in form.attachments.data or ()):
+        return False
+    api = Client(page.connection.as_public())
+    if await Optionals()(api.oversight.replies(form.new_code.value)) is not None:
+        return True
+    # An addition to an earlier complaint cannot be looked up.
+    form.add_error(
+        _("If you have only reloaded the page, send the form again. It is filed only once.")
+    )
+    return False
 
 
 def _new_code() -> str:

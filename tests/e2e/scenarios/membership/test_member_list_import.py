@@ -306,3 +306,9 @@ async def test_unit_without_email_gets_printed_letters_until_it_adds_one(suite: 
     assert "circulars go by letter" in await unit.text("/")
     await change(unit, path, contact_email="office@unit.example")
     assert "none needs a letter" in await secretary.text(letters)
+
+
+async def test_the_check_says_that_members_without_a_date_join_today(suite: Suite) -> None:
+    for more in ({}, {"入会日期": date(2016, 5, 4)}):
+        report = await import_list(suite, workbook([a_row() | more]), "checked")
+        assert ("these members join today" in await registrar_of(suite).text(report)) == (not more)

@@ -56,11 +56,15 @@ async def test_a_settled_dispute_says_so_and_announces_no_deadline(work):
     assert "does not exist" in text_of(
         await author.submit(f"{page_of(dispute)}/offer", {"text": "2099-02-30 pays"})
     )
+    past = {"text": "付款", "commitments": [{"due_on": "2020-01-01", "text": "付款"}]}
+    await author.api.post(f"{path_of(dispute)}/offer", past, 422)
+    assert "无法设置提醒" in text_of(await author.send(form, {"text": "乙方于7月15日前付款。"}))
     asked = await author.send(form, {"text": "乙方于2190年7月15日前付款。"})
     assert "甲方（云川青禾网络科技有限公司）" in text_of(asked)
     assert len(await scenario.docket(author.api, dispute)) == 1, "nothing is sent before the choice"
     await author.follow(await author.send(HtmlForm(asked)))
     assert "banner" not in main_of(await other.get_page(page_of(dispute)))
+    assert "15 July 2190: 乙方于" in await other.text(f"{page_of(dispute)}/acceptance")
 
     await scenario.do(other.api, dispute, "acceptance", offer=2)
     await home_with(author, "The dispute has been settled")
@@ -89,6 +93,23 @@ async def test_the_form_asks_before_it_accepts_a_number_of_another_year(work):
     assert number["document_number"] in text_of(await reader.follow(kept))
 
 
+async def test_a_circular_scheduled_for_next_year_is_offered_a_number_of_that_year(work):
+    year = int((await work.secretary.get("/v1/register"))["as_of"][:4])
+    await work.circular(f"云协〔{year}〕41号")
+    draft = await work.secretary.post("/v1/circulars", a_circular(), 201)
+    at = {"issue_at": f"{year + 1}-01-04T09:00"}
+    asked = await secretary(work).submit(f"{page_of(draft)}/scheduling", at)
+    assert f"The next number is 云协〔{year + 1}〕1号" in text_of(asked)
+
+
+async def test_a_correction_names_the_circular_in_its_message_and_on_paper(work):
+    draft = await work.secretary.act(await work.circular("YIA/7"), "correction", {}, 201)
+    await work.secretary.act(draft, "issue")
+    (notice,) = await work.secretary.list_all(f"/v1/notices?about_id={draft['id']}")
+    assert notice["title"]["zh"] == "更正YIA/7：关于召开会员大会的通知"
+    assert "关于召开会员大会的更正通知" in await secretary(work).text(page_of(draft), "zh")
+
+
 async def test_search_finds_help_and_says_who_can_open_a_page(work):
     found = await secretary(work).html("/search?q=inspection")
     assert "Case officer" in found
@@ -105,6 +126,7 @@ async def test_the_secretary_sees_what_is_late_but_no_single_matter(work):
         assert re.search(r"Complaints: \d overdue", text_of(page))
         assert report["id"] not in page.text
         assert "/en/reports" not in main_of(page)
+    assert "云川市互联网行业协会文件" in await secretary(work).text("/bulletins/1", "zh")
     authority = PortalClient(work.suite, "liu", Role.AUTHORITY)
     for reader in (secretary(work), authority):
         links = html.fromstring(main_of(await reader.get_page("/figures"))).xpath("//a/@href")
