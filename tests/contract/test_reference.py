@@ -11,7 +11,7 @@ from shared.http.docs.audiences import (
     Audience,
     for_audience,
 )
-from shared.http.docs.descriptions import EVERY_SCHEMA, field_glossary
+from shared.http.docs.descriptions import EVERY_SCHEMA, field_glossary, synonyms
 from shared.http.docs.examples import recorded_examples
 from shared.http.docs.json_schema import objects_in, ref_name, schemas_of
 from shared.kernel.actor import TOKEN_ROLES
@@ -128,6 +128,8 @@ def test_the_glossary_and_the_examples_name_only_what_exists():
         (name, field) for name, own in glossary for field in own if field not in fields[name]
     ] == []
     assert {key.split()[0] for key in recorded_examples()} <= schemas.keys() | operations().keys()
+    summaries = "\n".join(one["summary"] for one in operations().values())
+    assert [phrase for phrase, _ in synonyms() if phrase not in summaries] == []
 
 
 def test_free_form_fields_keep_their_types_and_list_their_values():

@@ -34,6 +34,7 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         await page.goto(f"{origin}/docs/membership#/representatives/read_me")  # a link of 0.3.0
         operation = page.locator('section[id$="/read_me"]')
         await expect(operation).to_contain_text("Who may call it: any signed-in caller")
+        await expect(operation).not_to_contain_text("Keywords")
         await expect(page.get_by_role("button", name="Generate SDK")).to_have_count(0)
         await operation.get_by_role("button", name="Test Request").click()
         console = page.get_by_role("dialog", name="API Client")
@@ -48,6 +49,8 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         await expect(page.get_by_role("option").first).to_contain_text(
             "Rotate a webhook endpoint's"
         )
+        await page.get_by_label("Enter search query").fill("push events")  # only in its keywords
+        await expect(page.get_by_role("option").first).to_contain_text("Register (create)")
         stored = await page.context.storage_state(indexed_db=True)
         assert TOKEN not in json.dumps([stored, await page.evaluate("({...sessionStorage})")])
         links = await page.locator("a[href^=http]:visible").evaluate_all(

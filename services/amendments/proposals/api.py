@@ -457,7 +457,7 @@ async def cast_vote(
 @router.get(
     "/{proposal_id}/record",
     dependencies=[Depends(EVERYONE)],
-    summary="Get the public record of a ballot",
+    summary="Get the public record of a ballot (vote results)",
     tags=[READING],
     response_model=None,
     responses={

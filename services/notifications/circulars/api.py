@@ -315,7 +315,7 @@ async def unschedule_circular(
 @router.post(
     "/{circular_id}/issue",
     dependencies=[Depends(WRITERS)],
-    summary="Issue a circular now",
+    summary="Issue (send) a circular now",
     tags=[SENDING],
 )
 @declares(

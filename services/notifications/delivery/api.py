@@ -101,7 +101,7 @@ router = APIRouter(
 )
 
 
-@router.post("", status_code=201, summary="Register a webhook endpoint")
+@router.post("", status_code=201, summary="Register (create) a webhook endpoint")
 @declares(
     ChecksTooOften,
     EventTypeUnknown,

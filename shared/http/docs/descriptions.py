@@ -1,5 +1,6 @@
-"""Adds the descriptions that only the merged document has: who may call an operation, and the field glossary."""
+"""Adds the descriptions that only the merged document has: who may call an operation, its keywords, and the fields."""
 
+import re
 import tomllib
 from collections import Counter
 from collections.abc import Mapping
@@ -32,6 +33,23 @@ def field_glossary() -> dict[str, dict[str, str]]:
     return glossary
 
 
+@cache
+def synonyms() -> list[tuple[str, list[str]]]:
+    """Return each phrase in ``keywords.toml`` with its other words."""
+    table = tomllib.loads(resources.files(__package__).joinpath("keywords.toml").read_text("utf-8"))
+    return [(phrase, words.split()) for key, words in table.items() for phrase in key.split(", ")]
+
+
+def keywords_of(summary: str) -> list[str]:
+    """Return the words by which an operation is found.
+
+    They repeat the summary, because Scalar finds an operation only if one of its fields has all words of the query.
+    """
+    own = re.findall(r"[\w-]{4,}", summary.lower())
+    others = (word for phrase, words in synonyms() if phrase in summary for word in words)
+    return list(dict.fromkeys([*own, *others]))
+
+
 def describe_fields(schemas: Mapping[str, Schema]) -> None:
     """Describe the fields that have no description in their model."""
     for name, schema in schemas.items():
@@ -42,7 +60,7 @@ def describe_fields(schemas: Mapping[str, Schema]) -> None:
 
 
 def describe_operations(documents: Mapping[str, Schema]) -> None:
-    """Say who may call each operation, and name the service in summaries that several services have."""
+    """Say who may call each operation, add its keywords, and name the service in summaries that several services have."""
     operations = [
         (service, operation)
         for service, document in documents.items()
@@ -55,8 +73,10 @@ def describe_operations(documents: Mapping[str, Schema]) -> None:
         if "summary" in operation and summaries[operation["summary"]] > 1:
             operation["summary"] += f" ({service} service)"
         if callers := operation.get("x-access"):
+            keywords = " ".join(keywords_of(operation.get("summary", "")))
             operation["description"] = (
                 f"{operation.get('description', '')}\n\n**Who may call it:** {_plain(callers)}."
+                f"\n\n<!-- Keywords: {keywords} -->"
             )
 
 

@@ -29,6 +29,11 @@ DESCRIPTION = """## Sign in: login and access tokens
 The [quick start](/docs) shows how to get an access token and generate a client, and the \
 [walkthroughs](/docs/walkthroughs) follow a dispute, a case, a vote and a circular.
 
+## Apply to join, or file a complaint about a member
+
+These need an account, so they are in the view for [members and applicants](/docs/reference/members). A search covers only \
+the chosen view, and finds the operations that have all of its words.
+
 ## Compatibility
 
 Later releases may add fields, enum values and error codes. Response schemas therefore allow unknown fields, and list the current enum values in \

@@ -100,7 +100,11 @@ class Commitment:
 
 @dataclass(frozen=True, slots=True)
 class Offer(ActionInput):
-    """Payload of a settlement offer in a dispute. ``to`` lists the parties that must accept; None means all others."""
+    """Payload of a settlement offer in a dispute.
+
+    ``to`` lists the parties that must accept; None means all others. An offer that ``settles`` only a part leaves the
+    dispute open. ``commitments`` has the dates to track after acceptance, and is absent if there are none.
+    """
 
     to: Sequence[str] | None = None
     settles: Literal["all", "part"] = "all"

@@ -66,7 +66,12 @@ from shared.kernel.rulebook import SectorUnknown
 router = APIRouter(prefix="/v1/applications", tags=["accession"], route_class=ServiceRoute)
 
 
-@router.post("", dependencies=[Depends(SIGNED_IN)], status_code=201, summary="Apply for membership")
+@router.post(
+    "",
+    dependencies=[Depends(SIGNED_IN)],
+    status_code=201,
+    summary="Apply to join (submit a membership application)",
+)
 @declares(
     AlreadyMember,
     IdentifierNotValid,
