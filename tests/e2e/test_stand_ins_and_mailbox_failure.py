@@ -30,7 +30,7 @@ pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.timeout(180)
 
 SENDER, LI, HE, MA = (f"{name}@office.example" for name in ("office", "li", "he", "ma"))
 OFFICERS = f"{LI} secretary registrar, {HE} case_officer, {MA} mediator"
-ALARM, BUTTON = "cannot send e-mail at the moment", ">Take over<"
+ALARM, BUTTON = "cannot send e-mail at the moment", ">Take (?:over|this case)<"
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -127,7 +127,7 @@ async def test_colleague_takes_over_a_case_with_unchanged_deadlines(
     await scenario.assign(2, case, "decider")
     decider = PortalClient(office.suite, f"officer-2-{scenario.units[0]}", Role.CASE_OFFICER)
     shown = await decider.html(page)
-    assert (case["id"] in shown, BUTTON in shown) == (True, False)
+    assert (case["id"] in shown, re.search(BUTTON, shown)) == (True, None)
 
 
 async def test_mediators_see_the_parties_only_while_a_stand_in_is_sought(

@@ -67,6 +67,7 @@ class DeletionRequest(Model):
 class AccessCodes(Record):
     id: str
     addresses: int
+    member_id: str | None
     issued_at: datetime
 
 

@@ -131,14 +131,14 @@ async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
 async def answer_questions(they: CoveringVisitor) -> None:
     await they.open("/imports")
     file = read_data_file("spreadsheets/marked.xls")
-    await they.refused("Check the list first", {}, "When did these members join?")
+    await they.refused("Check the list first", {}, "When did these members join: ")
     await they.do(
         "Check the list first",
         {"joins_today": "They join", "file": File("名册.xls", "application/vnd.ms-excel", file)},
     )
     await they.sees("Answer the questions below")
     await they.keep_snapshot("questions")
-    await they.refused("Check again", {}, "Hidden rows: what should be done?")
+    await they.refused("Check again", {}, "Hidden rows: what should be done")
     answers = dict.fromkeys(("hidden_column", "has_left", "status", "hidden"), "Leave these") | {
         "sheet": "Import all",
         "crossed_out": "Choose one by one",

@@ -145,7 +145,7 @@ async def test_staff_are_named_and_stand_in_for_each_other(browser, suite, offic
         ):
             await they.become(colleague)
             await they.open(pages[account])
-            await they.sees("Take over")
+            await they.sees("Take over" if "mediator" in colleague else "Take this case")
 
 
 async def test_an_officer_disclaims_a_members_appointment(browser, suite, office, screenshots):

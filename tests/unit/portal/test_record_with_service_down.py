@@ -48,6 +48,7 @@ async def test_the_record_says_once_which_tables_could_not_be_loaded(member: htt
     page = html.fromstring((await member.get("/en/members/mem_1/record")).text)
     (note,) = page.xpath("//main//p[contains(., 'may be')]/text()")
     assert note.partition(":")[2].count(",") == 5
+    assert not page.xpath("//main//section[header and count(*) = 1]")
 
 
 async def test_an_incomplete_record_cannot_be_downloaded(member: httpx.AsyncClient):

@@ -32,7 +32,10 @@ class ClaimForm(Form):
     )
     name = TextField(
         _l("Your name"),
-        _l("Leave blank to use the name in the invitation or in the register."),
+        _l(
+            "If you leave this blank, an access code records you under the name of the legal representative in the "
+            "register, and an invitation under the invited name. If that is not you, enter your name."
+        ),
         required=False,
     )
 

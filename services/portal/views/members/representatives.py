@@ -311,7 +311,7 @@ async def issue_access_code(page: CurrentPage, id: str) -> Response:
             return await page.render("members/access_code.html", member=member, issued=issued)
     approval = await needs_approval(page)
     return await render_member_form(
-        page, form, action, member, "members/form.html", needs_approval=approval
+        page, form, action, member, "members/access_code_form.html", needs_approval=approval
     )
 
 

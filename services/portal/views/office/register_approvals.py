@@ -35,8 +35,12 @@ async def read_register_approvals(page: Page, limit: int) -> list[RegisterApprov
     ]
     if members and members.next_cursor:
         found.append(RegisterApproval("members?awaits_registrar=true", _("More tasks are waiting")))
+    batches = [one for one in batches if _is_waiting(one, "release")]
+    names = await page.member_names(one.member_id for one in batches if one.member_id)
     for batch in batches:
         title = _("Legal representatives") if batch.addresses else _("Access codes")
+        if name := names.get(batch.member_id or ""):
+            title = _("Access code: %(name)s", name=localized(name))
         found += _if_waiting(batch, "release", f"claim-codes/{batch.id}", title, batch.issued_at)
     for one in terminations or ():
         title = _("Termination: %(name)s", name=localized(one.name))
@@ -47,7 +51,10 @@ async def read_register_approvals(page: Page, limit: int) -> list[RegisterApprov
 def _if_waiting(
     record: Record, action: str, path: str, title: str, entered_at: datetime
 ) -> Iterator[RegisterApproval]:
+    if _is_waiting(record, action):
+        yield RegisterApproval(path, title, action in record.allowed_actions, entered_at)
+
+
+def _is_waiting(record: Record, action: str) -> bool:
     """The registrar who entered it sees it too, because nobody else may know that it is waiting."""
-    is_mine = action in record.allowed_actions
-    if is_mine or any(one.action == action for one in record.withheld_actions):
-        yield RegisterApproval(path, title, is_mine, entered_at)
+    return action in (*record.allowed_actions, *(one.action for one in record.withheld_actions))

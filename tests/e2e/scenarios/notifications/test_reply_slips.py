@@ -275,7 +275,10 @@ async def test_replies_move_to_a_correction_and_are_erased_with_its_text(suite: 
         member = PortalClient.of_unit(suite, scenario.units[0])
         office = PortalClient(suite, "li", Role.SECRETARY)
         assert "Confirm it, or change it" in await member.text(page_of(new.circular))
-        assert "Not confirmed since the correction" in await office.text(page_of(new.circular))
+        sent = await office.text(page_of(new.circular))
+        assert "Not confirmed since the correction" in sent
+        assert "also count under “Not replied”" in sent
+        assert "Correction To 1 member" in sent
         assert "the replies have moved there" in await office.text(f"/notices/{old.id}/replies")
         await scenario.unit(0).post(f"/v1/inbox/{new.id}/acknowledgement")
         assert not (await new.table())[0]["is_outstanding"]

@@ -141,6 +141,8 @@ async def test_a_registrar_reads_that_her_own_entries_wait_for_another_one(suite
             assert await unavailable(other, place) == {}
         assert (await she.text("/")).count("Waiting for a second registrar’s approval") == 2
         assert "Waiting for a second registrar" not in await other.text("/")
+        assert f"Access code: {unit['legal_name_en']}" in await other.text("/pending-acts")
+        assert unit["identifier"] in await she.text(f"{page_of(unit)}/claim-code")
         await other.api.post(f"/v1/claim-codes/{code['batch_id']}/release")
         assert code["batch_id"] not in await other.html("/")
         waits = f"A change needs a second registrar’s approval {unit['legal_name_en']}"
