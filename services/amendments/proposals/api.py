@@ -423,7 +423,7 @@ async def list_own_votes(proposal_id: ProposalId, ctx: CurrentProposalsContext) 
 
 @votes_router.put(
     "/{proposal_id}/vote",
-    summary="Cast a vote on a proposal",
+    summary="Cast a vote on an amendment proposal",
     tags=[VOTING],
     dependencies=[Depends(VOTERS)],
 )

@@ -24,15 +24,20 @@ from shared.http.docs.tags import tag_fields
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
-DESCRIPTION = """## Sign in: login and access tokens
+DESCRIPTION = """A search covers only the chosen view, and finds the operations that have all of its words.
+
+## Sign in: login and access tokens
 
 The [quick start](/docs) shows how to get an access token and generate a client, and the \
 [walkthroughs](/docs/walkthroughs) follow a dispute, a case, a vote and a circular.
 
-## Apply to join, or file a complaint about a member
+## Apply to join, or file (submit) a complaint about a member
 
-These need an account, so they are in the view for [members and applicants](/docs/reference/members). A search covers only \
-the chosen view, and finds the operations that have all of its words.
+These need an account, so they are in the view for [members and applicants](/docs/reference/members).
+
+## Health check: is the service up?
+
+`GET /livez` answers 200 while the server runs, and `GET /readyz` while all services are ready. Neither needs a token.
 
 ## Compatibility
 
