@@ -13,6 +13,7 @@ import aiohttp
 import asyncpg
 from aiohttp.abc import AbstractResolver, ResolveResult
 
+IN_FLIGHT = 100
 TABLES = """
     CREATE TABLE deliveries (id bigserial PRIMARY KEY, url text, secret bytea, body bytea, due_at timestamptz DEFAULT now());
     CREATE INDEX ON deliveries (due_at, id) WHERE due_at IS NOT NULL;
@@ -52,8 +53,8 @@ class _Loopback(AbstractResolver):
 
 
 async def deliver(pool: asyncpg.Pool) -> None:
-    """Send all due deliveries, with 100 requests in flight."""
-    connector = aiohttp.TCPConnector(limit=100, resolver=_Loopback())
+    """Send all due deliveries."""
+    connector = aiohttp.TCPConnector(limit=IN_FLIGHT, resolver=_Loopback())
     async with aiohttp.ClientSession(
         connector=connector, cookie_jar=aiohttp.DummyCookieJar()
     ) as http:
