@@ -14,8 +14,8 @@ from sqlalchemy import make_url, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.ext.asyncio import create_async_engine
 
+from shared.database_urls import asyncpg_url, engine_url
 from shared.db.migrations import Step, upgrade
-from shared.db.urls import asyncpg_url, engine_url
 from shared.service import Service
 
 _OWNERS = text("""

@@ -29,10 +29,10 @@ from deploy.keys import (
     missing_key_settings,
     require_matching_webhook_keys,
 )
+from shared.database_urls import asyncpg_url
 from shared.databases import make_databases, migrate
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
-from shared.db.urls import asyncpg_url
 from shared.kernel.actor import Actor, Role, Subject
 from shared.service import Service
 from shared.startup import IS_ADVANCED

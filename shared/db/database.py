@@ -14,9 +14,9 @@ from sqlalchemy.event import listen
 from sqlalchemy.exc import DBAPIError, InvalidatePoolError
 from sqlalchemy.ext.asyncio import AsyncConnection, AsyncEngine, create_async_engine
 
+from shared.database_urls import engine_url
 from shared.db.errors import DISK_FULL, driver_error, handle_error, sqlstate_of
 from shared.db.transaction import CACHED_STATEMENTS, Reader, Transaction
-from shared.db.urls import engine_url
 from shared.db.wakeups import Wakeups
 from shared.kernel.pending import AwaitsSecondOfficer
 

@@ -10,8 +10,8 @@ import pytest
 
 from deploy.issuer import create_issuer
 from services.amendments.settings import AmendmentsSettings
+from shared.database_urls import asyncpg_url
 from shared.db.database import Database
-from shared.db.urls import asyncpg_url
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
