@@ -90,9 +90,7 @@ def test_each_tag_has_its_own_display_name_a_description_and_a_group():
 def test_summaries_are_unique_and_each_operation_says_who_may_call_it():
     assert Counter(one["summary"] for one in operations().values()).most_common(1)[0][1] == 1
     assert all("**Who may call it:** " in one["description"] for one in operations().values())
-    assert operations()["cast_vote"]["description"].endswith(
-        "a representative with the scope vote."
-    )
+    assert "a representative with the scope vote.\n" in operations()["cast_vote"]["description"]
 
 
 def test_each_response_with_a_body_has_a_valid_example():
