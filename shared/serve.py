@@ -129,7 +129,7 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
     if service.suite.traces_url:
         export_traces(service.name, service.suite.traces_url)
     bus = RabbitBus(service.suite.broker())
-    app = create_app(service, bus, parts=parts)
+    app = create_app(service, bus, parts=parts, loads_keys=Part.API in parts)
     app.router.routes.extend(docs_routes([app]))
     freeze_gc()
     return app

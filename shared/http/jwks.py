@@ -134,7 +134,8 @@ class IssuerKeys:
         if self._needs_refresh(name):
             async with self._fetching:
                 if self._needs_refresh(name):  # another caller may have refreshed them meanwhile
-                    await self._refresh()
+                    await self.load()
+                    self._tried_at = self._clock()
         if self._clock() - self._fetched_at >= STALE_SECONDS:
             raise NoKeys
         return self._keys.get(name)
@@ -146,14 +147,14 @@ class IssuerKeys:
         pause = PAUSE_SECONDS if self._keys else PAUSE_WITHOUT_KEYS_SECONDS
         return now - self._tried_at >= pause
 
-    async def _refresh(self) -> None:
+    async def load(self) -> None:
+        """Fetch the keys. A failure is only logged, and does not delay the attempt that ``find`` makes."""
         try:
             response = await fetch_key_set(self._url, self._transport, self._tls)
             self._keys = read_keys(response, self._algorithms)
             self._fetched_at = self._clock()
         except Exception as error:  # the response is untrusted input and may break any library
             log.warning("issuer_keys_not_refreshed", fault=type(error).__name__, reason=str(error))
-        self._tried_at = self._clock()
 
 
 async def fetch_key_set(
