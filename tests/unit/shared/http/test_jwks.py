@@ -179,3 +179,17 @@ async def test_the_next_request_succeeds_after_a_fetch_was_cancelled() -> None:
     assert caller.cancelled()
     server.is_stuck = False
     assert await bench.verify(token())
+
+
+async def test_keys_loaded_at_the_start_serve_a_first_token_while_the_issuer_is_down():
+    harness = VerifierHarness()
+    await harness.verifier.load_keys()
+    harness.server.status = 502
+    assert not await harness.has_no_keys_for(harness.token())
+
+
+async def test_an_issuer_that_starts_later_is_asked_again_for_the_first_token():
+    harness = VerifierHarness(KeyServer(status=502))
+    await harness.verifier.load_keys()
+    harness.server.status = 200
+    assert not await harness.has_no_keys_for(harness.token())
