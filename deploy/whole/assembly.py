@@ -15,7 +15,7 @@ from deploy.trial_features import Trial
 from deploy.whole.admission import AdmissionControl
 from deploy.whole.host import Host
 from deploy.whole.response_cache import ResponseCache
-from deploy.whole.transport import InProcessTransport
+from deploy.whole.transport import InProcessClient
 from services.notifications.settings import NotificationsSettings
 from services.portal.app import portal_routes
 from services.portal.web.site import Site
@@ -47,11 +47,7 @@ class SingleProcessSuite:
         bus = MemoryBus({s.name: bindings_of(s.name) for s in services if s.all_handlers()})
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
-        self.api = httpx.AsyncClient(
-            transport=InProcessTransport(self._handle_internal),
-            base_url=INTERNAL_URL,
-            headers={"Accept-Encoding": "identity"},  # in-process compression only wastes time
-        )
+        self.api = InProcessClient(self._handle_internal, INTERNAL_URL)
         self._to_provider = self.api if signer else _provider_client(self._suite)
 
     def build_app(self, trial: Trial | None = None) -> ASGIApp:

@@ -1,12 +1,36 @@
-"""The httpx transport for the portal's requests to the API in the same process."""
+"""The httpx client and transport for the portal's requests to the API in the same process."""
 
 import asyncio
 from collections.abc import AsyncIterator
+from typing import Any
 
 import httpx
 from starlette.types import ASGIApp, Message, Scope
 
 from services.portal.api import STREAMED
+
+
+class InProcessClient(httpx.AsyncClient):
+    """A client for an ASGI app at ``origin``.
+
+    A request for a path, with no option but headers, goes straight to the transport. The API needs no cookies, redirects
+    or merging of URLs, which take a tenth of a page's CPU time.
+    """
+
+    def __init__(self, app: ASGIApp, origin: str) -> None:
+        self._direct, self._origin = InProcessTransport(app), origin
+        uncompressed = {"Accept-Encoding": "identity"}  # in-process compression only wastes time
+        super().__init__(transport=self._direct, base_url=origin, headers=uncompressed)
+
+    async def request(self, method: str, url: httpx.URL | str, **options: Any) -> httpx.Response:
+        is_plain = options.keys() <= {"headers"} and str(url).startswith("/")
+        if not is_plain or any(self.event_hooks.values()):
+            return await super().request(method, url, **options)
+        request = httpx.Request(method, f"{self._origin}{url}", **options)
+        response = await self._direct.handle_async_request(request)
+        response.request = request
+        await response.aread()
+        return response
 
 
 class InProcessTransport(httpx.AsyncBaseTransport):

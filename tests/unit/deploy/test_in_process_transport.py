@@ -2,9 +2,10 @@
 
 import httpx
 import pytest
+from starlette.requests import Request
 from starlette.responses import JSONResponse, StreamingResponse
 
-from deploy.whole.transport import InProcessTransport
+from deploy.whole.transport import InProcessClient, InProcessTransport
 from services.portal.api import Api, Refused, Visitor
 
 
@@ -48,3 +49,17 @@ async def test_an_error_response_is_raised_with_its_code():
     with pytest.raises(Refused) as raised:
         await api_of(JSONResponse({"code": "not_found"}, 404)).stream("archive")
     assert (raised.value.status, raised.value.code) == (404, "not_found")
+
+
+async def echo(scope, receive, send):
+    request = Request(scope)
+    seen = [scope["raw_path"].decode(), str(request.url), request.headers["authorization"]]
+    await JSONResponse(seen, 201)(scope, receive, send)
+
+
+@pytest.mark.parametrize("path", ["/v1/me", "/v1/a%2Fb?q=%E5%85%AC+x", "/v1/公约?q=a b"])
+async def test_a_direct_request_arrives_as_httpx_would_send_it(path):
+    http, headers = InProcessClient(echo, "http://inside"), {"Authorization": "Bearer a"}
+    direct = await http.request("GET", path, headers=headers)
+    usual = await http.send(http.build_request("GET", path, headers=headers))
+    assert (direct.status_code, direct.json(), direct.url) == (201, usual.json(), usual.url)
