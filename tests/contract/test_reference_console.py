@@ -25,8 +25,10 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         return JSONResponse({"object": "answer-from-this-origin"})
 
     hub.router.routes.insert(0, Route("/v1/me", me))
-    async with listening(hub) as server, chromium() as browser:
+    async with hub.router.lifespan_context(hub), listening(hub) as server, chromium() as browser:
         origin, page = f"http://127.0.0.1:{server.port}", await browser.new_page()
+        # The first request builds the document, which must not count against the browser's timeouts.
+        assert (await page.request.get(f"{origin}/openapi/for/systems.json", timeout=0)).ok
         page.on("request", lambda request: requested.append(request.url))
         await page.add_init_script(
             "window.blocked = []; addEventListener('securitypolicyviolation', e => blocked.push(e.blockedURI))"
