@@ -74,8 +74,8 @@ async def test_the_page_leads_to_a_production_installation_that_survives_a_resta
         proxy = Proxy(server.forward_port(8000))
 
         async def run(script, check=True):
-            server.write_file("/root/script", script.replace("REPOSITORY", "/srv/published"))
-            return await asyncio.to_thread(server.run, "sudo bash -e /root/script", check=check)
+            server.write_file("/srv/script", script.replace("REPOSITORY", "/srv/published"))
+            return await asyncio.to_thread(server.run, "sudo bash -e /srv/script", check=check)
 
         async def is_ready():
             try:
