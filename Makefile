@@ -122,7 +122,7 @@ proof-kubernetes: $(INSTALLED) ## test the Helm chart: `make proof-kubernetes co
 	@$(PYTHON) -m tests.e2e.kubernetes.prove --context '$(context)' --load '$(load)'
 
 .PHONY: bench
-bench: rabbitmq ## run the benchmarks; select some with `make bench only=relay`
+bench: rabbitmq ## run the benchmarks; select some with `only=relay`, or the two long ones with `only="growth large_bodies"`
 	$(call step,bench)
 	@$(PYTHON) -m tests.bench $(only)
 

@@ -30,7 +30,7 @@ from tests.bench import (
 from tests.bench.goal import BRIEFLY, Count, Figure, Measured, Ratio, Report
 from tests.bench.growth import run as growth
 from tests.bench.machine import describe_machine
-from tests.bench.report import discrepancies, document, heading, plain_figures, table
+from tests.bench.report import discrepancies, document, heading, summary
 from tests.bench.servers import Servers, running_servers
 
 GOALS: Mapping[str, Callable[[Servers], Coroutine[Any, Any, Measured]]] = {
@@ -51,18 +51,27 @@ GOALS: Mapping[str, Callable[[Servers], Coroutine[Any, Any, Measured]]] = {
 }
 """All benchmarks ("goals") by name. To add one, write a module with a function ``measure`` and list it here."""
 
+ON_REQUEST = ("growth", "large_bodies")
+"""The goals that visit every route. Each takes about as long as all others together, so they run only if named."""
+
 FOLDER = Path(".cache/bench")
 
 
 def main() -> int:
-    """Run the given benchmarks, or all of them. Return the exit status: 1 if data was lost or duplicated."""
+    """Run the given benchmarks, or the usual ones. Return the exit status: 1 if data was lost or duplicated."""
     parser = argparse.ArgumentParser(
         prog="python -m tests.bench",
         description="Compares the suite's speed with other implementations. Missed targets are"
         " printed but do not change the exit status, because machines differ. The exit status is"
         " 1 if acknowledged data are lost or duplicated.",
     )
-    parser.add_argument("goals", nargs="*", metavar="GOAL", help=f"one of {', '.join(GOALS)}")
+    parser.add_argument(
+        "goals",
+        nargs="*",
+        default=[name for name in GOALS if name not in ON_REQUEST],
+        metavar="GOAL",
+        help=f"one of {', '.join(GOALS)} (default: all but {' and '.join(ON_REQUEST)})",
+    )
     parser.add_argument("--json", type=Path, default=Path("bench.json"), metavar="FILE")
     parser.add_argument(BRIEFLY, action="store_true", help="only see that each goal works")
     options = parser.parse_args()
@@ -80,23 +89,19 @@ def main() -> int:
         running_servers(FOLDER) as servers,
         asyncio.Runner(loop_factory=uvloop.new_event_loop) as loop,
     ):
-        for name in options.goals or GOALS:
+        for name in options.goals:
             begun = time.perf_counter()
             measured = loop.run(GOALS[name](servers))
-            print(f"{name}: {time.perf_counter() - begun:.0f} s", file=sys.stderr)
+            print(
+                f"\n{name} ({time.perf_counter() - begun:.0f} s)\n{summary(measured)}", flush=True
+            )
             ratios += measured.ratios
             counts += measured.counts
             figures += measured.figures
             if measured.report:
                 reports[name] = measured.report
-    for name, report in reports.items():
-        print(f"\n{name}: {report.text}\n")
-    if ratios:
-        print(table(ratios))
-    if figures:
-        print(f"\nwithout comparison\n{plain_figures(figures)}\n")
-    written = document(machine, ratios, counts, figures, reports)
-    options.json.write_text(json.dumps(written, indent=2) + "\n")
+            written = document(machine, ratios, counts, figures, reports)
+            options.json.write_text(json.dumps(written, indent=2) + "\n")
     wrong = discrepancies(counts)
     print(
         "\n".join(wrong)

@@ -2,8 +2,7 @@
 
 Every other one follows the link in its e-mail, and the others go through the home page and the inbox. They arrive at a
 constant rate while the circular's e-mails are being sent. The benchmark then measures the CPU cost of each path and of
-public pages, and a crowd that opens one of them while a representative
-keeps working. There is no proxy and no TLS.
+public pages, and a crowd that opens one of them while a representative keeps working. There is no proxy and no TLS.
 """
 
 import asyncio
@@ -60,7 +59,7 @@ async def measure(_servers: Servers) -> Measured:
             link = await eventually(lambda: _send_emails(server, mails), within=120)
             visits = Visits(server, wire, codes, link)
             morning = await _morning(visits)
-            await eventually(lambda: _has_mailed_all(server), within=600)
+            await eventually(lambda: _stop_emails(server, mails), within=120)
             figures = [*morning.figures, *await _cost_of_visits(server, visits)]
             for name in PUBLIC:
                 figures += await _costs(server, wire, name)
@@ -115,11 +114,15 @@ async def _send_emails(server: SmallServer, mails: Mailbox) -> str:
     return ""
 
 
-async def _has_mailed_all(server: SmallServer) -> bool:
-    await asyncio.sleep(1)
+async def _stop_emails(server: SmallServer, mails: Mailbox) -> bool:
+    """Postpone the remaining e-mails, so that they do not count as the cost of a visit. True once none arrives."""
+    before = len(mails.received)
     async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
-        due = "SELECT FROM webhook_deliveries WHERE status = 'pending'"
-        return not await database.fetchval(f"SELECT EXISTS ({due})")
+        await database.execute(
+            "UPDATE webhook_deliveries SET next_attempt_at = now() + interval '1 hour' WHERE status = 'pending'"
+        )
+    await asyncio.sleep(3)
+    return len(mails.received) == before
 
 
 async def _morning(visits: Visits) -> Measured:

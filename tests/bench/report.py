@@ -4,7 +4,7 @@ from collections.abc import Collection, Mapping, Sequence
 from statistics import median
 from typing import Any
 
-from tests.bench.goal import Count, Figure, Ratio, Report
+from tests.bench.goal import Count, Figure, Measured, Ratio, Report
 
 COLUMNS = ("", "ours", "compared with", "ratio", "target", "")
 
@@ -14,6 +14,16 @@ def heading(machine: Mapping[str, Any]) -> str:
     versions = ", ".join(f"{name} {version}" for name, version in machine["versions"].items())
     load = " ".join(str(load) for load in machine["load"])
     return f"{machine['model']}, {machine['cores']} cores, load before the start {load}\n{versions}"
+
+
+def summary(measured: Measured) -> str:
+    """The results of one benchmark as text."""
+    parts = (
+        measured.report and measured.report.text,
+        measured.ratios and table(measured.ratios),
+        plain_figures(measured.figures),
+    )
+    return "\n".join(part for part in parts if part)
 
 
 def table(ratios: Sequence[Ratio]) -> str:

@@ -6,12 +6,15 @@ from pathlib import Path
 
 import pytest
 
+from tests.bench.__main__ import GOALS
+
 
 @pytest.mark.timeout(900)
 @pytest.mark.deploy
 def test_every_goal_runs_and_finds_no_lost_data(tmp_path: Path) -> None:
+    options = ["--briefly", "--json", tmp_path / "bench.json"]
     done = subprocess.run(
-        [sys.executable, "-m", "tests.bench", "--briefly", "--json", tmp_path / "bench.json"],
+        [sys.executable, "-m", "tests.bench", *GOALS, *options],
         capture_output=True,
         text=True,
         check=False,
