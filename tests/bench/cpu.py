@@ -1,34 +1,35 @@
 """Measures CPU time, which other load on the machine changes less than it changes elapsed time."""
 
+import time
 from contextlib import suppress
 from typing import Self
 
 import psutil
 
 PER_CPU_SECOND = "/CPU s"
+LEFT_OUT = ("wrk", "nginx", "erl_child_setup")
+"""The load generator, the receiver of webhooks, and the parent of the commands that RabbitMQ runs periodically."""
 
 
 class CpuTime:
-    """A context manager that measures this process and its servers: PostgreSQL, RabbitMQ and the apps.
-
-    The load generator and the receiver of webhooks are left out.
-    """
+    """A context manager that measures this process and its servers: PostgreSQL, RabbitMQ and the apps."""
 
     seconds = 0.0
 
+    # Listing the processes takes time, so this process's own clock is read last at the start, and first at the end.
     def __enter__(self) -> Self:
-        self._before = _total()
+        self._before = _of_servers() + time.process_time()
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.seconds = max(_total() - self._before, 0.01)  # a brief run can be below the resolution
+        used = time.process_time() + _of_servers() - self._before
+        self.seconds = max(used, 0.01)  # a brief run can be below the resolution
 
 
-def _total() -> float:
-    own = psutil.Process()
-    total = sum(own.cpu_times()[:2])
-    for process in own.children(recursive=True):
+def _of_servers() -> float:
+    total = 0.0
+    for process in psutil.Process().children(recursive=True):
         with suppress(psutil.Error):
-            if process.name() not in ("nginx", "wrk"):
+            if process.name() not in LEFT_OUT:
                 total += sum(process.cpu_times()[:4])  # with its children that have ended
     return total
