@@ -12,6 +12,7 @@ from typing import Any
 import uvloop
 
 from shared import logs
+from shared.garbage_collection import freeze_gc
 from tests.bench import (
     big_list,
     circular,
@@ -79,6 +80,7 @@ def main() -> int:
     if unknown:
         parser.error(f"unknown goal: {', '.join(sorted(unknown))}")
     logs.configure(json=False, level="ERROR")
+    freeze_gc()  # as a server does at startup
     machine = describe_machine()
     print(heading(machine))
     ratios: list[Ratio] = []
