@@ -56,7 +56,7 @@ async def june_a_mediator_is_ill(they: People) -> None:
     await they.do("寻找接替人")
     await they.go(ZHAO, "工作人员", "王磊")
     await they.reads(NEW_NAME, last_day)
-    await they.do("承办此案", {"no_conflict": True})
+    await they.do("接手", {"no_conflict": True})
     await they.go("chen", "争议调解")
     await they.follow(TITLE)
     await they.reads("赵敏", "原承办人暂时不在岗", last_day)
