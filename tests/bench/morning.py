@@ -102,12 +102,16 @@ async def _send_emails(server: SmallServer, mails: Mailbox) -> str:
     """
     await asyncio.sleep(1)
     async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
+        if await database.fetchval("SELECT count(notice_id) FROM letters") < MEMBERS:
+            return ""
         await database.execute(
-            "UPDATE letters SET due_at = NULL;"
+            "UPDATE letters SET due_at = NULL WHERE notice_id IS NULL;"
+            " UPDATE letters SET due_at = now() WHERE due_at > now() AND attempts = 0;"
             " UPDATE webhook_deliveries SET next_attempt_at = now() WHERE status = 'pending';"
             " UPDATE webhook_queues SET due_at = now() WHERE running = '{}' AND due_at > now()"
         )
-        await database.execute("SELECT pg_notify($1, '')", Topic.DELIVERIES.value)
+        for topic in (Topic.DELIVERIES, Topic.TIMERS):
+            await database.execute("SELECT pg_notify($1, '')", topic.value)
     for email in mails.received:
         if visitors.TITLE in str(email["Subject"]):
             return re.findall(rf"{PUBLIC_URL}\S+", email.get_body("plain").get_content())[0]
@@ -115,11 +119,12 @@ async def _send_emails(server: SmallServer, mails: Mailbox) -> str:
 
 
 async def _stop_emails(server: SmallServer, mails: Mailbox) -> bool:
-    """Postpone the remaining e-mails, so that they do not count as the cost of a visit. True once none arrives."""
+    """Hold back the remaining e-mails, so that they do not count as the cost of a visit. True once none arrives."""
     before = len(mails.received)
     async with raw_connection(server.settings["NOTIFICATIONS_DATABASE_URL"]) as database:
         await database.execute(
-            "UPDATE webhook_deliveries SET next_attempt_at = now() + interval '1 hour' WHERE status = 'pending'"
+            "UPDATE letters SET due_at = NULL;"
+            " UPDATE webhook_deliveries SET next_attempt_at = now() + interval '1 hour' WHERE status = 'pending'"
         )
     await asyncio.sleep(3)
     return len(mails.received) == before
