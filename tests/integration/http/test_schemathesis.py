@@ -10,7 +10,7 @@ from typing import Any
 
 import httpx
 import pytest
-from hypothesis import HealthCheck, Phase, given, settings
+from hypothesis import HealthCheck, Phase, given, reject, settings
 from hypothesis import strategies as st
 from hypothesis.errors import Unsatisfiable
 from schemathesis import Case, GenerationMode
@@ -107,7 +107,12 @@ def test_any_request_gets_a_documented_response(
         )
         @given(st.one_of(there, nowhere), st.sampled_from([good.by] * len(CALLERS) + CALLERS))
         def check_response(case: Case[Any], who: Who) -> None:
-            answer = running.send(case, who, good.own)
+            try:
+                answer = running.send(case, who, good.own)
+            except httpx.InvalidURL as error:
+                if "too long" not in str(error):
+                    raise
+                reject()  # httpx does not send a URL of more than 64 kB
             # A 413 means that the body was not read.
             if answer.status_code != httpx.codes.REQUEST_ENTITY_TOO_LARGE:
                 validate(case, answer, checks_to_exclude(name, answer.request.url))
