@@ -4,6 +4,7 @@ from asyncpg import InternalClientError, PostgresError
 from sqlalchemy import ExceptionContext
 from sqlalchemy.exc import DBAPIError
 
+DEADLOCK_DETECTED = "40P01"
 DISK_FULL = "53100"
 LOCK_NOT_AVAILABLE = "55P03"
 
