@@ -14,22 +14,26 @@ from shared.kernel.errors import TooOften
 
 MAX_TRACKED_KEYS = 10_000
 SLOT_TIMEOUT_SECONDS = 10
+_NANOSECONDS = 10**9
 
 
 class RateLimiter:
-    """An in-memory, per-process rate limiter that uses the token bucket algorithm."""
+    """An in-memory, per-process rate limiter that uses the token bucket algorithm.
+
+    It calculates in whole nanoseconds, because the rounding errors of floats can reject a use that is within the limit.
+    """
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
-        self._full_at: dict[Hashable, float] = {}
+        self._full_at: dict[Hashable, int] = {}
         self._most_tracked = MAX_TRACKED_KEYS
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
         """Count one use of ``key``. Raises TooOften if it exceeds the rate of ``most`` uses per ``seconds``."""
-        now, pause = self._clock(), seconds / most
-        full_at = max(self._full_at.get(key, now), now) + pause
-        if full_at - now > seconds:
-            raise TooOften(retry_after=ceil(full_at - now - seconds))
+        now, period = round(self._clock() * _NANOSECONDS), seconds * _NANOSECONDS
+        full_at = max(self._full_at.get(key, now), now) + period // most
+        if full_at - now > period:
+            raise TooOften(retry_after=ceil((full_at - now - period) / _NANOSECONDS))
         if len(self._full_at) >= self._most_tracked:
             self._full_at = {
                 tracked_key: at for tracked_key, at in self._full_at.items() if at > now
@@ -42,7 +46,7 @@ class RateLimiter:
     def give_back(self, key: Hashable, most: int, seconds: int) -> None:
         """Refund one use of ``key``. Pass the same ``most`` and ``seconds`` as to ``check``."""
         if key in self._full_at:
-            self._full_at[key] -= seconds / most
+            self._full_at[key] -= seconds * _NANOSECONDS // most
 
 
 @dataclass(frozen=True, slots=True, eq=False)

@@ -1,6 +1,8 @@
 """Rate limiting per caller."""
 
 import pytest
+from hypothesis import example, given
+from hypothesis import strategies as st
 
 from shared.http.throttling import RateLimiter
 from shared.kernel.errors import TooOften
@@ -28,6 +30,18 @@ def test_quota_allows_a_burst_and_refills_over_time() -> None:
     limits.check("zhang", 3, 60)
     with pytest.raises(TooOften):
         limits.check("zhang", 3, 60)
+
+
+@given(uptime=st.floats(0, 1e9), most=st.integers(1, 100), seconds=st.integers(1, 86_400))
+@example(uptime=30_000.41, most=1, seconds=3600)
+def test_a_burst_has_its_exact_size_at_any_uptime(uptime, most, seconds):
+    limits = RateLimiter(lambda: uptime)
+    for _ in range(most):
+        limits.check("zhang", most, seconds)
+    limits.give_back("zhang", most, seconds)
+    limits.check("zhang", most, seconds)
+    with pytest.raises(TooOften):
+        limits.check("zhang", most, seconds)
 
 
 def test_counted_request_can_be_refunded() -> None:
