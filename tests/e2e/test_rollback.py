@@ -19,7 +19,7 @@ from shared.messaging.rabbit import RabbitBus
 from shared.service import Service
 from tests.integration.membership.office import Unit, an_application
 from tests.support.cases.violation_case import STATEMENT
-from tests.support.deployment.releases import NEWEST, PREVIOUS_MINOR, extract_release, older_in_soak
+from tests.support.deployment.releases import PREVIOUS_MINOR, extract_release, older_in_soak
 from tests.support.deployment.topologies import (
     ServiceProcess,
     configured_services,
@@ -132,8 +132,11 @@ async def test_each_application_is_notified_exactly_once_across_a_rollback(
         assert await association.missed() == 0
 
 
-async def test_letters_and_annulled_entries_open_after_a_rollback(postgres, rabbit, tmp_path):
-    code = await asyncio.to_thread(extract_release, NEWEST, tmp_path / "earlier")
+@pytest.mark.parametrize("revision", older_in_soak(PREVIOUS_MINOR))
+async def test_letters_and_annulled_entries_open_after_a_rollback(
+    revision, postgres, rabbit, tmp_path
+):
+    code = await asyncio.to_thread(extract_release, revision, tmp_path / "earlier")
     async with separate(postgres, rabbit) as suite:
         await ensure_convention(suite)
         async with with_members(suite, 3) as office:

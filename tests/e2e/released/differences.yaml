@@ -76,6 +76,7 @@ answers:
       - "/v1/claim-codes/{batch_id}* has no data"
       - "/v1/clearance-certificates/{clearance_id} has no data"
       - "/v1/clearances/{member_id}/{clearance_id} has no data"
+      - "/v1/declared-names/{name_id} has no data"
       - "/v1/deletion-requests/{request_id} has no data"
       - "/v1/documents/{id} has no data"
       - "/v1/endings/{ending_id} has no data"

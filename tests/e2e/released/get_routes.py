@@ -27,6 +27,7 @@ VALUES = {
     "tile": "000.p/1",
     "from_day": "2026-01-01",
     "to_day": "2026-12-31",
+    "issued_at": "2026-12-31T00:00:00Z",
     "secret": "a" * 43,
     "sha256": "0" * 64,
     "token": "unknown",
