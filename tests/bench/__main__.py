@@ -105,10 +105,10 @@ def main() -> int:
             written = document(machine, ratios, counts, figures, reports)
             options.json.write_text(json.dumps(written, indent=2) + "\n")
     wrong = discrepancies(counts)
-    print(
-        "\n".join(wrong)
-        or f"checked {sum(count.found for count in counts):,} items: none lost or duplicated"
-    )
+    if wrong:
+        print("\n".join(wrong))
+    elif counts:
+        print(f"checked {sum(count.found for count in counts):,} items: none lost or duplicated")
     return 1 if wrong else 0
 
 
