@@ -12,11 +12,19 @@ MAX_FILE_LINES = 650
 MAX_FUNCTION_LINES = 60
 
 
+def statements_in(parent: ast.AST) -> Iterator[ast.AST]:
+    """Yield the statements at any depth. Unlike ``ast.walk``, skip the expressions, which are most of a tree."""
+    for node in ast.iter_child_nodes(parent):
+        if not isinstance(node, ast.expr):
+            yield node
+            yield from statements_in(node)
+
+
 def too_long(file: Path) -> Iterator[str]:
     """Yield ``file`` and each of its functions if they exceed the line limits."""
     if len(file.read_text(encoding="utf-8").splitlines()) > MAX_FILE_LINES:
         yield str(file)
-    for node in ast.walk(tree_of(file)):
+    for node in statements_in(tree_of(file)):
         is_function = isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
         if is_function and node.end_lineno - node.lineno >= MAX_FUNCTION_LINES:
             yield f"{file}: {node.name}"
@@ -33,8 +41,9 @@ def test_no_file_or_function_is_too_long() -> None:
         ("x = 1\n" * 651, 1),
         ("def f():\n" + "    x = 1\n" * 59, 0),
         ("async def f():\n" + "    x = 1\n" * 60, 1),
+        ("class C:\n  def f():\n" + "    x = 1\n" * 60, 1),
     ],
-    ids=["longest file", "file too long", "longest function", "function too long"],
+    ids=["longest file", "file too long", "longest function", "function too long", "method"],
 )
 def test_the_limits_are_exact(source: str, violations: int, tmp_path: Path) -> None:
     (tmp_path / "planted.py").write_text(source)

@@ -37,18 +37,15 @@ def instance_of(error: type[Refusal]) -> Refusal:
     return instance
 
 
-ERRORS = list(errors_in_source())
-
-
 async def test_the_type_url_of_every_error_shows_that_error() -> None:
     apps = [create_app(service, MemoryBus()) for service in services()]
     request = Request({"type": "http", "app": apps[0], "headers": [], "path": "/"})
-    missing = []
+    errors, missing = list(errors_in_source()), []
     async with httpx.AsyncClient(transport=httpx.ASGITransport(Host(apps))) as client:
-        for error in ERRORS:
+        for error in errors:
             url = json.loads(problem(request, instance_of(error)).body)["type"]
             page = await client.get(url)
             if page.status_code != 200 or error.title.zh not in page.text:
                 missing.append(url)
-    assert {"not_found", "day_unknown", "clock_not_advanced"} <= {error.code for error in ERRORS}
+    assert {"not_found", "day_unknown", "clock_not_advanced"} <= {error.code for error in errors}
     assert missing == []

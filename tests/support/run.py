@@ -5,6 +5,7 @@ import os
 from collections import Counter, defaultdict
 from collections.abc import Generator
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -83,7 +84,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """
     timeouts: dict[Path, float] = defaultdict(float)
     for item in items:
-        if item.path.is_relative_to(SCENARIOS) and item.path != MAIN_JOB:
+        if _is_below(item.path, SCENARIOS) and item.path != MAIN_JOB:
             item.add_marker("slow")
         if _uses_session_loop(item):
             item.add_marker(pytest.mark.asyncio(loop_scope="session"), append=False)
@@ -93,12 +94,17 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     items.sort(key=lambda item: -timeouts[item.path])
 
 
+@cache
+def _is_below(file: Path, *folders: Path) -> bool:
+    return any(map(file.is_relative_to, folders))
+
+
 def _uses_session_loop(item: pytest.Item) -> bool:
     """Check whether this is an async test of a service. These share an event loop, because they share their pools."""
     return (
         is_async_test(item)
-        and any(map(item.path.is_relative_to, SERVICE_TESTS))
-        and not item.path.is_relative_to(ON_UVLOOP)
+        and _is_below(item.path, *SERVICE_TESTS)
+        and not _is_below(item.path, ON_UVLOOP)
         and "loop_scope" not in item.get_closest_marker("asyncio").kwargs
     )
 

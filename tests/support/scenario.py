@@ -3,6 +3,7 @@
 import itertools
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from functools import partial
 from typing import Any
 
 from deploy.demo.association import Association
@@ -97,13 +98,9 @@ async def association(suite: Suite, members: int = 5) -> AsyncIterator[Scenario]
     units = [movement["member_id"] for movement in newest["items"]][:members]
     made = scenario_of(suite, units)
 
-    async def is_known() -> bool:
-        answers = [
-            await made.unit(place).request("GET", path)
-            for place in range(members)
-            for path in ("/v1/disputes", "/v1/inbox")
-        ]
-        return all(answer.status_code == 200 for answer in answers)
+    async def is_known(place: int, path: str) -> bool:
+        return (await made.unit(place).request("GET", path)).status_code == 200
 
-    await eventually(is_known)
+    for place, path in itertools.product(range(members), ("/v1/disputes", "/v1/inbox")):
+        await eventually(partial(is_known, place, path))
     yield made

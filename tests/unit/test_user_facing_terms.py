@@ -11,6 +11,7 @@ from jinja2 import Environment, nodes
 
 from services.portal.web.i18n import CATALOGUE
 from shared.kernel.errors import Refusal
+from tests.architecture.source_code import tree_of
 from tests.support.checks.openapi_checks import openapi_documents
 
 ROOT = Path(__file__).parents[2]
@@ -56,7 +57,7 @@ TEXT_FILES = {".md", ".html", ".json", ".conf", ".txt", ".po", ""}
 def texts_of(file: Path) -> Iterator[tuple[int, str]]:
     """Yield the string literals of a Python file, or the lines of another text file, with their line numbers."""
     if file.suffix == ".py":
-        for node in ast.walk(ast.parse(file.read_text("utf-8"))):
+        for node in ast.walk(tree_of(file)):
             if isinstance(node, ast.Constant) and isinstance(node.value, str):
                 yield node.lineno, node.value
     elif file.suffix in TEXT_FILES:
@@ -64,10 +65,11 @@ def texts_of(file: Path) -> Iterator[tuple[int, str]]:
 
 
 def banned_terms_in(file: Path) -> list[str]:
+    banned = re.compile("|".join(PREFERRED))
     return [
         f"{file.name}:{line}: write {PREFERRED[term]} instead of {term}"
         for line, text in texts_of(file)
-        for term in re.findall("|".join(PREFERRED), text)
+        for term in banned.findall(text)
     ]
 
 

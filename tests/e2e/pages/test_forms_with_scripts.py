@@ -57,12 +57,12 @@ async def send(page):
         await page.locator(SEND).click()
 
 
-def photos(count, megabytes):
-    content = bytes(int(megabytes * 2**20))
-    return [
-        {"name": f"{n}.jpg", "mimeType": "image/jpeg", "buffer": content + bytes([n])}
-        for n in range(count)
-    ]
+def photos(folder, count, megabytes):
+    """Write files that are named like photos. Playwright would take a second per megabyte to pass them as buffers."""
+    files = [folder / f"{n}-of-{count}.jpg" for n in range(count)]
+    for n, file in enumerate(files):
+        file.write_bytes(bytes(int(megabytes * 2**20)) + bytes([n]))
+    return files
 
 
 async def test_back_and_send_again_makes_one_petition_unless_a_second_is_wanted(
@@ -134,26 +134,28 @@ async def test_a_complaint_with_a_shrunk_photo_is_filed_once_and_leaves_no_trace
     assert len(await office.with_role(Role.AUTHORITY).list_all("/v1/oversight-reports")) == 1
 
 
-async def test_too_many_photos_are_stopped_before_the_text_is_lost(browser, suite, office):
+async def test_too_many_photos_are_stopped_before_the_text_is_lost(
+    browser, suite, office, tmp_path
+):
     async with opened(browser, suite, "member-a", "/reports/new") as page:
         await expect(page.locator("main")).to_contain_text(
             "Up to 20 MB at a time, for all files together."
         )
         await page.locator("textarea").first.fill("一页长的说明")
-        await page.set_input_files("[name=documents]", photos(5, 5))
+        await page.set_input_files("[name=documents]", photos(tmp_path, 5, 5))
         await page.locator(SEND).click()
         await expect(page.get_by_role("alert")).to_contain_text("more than 20 MB")
-        await page.set_input_files("[name=documents]", photos(3, 6.6))
+        await page.set_input_files("[name=documents]", photos(tmp_path, 3, 6.6))
         await send(page)  # other fields are missing, so the form comes back
         await expect(page.locator("[type=checkbox][name=documents]")).to_have_count(3)
         assert await page.locator("textarea").first.input_value() == "一页长的说明"
 
 
-async def test_an_application_takes_an_ordinary_photo(browser, suite, office):
+async def test_an_application_takes_an_ordinary_photo(browser, suite, office, tmp_path):
     applicant = office.as_("dev:applicant")
     application = await applicant.post("/v1/applications", APPLICATION, 201)
     async with opened(browser, suite, "applicant", f"{page_of(application)}/documents") as page:
-        await page.set_input_files("[type=file]", photos(1, 5.3))
+        await page.set_input_files("[type=file]", photos(tmp_path, 1, 5.3))
         await send(page)
     assert len((await applicant.get(f"{path_of(application)}/documents"))["items"]) == 1
 

@@ -19,7 +19,7 @@ from tests.e2e.scenarios.membership.test_personal_data import LONG_AGO, office, 
 from tests.support.cases.stages import REPORTED
 from tests.support.eventually import eventually
 from tests.support.membership.deletion_office import RNG, DeletionOffice
-from tests.support.membership.personal_data_search import find_traces
+from tests.support.membership.personal_data_search import columns_with, find_traces, read_cells
 from tests.support.pages.portal_client import PortalClient
 from tests.support.requests.mistake import REFUSAL
 from tests.support.requests.world import a_circular, a_mandate, application_fields
@@ -67,7 +67,8 @@ class Markers(dict[str, str]):
 
     async def found(self, office: DeletionOffice) -> dict[str, set[str]]:
         """Return, for each field, the database columns that contain its marker."""
-        found = {field: await find_traces(office.urls, marker) for field, marker in self.items()}
+        cells = await read_cells(office.urls)
+        found = {field: columns_with(cells, marker) for field, marker in self.items()}
         return {field: columns for field, columns in found.items() if columns}
 
     async def check_stored(self, office: DeletionOffice, *routes: str) -> None:

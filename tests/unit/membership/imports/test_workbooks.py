@@ -209,16 +209,16 @@ LONG = "".join(random.Random(1).choices("abcdefghij", k=100_000)) * 12
 @pytest.mark.parametrize(
     "xml",
     [
-        f"<si><t>{LONG}</t></si>",
-        f'<si a="{LONG}"><t>a</t></si>',
-        f"<!--{LONG}--><si><t>a</t></si>",
-        "".join(f"<si><t>{LONG[n : n + 100]}</t></si>" for n in range(300_000)),
+        lambda: f"<si><t>{LONG}</t></si>",
+        lambda: f'<si a="{LONG}"><t>a</t></si>',
+        lambda: f"<!--{LONG}--><si><t>a</t></si>",
+        lambda: "".join(f"<si><t>{LONG[n : n + 100]}</t></si>" for n in range(300_000)),
     ],
     ids=["long text", "long attribute", "long comment", "many texts"],
 )
 @pytest.mark.slow
-def test_oversized_shared_strings_are_refused(xml: str) -> None:
-    strings = f'<sst xmlns="{NAMESPACE}">{xml}</sst>'.encode()
+def test_oversized_shared_strings_are_refused(xml) -> None:
+    strings = f'<sst xmlns="{NAMESPACE}">{xml()}</sst>'.encode()
     assert rejection_reason(with_shared_strings(workbook(GOOD), strings)) == TOO_LARGE
 
 

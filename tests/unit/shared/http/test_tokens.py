@@ -14,7 +14,6 @@ from hypothesis import strategies as st
 from jwt.utils import base64url_encode
 
 from shared.http.strict import SubjectBody
-from shared.http.tokens import MAX_CACHED_TOKENS
 from shared.kernel.actor import Actor, Issuer, Role, Subject
 from tests.support.sign_in.access_tokens import (
     EC,
@@ -302,9 +301,10 @@ async def test_a_cached_token_does_not_affect_other_tokens() -> None:
     assert await bench.verify(token(sub="u2")) == Actor(Subject(ISSUER, "u2"))
 
 
-async def test_the_least_recently_used_token_is_removed_from_the_cache() -> None:
+async def test_the_least_recently_used_token_is_removed_from_the_cache(monkeypatch) -> None:
+    monkeypatch.setattr("shared.http.tokens.MAX_CACHED_TOKENS", 4)
     bench = VerifierHarness()
-    shown = [token(sub=f"u{number}") for number in range(MAX_CACHED_TOKENS + 1)]
+    shown = [token(sub=f"u{number}") for number in range(5)]
     for each in shown[:-1]:
         await bench.verify(each)
     await bench.verify(shown[0])
