@@ -153,6 +153,7 @@ def test_all_rows_of_a_sheet_are_read_under_any_part_name(name: str) -> None:
     assert read(data) == [(n, row) for n, row in enumerate(rows, start=1)]
 
 
+@pytest.mark.slow
 def test_a_large_image_in_the_workbook_is_ignored() -> None:
     logo = bytes(random.Random(1).choices(range(256), k=5_000_000))
     assert read(with_parts(workbook(GOOD), {"xl/media/logo.png": logo})) == [(1, list(GOOD))]
@@ -276,19 +277,16 @@ def test_xml_entities_are_refused(sheet: bool) -> None:
 @pytest.mark.parametrize(
     "parts",
     [
-        {SHEET: sheet_of([xml_row(1, "a" * 30_000_000)])},
-        {SHEET: b" " * 300_000_000},
-        {"xl/theme/theme1.xml": bytes(range(256)) * 20_000},
-        {f"xl/media/{n}.png": b"" for n in range(1_001)},
+        lambda: {SHEET: sheet_of([xml_row(1, "a" * 30_000_000)])},
+        lambda: {SHEET: b" " * 300_000_000},
+        lambda: {"xl/theme/theme1.xml": bytes(range(256)) * 20_000},
+        lambda: {f"xl/media/{n}.png": b"" for n in range(1_001)},
     ],
     ids=["compression ratio", "total size", "another part", "number of parts"],
 )
 @pytest.mark.slow
-def test_a_zip_bomb_is_refused_before_it_is_unpacked(
-    parts: dict[str, bytes],
-) -> None:
-    data = with_parts(workbook(GOOD), parts)
-    del parts
+def test_a_zip_bomb_is_refused_before_it_is_unpacked(parts) -> None:
+    data = with_parts(workbook(GOOD), parts())
     tracemalloc.start()
     assert rejection_reason(data) == TOO_LARGE
     _, most = tracemalloc.get_traced_memory()
