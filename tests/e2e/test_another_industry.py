@@ -141,6 +141,7 @@ async def follow_email_link(industry: Industry, address: str) -> Page:
     return tab
 
 
+@pytest.mark.soak
 @pytest.mark.timeout(300)
 async def test_founding_succeeds_after_a_text_correction_and_a_dropped_unit(
     industry: Industry,

@@ -60,6 +60,7 @@ async def let_time_pass(suite: SeparateSuite, days: int) -> None:
             await tx.run(NOTIFY, topics=[Topic.TIMERS], sender="")
 
 
+@pytest.mark.deploy
 @pytest.mark.rabbit
 @pytest.mark.parametrize("down", ["broker", pytest.param("membership", marks=pytest.mark.soak)])
 async def test_a_ballot_is_decided_while_membership_or_the_broker_is_down(

@@ -91,6 +91,7 @@ async def running_with_provider(postgres: TestPostgres, provider: str) -> AsyncI
         yield own_url
 
 
+@pytest.mark.deploy
 async def test_people_keep_their_mandates_when_a_provider_replaces_sign_in_by_mail(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -112,6 +112,7 @@ async def check_webhook(deployed: Scenario, receiver: Receiver, secret: str) -> 
     assert all(request.is_signed_with(key) for request in receiver.received[seen:])
 
 
+@pytest.mark.deploy
 async def test_an_association_moves_from_a_trial_to_a_deployment(
     postgres: TestPostgres, rabbit: RabbitNode, data: Path, tmp_path: Path
 ) -> None:

@@ -24,6 +24,7 @@ STOP_SECONDS = 45
 pytestmark = pytest.mark.rabbit
 
 
+@pytest.mark.deploy
 async def test_running_requests_are_completed_when_a_service_stops(
     postgres: TestPostgres, rabbit: RabbitNode
 ) -> None:

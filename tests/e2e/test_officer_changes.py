@@ -234,6 +234,7 @@ async def dismiss(office: Office, address: str, second: Caller) -> None:
     )
 
 
+@pytest.mark.soak
 async def test_approved_officer_changes_hold_until_the_settings_entry_changes(
     office: Office,
 ) -> None:

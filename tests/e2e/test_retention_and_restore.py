@@ -167,6 +167,7 @@ async def expire_retention_periods(
     assert await stored_personal_values(postgres) == set()
 
 
+@pytest.mark.deploy
 async def test_restoring_an_older_backup_does_not_bring_back_deleted_data(
     postgres: TestPostgres, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -179,6 +179,7 @@ async def test_in_a_trial_a_member_signs_in_renews_votes_and_signs_out(
             await check_sign_out(tab, portal)
 
 
+@pytest.mark.soak
 async def test_email_sign_in_renews_and_is_required_again_after_sign_out(
     postgres: TestPostgres, monkeypatch: pytest.MonkeyPatch
 ) -> None:

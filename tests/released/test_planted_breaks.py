@@ -77,6 +77,7 @@ def changed(text: str, before: str, after: str) -> str:
     return text.replace(before, after)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "sentence"),
     [

@@ -18,7 +18,7 @@ from tests.support.ports import free_port
 from tests.support.postgres import ZONE
 from tests.support.tools import ToolMissing, find_tool
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 CONFIGURATION = """
 [databases]

@@ -77,6 +77,7 @@ def test_smtp_url_accepts_passwords_with_special_characters(password: str) -> No
     assert server["password"] == password.replace("%23%2F%3F%40%25", "#/?@%")
 
 
+@pytest.mark.deploy
 @pytest.mark.parametrize(
     ("variable", "value"),
     [

@@ -42,7 +42,7 @@ from tests.support.suite import running
 OLD, NEW = "1a" * 32, "2b" * 32
 NAMES = ("membership", "cases", "amendments", "notifications")
 
-pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
+pytestmark = [pytest.mark.deploy, pytest.mark.rabbit]
 
 
 @pytest.fixture

@@ -72,7 +72,7 @@ async def amendments(*arguments, **environment):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.deploy
 async def test_a_service_waits_for_its_own_migration_and_is_not_ready_without_the_broker(postgres):
     name, port = f"alone_{os.getpid()}", free_port()
     own = {"AMENDMENTS_DATABASE_URL": postgres.server.url(name, name)}

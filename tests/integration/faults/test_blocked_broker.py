@@ -18,7 +18,7 @@ from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.messaging.events import an_event
 from tests.support.postgres import read_value
 
-pytestmark = [pytest.mark.slow, pytest.mark.rabbit]
+pytestmark = [pytest.mark.deploy, pytest.mark.rabbit]
 
 PUBLISHED = text("SELECT published_at IS NOT NULL FROM outgoing_events")
 

@@ -67,6 +67,7 @@ async def test_confirmed_messages_survive_crashes_of_the_broker(
     assert confirmed <= consumed
 
 
+@pytest.mark.deploy
 async def test_message_that_crashes_its_consumer_does_not_block_others(
     new_database: NewDatabase, breakable_rabbit: RabbitNode
 ) -> None:

@@ -43,6 +43,7 @@ def one_request_a_minute(world: World) -> Iterator[None]:
     state.service = service
 
 
+@pytest.mark.deploy
 @pytest.mark.usefixtures("one_request_a_minute")
 @pytest.mark.parametrize(("megabytes", "times"), [(0.1, 8), (2, 8), (20, 1)])
 async def test_rejected_upload_receives_its_error_response_through_the_gateway(

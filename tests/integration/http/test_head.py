@@ -7,7 +7,7 @@ import pytest
 
 from tests.integration.deploy.gateway.test_hub import running_hub
 from tests.integration.http.sockets import listening
-from tests.support.requests.registry import READS, REQUESTS
+from tests.support.requests.registry import REQUESTS, SAMPLE_OR_ALL_READS
 from tests.support.requests.world import World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -25,9 +25,10 @@ async def status_and_headers(
     return answer.status_code, {k: v for k, v in answer.headers.items() if k not in IGNORED_HEADERS}
 
 
-async def test_head_gets_the_status_and_the_headers_of_get(world: World) -> None:
+@pytest.mark.parametrize("reads", SAMPLE_OR_ALL_READS)
+async def test_head_gets_the_status_and_the_headers_of_get(world: World, reads) -> None:
     paths = {"/docs": {}, "/openapi/cases.json": {}, "/v1/nothing": {}, "/v1/claims": {}}
-    for operation in sorted(READS):
+    for operation in reads:
         read = await REQUESTS[operation](world)
         if read.method == "GET":
             paths[read.path] = {**read.headers, **world.headers(read.by, read.own)}

@@ -78,6 +78,7 @@ async def test_fifty_concurrent_requests_with_one_key_create_one_draft(world: Wo
         assert len({answer.headers[name] for answer in answers}) == 1
 
 
+@pytest.mark.slow
 async def test_fifty_concurrent_requests_without_a_key_create_fifty_drafts(world: World) -> None:
     """Control test: shows that it is the key that prevents duplicates in the previous test."""
     secretary, body = world.as_(Who.SECRETARY), circular_titled("五十份")

@@ -145,7 +145,7 @@ def cookies_of(world: World, who: Who) -> dict[str, str]:
     return {name: value for name, value in cookies.items() if value}
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.parametrize("who", [Who.PUBLIC, Who.APPLICANT, Who.FULL, *ORGAN])
 async def test_pages_make_no_api_call_per_row(full_world: World, who: Who) -> None:
     """Opens each page without an id, and one page of each kind that these link to, but no forms or files."""

@@ -128,7 +128,10 @@ class Crawler:
         return [path for path in paths if path.startswith("/") and not urlsplit(path).netloc]
 
 
-@pytest.mark.parametrize("who", [Who.PUBLIC, Who.FULL, Who.REGISTRAR])
+@pytest.mark.parametrize(
+    "who",
+    [Who.FULL, *(pytest.param(who, marks=pytest.mark.soak) for who in (Who.PUBLIC, Who.REGISTRAR))],
+)
 async def test_all_links_work_and_use_the_public_url(
     world: World, deployment: httpx.AsyncClient, who: Who
 ) -> None:

@@ -345,6 +345,7 @@ async def test_concurrent_transactions_that_store_one_event_do_not_deadlock(
     assert await subscriber.handler.handle_waiting() == 1
 
 
+@pytest.mark.slow
 async def test_concurrent_consumers_and_handlers_give_each_event_one_effect_in_order(
     subscriber: Subscriber, caplog: pytest.LogCaptureFixture
 ) -> None:

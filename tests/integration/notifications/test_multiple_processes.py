@@ -21,7 +21,7 @@ from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.eventually import eventually
 from tests.support.suite import ISSUER
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 NOWHERE = "http://127.0.0.1:9/"
 SLOW_SECONDS = 6

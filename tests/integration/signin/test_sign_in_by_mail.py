@@ -130,6 +130,7 @@ async def test_a_scanner_that_sends_head_gets_the_headers_of_the_sign_in_page(
     assert (head.status_code, head.headers) == (200, page.headers)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("to", "browser", "language"),
     [("/en/inbox", "zh-CN", "en"), ("/zh/", "en", "zh"), ("/", "en", "en"), ("/", "fr", "zh")],

@@ -2,6 +2,8 @@
 
 from collections.abc import Awaitable, Callable
 
+import pytest
+
 from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.tables import missed_addressees
 from services.notifications.mail.usecases.unsubscription import unsubscribe_token
@@ -433,3 +435,9 @@ SAMPLE: tuple[Operation, ...] = (
     ("notifications", "list_incoming_events"),
 )
 """Operations with each kind of input and access rule. A test of all operations runs these in a faster tier."""
+
+SAMPLE_OR_ALL_READS = [
+    pytest.param([one for one in SAMPLE if one in READS], id="sample"),
+    pytest.param(sorted(READS), id="all", marks=pytest.mark.soak),
+]
+"""Parameters for tests of code that treats all routes alike, such as a middleware."""

@@ -34,6 +34,7 @@ DRAFT = {
 }
 
 
+@pytest.mark.soak
 async def test_published_result_blocks_imports_so_two_officers_record_a_meeting(
     suite: Suite,
 ) -> None:

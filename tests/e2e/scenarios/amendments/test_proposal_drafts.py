@@ -289,6 +289,7 @@ async def test_conflicting_proposals_link_to_each_other_and_effective_date_is_sa
         assert f'href="/en{page_of(other)}"' in await author.html(page_of(one))
 
 
+@pytest.mark.soak
 async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
     scenario: Scenario, author: PortalClient
 ) -> None:
@@ -307,6 +308,7 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
         assert (made["base_version"], made["changes"]) == (2, proposal["changes"])
 
 
+@pytest.mark.soak
 async def test_a_draft_warns_of_an_open_ballot_and_of_an_unpublished_amendment(
     suite: Suite, scenario: Scenario, author: PortalClient
 ) -> None:

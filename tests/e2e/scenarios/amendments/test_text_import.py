@@ -144,6 +144,7 @@ async def test_the_approver_sees_the_imported_text_and_its_differences(
     await secretary.api.post(f"/v1{waiting}/retraction", expect=200)
 
 
+@pytest.mark.soak
 async def test_no_page_cites_an_article_of_the_reference_convention(
     suite: Suite, scenario: Scenario
 ) -> None:

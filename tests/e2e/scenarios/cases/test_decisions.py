@@ -95,6 +95,7 @@ async def test_cancellation_requires_full_hearing_period_and_can_be_annulled(sui
         assert again["code"] == "done_before"
 
 
+@pytest.mark.soak
 async def test_a_reconsideration_cannot_be_late_or_increase_the_measure(suite: Suite) -> None:
     async with association(suite) as scenario:
         case = await scenario.case(C)
@@ -180,6 +181,7 @@ async def test_only_representatives_with_cases_scope_see_the_allegation(
         assert "to the allegations in case" not in await people["circulars"].text("/inbox")
 
 
+@pytest.mark.soak
 async def test_a_case_continues_after_the_report_is_withdrawn(suite: Suite) -> None:
     """Art. 22."""
     async with association(suite) as scenario:

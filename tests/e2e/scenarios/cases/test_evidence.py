@@ -156,6 +156,7 @@ async def test_an_inspection_leads_to_a_case(suite: Suite) -> None:
         assert late["code"] == "not_asked"
 
 
+@pytest.mark.soak
 async def test_conduct_is_judged_by_the_version_in_force_at_the_time(suite: Suite) -> None:
     """Art. 22. If the provision was amended during the conduct, the allegation is split into one for each version."""
     async with association(suite) as scenario:

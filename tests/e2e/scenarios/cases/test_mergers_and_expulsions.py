@@ -168,6 +168,7 @@ async def test_deferred_cancellation_waits_for_pending_reconsideration(
         ]
 
 
+@pytest.mark.soak
 async def test_extending_reconsideration_deadline_postpones_the_cancellation(suite: Suite) -> None:
     async with association(suite, 1) as scenario:
         case, term = await scenario.case(A), "violation.reconsideration_term"
@@ -210,6 +211,7 @@ async def test_second_cancellation_takes_effect_when_the_first_is_annulled(suite
         assert await cancelling_case_ids(scenario, A) == [None]
 
 
+@pytest.mark.soak
 async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Suite) -> None:
     async with association(suite, 2) as scenario:
         first, second = [await scenario.case(A) for _ in range(2)]

@@ -30,6 +30,7 @@ def findings_of(result: Any) -> list[tuple[str, bool]]:
     return [(one["provision"], one["is_breach"]) for one in result["findings"]]
 
 
+@pytest.mark.soak
 async def test_a_decision_and_a_reconsideration_each_drop_one_finding(suite: Suite) -> None:
     async with association(suite) as scenario:
         alleged = [{**CONDUCT, "provision": f"art_{number}"} for number in (11, 12, 13)]
@@ -97,6 +98,7 @@ async def test_correcting_a_cited_article_requires_two_officers_and_a_hearing(
         assert "Case reopened" in page
 
 
+@pytest.mark.soak
 async def test_unit_expelled_after_reopening_gets_one_more_reconsideration(suite: Suite) -> None:
     async with association(suite) as scenario:
         case, unit = await scenario.case(D), scenario.unit(D)

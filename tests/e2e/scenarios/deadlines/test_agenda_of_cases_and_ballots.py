@@ -33,6 +33,7 @@ ACTION_BY_NOTICE_KIND = {
 }
 
 
+@pytest.mark.soak
 async def test_agenda_matches_the_automatic_actions_of_the_next_90_days(suite: Suite) -> None:
     async with association(suite, MEMBERS) as scenario:
         matters = await start_all_deadlines(scenario)

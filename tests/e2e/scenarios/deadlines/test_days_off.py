@@ -90,6 +90,7 @@ async def start_deadlines(scenario: Scenario) -> str:
     return ballot
 
 
+@pytest.mark.soak
 async def test_secretary_is_reminded_in_december_to_record_next_years_holidays(
     suite: Suite,
 ) -> None:

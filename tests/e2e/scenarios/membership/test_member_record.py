@@ -48,6 +48,7 @@ async def open_a_ballot(scenario: Scenario) -> str:
     return f"/v1/proposals/{proposed['id']}"
 
 
+@pytest.mark.soak
 async def test_a_unit_reads_its_record_before_and_after_it_leaves(suite: Suite) -> None:
     async with association(suite, 1) as earlier:
         await issue_circular(earlier, "加入之前")

@@ -254,6 +254,7 @@ async def test_blocked_result_remains_only_in_the_docket(office: DeletionOffice)
     await eventually(is_told)
 
 
+@pytest.mark.soak
 async def test_postal_reporters_details_are_deleted_after_retention_period(
     office: DeletionOffice,
 ) -> None:

@@ -180,6 +180,7 @@ async def _has_roster(tx: Transaction) -> Any:
     return await tx.value("SELECT count(*) > 0 FROM roster_mandates")
 
 
+@pytest.mark.soak
 async def test_former_members_email_is_retained_while_a_petition_is_open(
     office: DeletionOffice,
 ) -> None:

@@ -36,6 +36,7 @@ def unit_in(lines: list[list[str]]) -> ChangeRow:
     return unit
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(
     "address", ["/zh/sheets/members.csv", "/en/sheets/members.csv", "/files/members.csv"]
 )

@@ -197,6 +197,7 @@ async def test_unit_without_mandates_is_unreachable_until_claimed_or_cleared(
         assert (await first_registrar.api.get(f"/v1{LIST}"))["total"] == 0
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(
     ("ending", "last"),
     [("dissolution", "注销登记已取消"), ("withdrawal", "撤回退出声明")],

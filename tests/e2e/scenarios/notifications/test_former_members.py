@@ -135,6 +135,7 @@ async def test_former_member_gets_answers_and_reads_only_its_own_records(
             await unit.get(path, expect=404)
 
 
+@pytest.mark.soak
 async def test_the_answer_to_a_merged_unit_reaches_its_address_and_its_successor(
     suite: Suite, mails: Mailbox
 ) -> None:

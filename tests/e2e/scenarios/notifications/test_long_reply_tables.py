@@ -38,6 +38,7 @@ def rows_in(page):
     return page.partition('<table class="table')[2].partition("</table>")[0].count('scope="row"')
 
 
+@pytest.mark.soak
 async def test_a_long_table_has_pages_a_search_and_the_totals_of_all_replies(suite):
     async with association(suite, REPLIED + SILENT) as scenario:
         office, units = PortalClient(suite, "li", Role.SECRETARY), scenario.units

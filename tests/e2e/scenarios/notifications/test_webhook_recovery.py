@@ -90,6 +90,7 @@ async def until_printed(lines: list[str], words: str) -> None:
     await eventually(is_printed)
 
 
+@pytest.mark.soak
 async def test_forwarding_catches_up_after_a_weekend(suite: Suite, tmp_path: Path) -> None:
     """Uses the forwarding command and the receiver from ``/docs/webhooks``. Both are stopped, and the receiver restarts
     last.

@@ -144,6 +144,7 @@ async def test_a_reply_form_written_as_text_survives_the_builder(secretary: Port
     assert (await secretary.api.get(preview))["questions"] == questions
 
 
+@pytest.mark.soak
 async def test_a_draft_says_why_it_was_not_sent_as_scheduled(
     suite: Suite, secretary: PortalClient
 ) -> None:

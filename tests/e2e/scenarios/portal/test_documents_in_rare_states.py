@@ -35,6 +35,7 @@ async def name_of(scenario, place):
     return (await scenario.public().get(f"/v1/members/{scenario.units[place]}"))["legal_name_en"]
 
 
+@pytest.mark.soak
 async def test_each_review_of_a_cancellation_says_what_stands(suite):
     async with association(suite, 1) as scenario:
         case = await scenario.case(0)
@@ -63,6 +64,7 @@ async def test_each_review_of_a_cancellation_says_what_stands(suite):
         )
 
 
+@pytest.mark.soak
 async def test_after_a_merger_the_letters_name_both_organizations(suite):
     async with association(suite, 2) as scenario:
         accused, successor = await name_of(scenario, 0), await name_of(scenario, 1)

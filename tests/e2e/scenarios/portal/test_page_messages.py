@@ -51,6 +51,7 @@ async def apply(applicant: PortalClient, seed: int, **but: Any) -> dict[str, Any
     return made
 
 
+@pytest.mark.soak
 async def test_a_secretary_reads_who_can_promulgate_her_proposal(suite: Suite) -> None:
     """Before she submits it, on her home page, and on the proposal."""
     who = "a secretary who neither proposed nor seconded it"

@@ -111,6 +111,7 @@ async def decided_case(scenario: Scenario, colleague: PortalClient) -> dict[str,
     return case
 
 
+@pytest.mark.soak
 async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 3) as scenario:
@@ -160,6 +161,7 @@ async def test_what_was_missed_stays_on_top_until_it_is_done(suite: Suite) -> No
         assert await lines(secretary) == []
 
 
+@pytest.mark.soak
 async def test_many_missed_duties_do_not_crowd_out_a_running_one(suite: Suite) -> None:
     await ensure_convention(suite)
     async with association(suite, 1) as scenario:

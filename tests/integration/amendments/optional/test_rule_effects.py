@@ -132,7 +132,11 @@ def rule_change_draft(key: str, value: Json) -> Json:
     return a_draft("art_27", rule_changes=stated)
 
 
-@pytest.mark.parametrize(("key", "value", "of"), RULES, ids=lambda part: str(part)[:24])
+@pytest.mark.parametrize(
+    ("key", "value", "of"),
+    [RULES[0], *(pytest.param(*one, marks=pytest.mark.soak) for one in RULES[1:])],
+    ids=lambda part: str(part)[:24],
+)
 @pytest.mark.slow
 async def test_the_effect_of_a_rule_equals_a_replay_of_the_past(
     postgres: TestPostgres, key: str, value: Json, of: str

@@ -17,7 +17,7 @@ from tests.support.deployment.topologies import ServiceProcess, serving_jwks
 from tests.support.postgres import ZONE
 from tests.support.suite import ISSUER
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.soak
 
 SIZE, UPLOADS, AT_ONCE = 20 * 1024**2, 8, 4
 MAX_MEMORY_GROWTH = 20 * 1024**2

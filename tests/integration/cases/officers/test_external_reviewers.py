@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from deploy.demo.association import NO_CONFLICT
 from deploy.demo.caller import Caller
 from shared.kernel.actor import Role, Scope, Subject
@@ -42,6 +44,7 @@ async def with_officers(office: CaseOffice, *numbers: int) -> None:
         await set_officer(office, f"officer {number}", Role.CASE_OFFICER)
 
 
+@pytest.mark.slow
 async def test_external_decider_sees_one_case_is_notified_and_then_loses_access(
     office: CaseOffice, pages: CasePages
 ) -> None:

@@ -243,6 +243,7 @@ async def test_three_experts_hear_an_appeal_that_succeeds_in_part(office: CaseOf
     assert "钱红" in str(await case.unit.list_all(f"{case.path}/docket"))
 
 
+@pytest.mark.soak
 async def test_51_customers_complain_about_one_charge(office: CaseOffice) -> None:
     """Bluebell Mobile answers once and promises a refund. Each customer gets an answer, and reads no other
     complaint.

@@ -86,6 +86,7 @@ def test_key_mismatch_is_detected_before_anything_is_restored(
     assert "when you start the services: CASES_AUTHORITY_KEY, CASES_RECEIPT_KEY" in restored.output
 
 
+@pytest.mark.deploy
 @pytest.mark.parametrize("later", ["", "5f" * 32])
 @pytest.mark.usefixtures("keys")
 def test_backup_made_without_an_authority_key_is_restored_without_one(
@@ -141,6 +142,7 @@ def folders(tmp_path: Path) -> Iterator[list[Path]]:
             subprocess.run(["rm", "-rf", (folder / "postgres").resolve()], check=True)
 
 
+@pytest.mark.deploy
 def test_data_folder_of_gongyue_up_can_be_backed_up_running_or_stopped(
     folders: list[Path], tmp_path: Path
 ) -> None:

@@ -173,6 +173,7 @@ def test_a_file_that_cannot_be_restored_changes_nothing(
     assert {query_int(url, COUNT) for url in empty_databases.values()} == {0}
 
 
+@pytest.mark.deploy
 @pytest.mark.usefixtures("populated_databases")
 def test_backup_never_overwrites_and_leaves_no_file_on_a_full_disk(tmp_path: Path) -> None:
     file = tmp_path / "gongyue.zip"
@@ -214,6 +215,7 @@ def test_backup_warns_if_only_a_later_release_can_restore_it(
     assert text in saved.output
 
 
+@pytest.mark.deploy
 async def test_an_interrupted_backup_leaves_no_file(
     populated_databases: Urls, tmp_path: Path
 ) -> None:

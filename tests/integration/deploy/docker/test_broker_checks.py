@@ -80,6 +80,7 @@ async def run(*arguments: str) -> dict[str, str]:
     return dict(re.findall(r"^✗ ([\w ]+): (.*)", result.output, re.M))
 
 
+@pytest.mark.deploy
 async def test_missing_broker_permissions_are_reported_until_topology_fixes_them(
     worker: RunningApp,
 ) -> None:

@@ -12,7 +12,7 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
-from tests.support.requests.registry import READS, REQUESTS
+from tests.support.requests.registry import REQUESTS, SAMPLE_OR_ALL_READS
 from tests.support.requests.world import Request, Who, World
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="session")]
@@ -53,14 +53,14 @@ def without_rules_for_tokens(configuration: str) -> str:
     return "\n".join(lines).replace("proxy_cache public;", everything)
 
 
-async def wrongly_cached_paths(world: World, http: httpx.AsyncClient) -> AsyncIterator[str]:
+async def wrongly_cached_paths(world: World, http: httpx.AsyncClient, reads) -> AsyncIterator[str]:
     """Yield the paths for which the gateway returns a response that the services did not give to this caller.
 
     Background workers change some resources between two requests, and change gauges back again. So an earlier response
     to the same caller is correct too, and only a difference that repeats counts, as a cached one does.
     """
     correct = defaultdict(list)
-    for operation in READS:
+    for operation in reads:
         read = await REQUESTS[operation](world)
         if read.method != "GET":
             continue
@@ -91,14 +91,16 @@ def comparable(answer: httpx.Response) -> tuple[int, Any]:
     return answer.status_code, answer.content
 
 
-async def test_cache_never_serves_another_callers_response(world: World) -> None:
+@pytest.mark.parametrize("reads", SAMPLE_OR_ALL_READS)
+async def test_cache_never_serves_another_callers_response(world: World, reads) -> None:
     async with gateway(world.host) as http:
-        assert [path async for path in wrongly_cached_paths(world, http)] == []
+        assert [path async for path in wrongly_cached_paths(world, http, reads)] == []
 
 
-async def test_a_cache_that_ignores_tokens_is_detected(world: World) -> None:
+@pytest.mark.parametrize("reads", SAMPLE_OR_ALL_READS)
+async def test_a_cache_that_ignores_tokens_is_detected(world: World, reads) -> None:
     async with gateway(world.host, change=without_rules_for_tokens) as http:
-        assert await anext(wrongly_cached_paths(world, http))
+        assert await anext(wrongly_cached_paths(world, http, reads))
 
 
 async def test_concurrent_register_reads_are_served_from_the_cache(world: World) -> None:

@@ -18,7 +18,7 @@ from deploy.postgres.binaries import installations
 from deploy.postgres.data_folder import PostgresUnavailable
 from deploy.postgres.server import EmbeddedPostgres
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 OTHER_PROCESS = """
 import sys

@@ -21,7 +21,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.suite import prepare, serving
 from tests.support.eventually import eventually
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 OLD, NEW = min(installations()), max(installations())
 APPLICATION = {

@@ -129,6 +129,22 @@ def assert_recount_succeeds(visitor: httpx.Client) -> None:
     )[0]
 
 
+def test_demo_users_have_tasks_and_the_links_of_the_home_page_work(
+    data: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    copy_example(data, tmp_path_factory)
+    simulate_downtime(data)
+    with running(data, "--demo") as visitor:
+        assert_every_user_has_a_task(visitor)
+        assert_home_page_has_demo_links(visitor)
+        assert_recount_succeeds(visitor)
+        authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
+        (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
+        assert (data / key).exists()
+        assert_one_vote_decides_the_ballot(visitor)
+
+
+@pytest.mark.deploy
 def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     data: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
@@ -141,11 +157,6 @@ def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     with running(data, "--demo") as visitor:
         assert before < now_in(visitor) < before + timedelta(minutes=10)
         assert_every_user_has_a_task(visitor)
-        assert_home_page_has_demo_links(visitor)
-        assert_recount_succeeds(visitor)
-        authority = {"login_hint": "authority", "to": "/en/oversight-reports"}
-        (key,) = re.findall(r"\.gongyue/([\w/.]+)", visitor.get("/sign-in", params=authority).text)
-        assert (data / key).exists()
         assert_one_vote_decides_the_ballot(visitor)
     with running(data, "--fresh") as visitor:
         assert_every_user_has_a_task(visitor)
@@ -157,6 +168,7 @@ def test_demo_users_have_tasks_after_a_month_of_downtime_and_after_a_reset(
     assert "Nothing was deleted" in error_from_fresh(data)
 
 
+@pytest.mark.deploy
 def test_real_data_without_members_is_untouched_by_demo_and_fresh(data: Path) -> None:
     with running(data) as visitor:
         visitor.post("/v1/oversight-reports", json={"text": "未回避"}).raise_for_status()

@@ -22,7 +22,7 @@ from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port
 from tests.support.postgres import raw_connection
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 TIMEOUT_SECONDS = 60
 GONGYUE = ("-m", "deploy.cli")

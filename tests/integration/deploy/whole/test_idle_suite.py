@@ -11,7 +11,7 @@ from tests.support.deployment.topologies import embedded
 from tests.support.eventually import eventually
 from tests.support.postgres import ZONE, TestPostgres, read_value
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.deploy
 
 SECONDS = 4
 TRANSACTIONS = text(

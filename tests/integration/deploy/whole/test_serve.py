@@ -78,6 +78,7 @@ async def test_production_has_no_test_clock_or_demo_login_and_requires_2fa(
         assert 'name="number"' in page
 
 
+@pytest.mark.deploy
 async def test_circular_is_delivered_despite_server_and_postgresql_crashes(
     server: SmallServer, mails: Mailbox
 ) -> None:

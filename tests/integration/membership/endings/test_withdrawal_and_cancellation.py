@@ -244,6 +244,7 @@ async def test_request_waiting_for_the_lock_is_rejected_if_the_membership_ends_m
     assert await endings(office) == ["withdrawn"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["withdrawal", "cancellation"])
 async def test_first_of_two_endings_that_wait_for_the_lock_takes_effect(
     office: Office, first: str

@@ -53,7 +53,7 @@ async def test_messy_list_as_a_workbook_is_refused_for_the_same_lines(office: Of
     assert refused == lines
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.slow
 async def test_workbook_of_1200_units_gives_the_same_register_as_its_csv(
     office: Office,

@@ -85,7 +85,7 @@ async def test_messy_list_without_its_bad_lines_is_accepted(office: Office) -> N
     assert {member["legal_name_zh"] for member in members} <= set(names)
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 async def test_import_of_1200_units_fills_the_register(office: Office) -> None:
     """Each row increments the register version, and the hash chain stays intact."""
     file = read_data_file("roll.csv")

@@ -165,6 +165,7 @@ async def test_a_unit_that_joins_while_the_list_is_written_joins_once(office: Of
     assert (await office.public.get("/v1/register"))["members_count"] == len(units)
 
 
+@pytest.mark.soak
 async def test_import_resumes_after_its_process_is_killed(office: Office) -> None:
     units = units_for(office)
     job = await upload_list(office, member_list_csv(*units))

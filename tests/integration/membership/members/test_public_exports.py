@@ -8,6 +8,7 @@ from functools import partial
 
 import httpx
 import openpyxl
+import pytest
 import pytest_asyncio
 from starlette.applications import Starlette
 
@@ -91,6 +92,7 @@ async def test_file_is_built_once_for_anonymous_callers_and_never_shared_with_ot
     await download(office.public, "/v1/members?limit=0", expect=422)
 
 
+@pytest.mark.slow
 async def test_every_change_shows_with_or_without_a_new_register_version(office: Office):
     guest, seen = office.app.as_("guest"), [None]
 
@@ -131,6 +133,7 @@ async def test_file_of_a_sector_is_not_served_after_the_sector_is_abolished(offi
     await download(office.public, path, expect=422)
 
 
+@pytest.mark.slow
 async def test_portal_builds_each_file_once_with_the_content_that_a_signed_in_guest_gets(
     office: Office, threads
 ):

@@ -13,7 +13,7 @@ from shared.kernel.actor import Role
 from tests.integration.membership.office import DAY, Office, particulars_of
 from tests.support.membership.register_rules import DatedValue, UnitHistory, renamings, value_on
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.soak
 
 UNITS, STEPS = 30, 60
 OBJECTION_DAYS = 11  # ten full days lie between recording a merger and its effective date

@@ -35,6 +35,7 @@ async def test_the_numbers_of_a_year_have_no_gaps(office: Office) -> None:
     assert int(numbers[0].split("-")[1]) in (year, year + 1)
 
 
+@pytest.mark.slow
 async def test_twenty_concurrent_issues_leave_no_gap(office: Office) -> None:
     await office.add_member()
     drafts = [await office.draft() for _ in range(20)]

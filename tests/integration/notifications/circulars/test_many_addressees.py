@@ -78,6 +78,7 @@ async def test_totals_are_counted_again_only_if_a_reply_has_changed(office: Offi
     assert await options_and_rows() == ([MANY, 1], first[1])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("audience", ["all", "sector", "members"])
 async def test_addressees_are_found_by_any_of_their_names_or_by_id(office: Office, audience):
     sector = "access_service"

@@ -3,6 +3,7 @@
 from datetime import date
 from typing import Any
 
+import pytest
 from jsonschema import Draft202012Validator  # type: ignore[import-untyped]
 
 from services.notifications.notices.wording import SUBSCRIBABLE
@@ -36,6 +37,7 @@ async def test_the_list_of_event_types_is_public(office: Office) -> None:
         assert item["docs_url"] == f"http://suite.test/docs/webhooks#{name}"
 
 
+@pytest.mark.slow
 async def test_webhooks_match_the_published_schema_of_their_type(office: Office) -> None:
     """The test sends one webhook of every type."""
     unit = await office.add_member()

@@ -160,6 +160,7 @@ async def test_an_eleventh_endpoint_is_refused(office: Office) -> None:
     await api.post("/v1/webhook-endpoints", body, expect=201)
 
 
+@pytest.mark.slow
 async def test_each_endpoint_gets_only_the_event_types_of_its_filter(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:

@@ -127,6 +127,7 @@ async def sending(office: Office, provider: Provider, seconds: float = 0) -> Asy
             await asyncio.gather(running, return_exceptions=True)
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(
     "reply",
     [
@@ -193,6 +194,7 @@ async def test_the_first_535_means_a_wrong_password(trusted_ca: Authority, reply
     assert (answer.mailbox_fault, provider.logins) == (MailboxFault.PASSWORD, 1)
 
 
+@pytest.mark.soak
 async def test_connections_are_throttled_while_the_server_blocks_the_sender(
     office: Office, tmp_path: Path
 ) -> None:
@@ -219,6 +221,7 @@ async def test_connections_are_throttled_while_the_server_blocks_the_sender(
         await mail.have_arrived(150)
 
 
+@pytest.mark.soak
 async def test_a_connection_at_its_message_limit_is_replaced_without_an_alert(
     office: Office,
 ) -> None:

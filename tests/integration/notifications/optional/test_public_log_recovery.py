@@ -35,6 +35,7 @@ SIGNING = {
 }
 
 
+@pytest.mark.soak
 async def test_each_entry_is_logged_once_although_signing_processes_are_killed(
     service: Service,
 ) -> None:

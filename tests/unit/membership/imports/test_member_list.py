@@ -227,7 +227,7 @@ def test_invisible_characters_are_stripped_from_all_cells() -> None:
     assert (particulars.legal_name_zh, particulars.legal_name_en) == ("甲公司", "A Co.")
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 def test_a_list_with_content_after_the_last_allowed_line_is_refused() -> None:
     longest = [HEADER, *["a"] * (MAX_LINES - 1), "", " "]
     assert len(read(*longest)) == MAX_LINES - 1

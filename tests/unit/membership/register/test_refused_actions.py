@@ -263,6 +263,7 @@ MEMBER_VERBS: dict[str, MemberVerb] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("verb", MEMBER_VERBS.values(), ids=MEMBER_VERBS)
 @given(MEMBERS, st.data())
 def test_a_refused_action_does_not_change_a_member(
