@@ -127,6 +127,7 @@ async def test_a_failed_attempt_has_a_span_with_the_errors_class_and_logs_in_its
         raise KeyError("the name of a complainant")
 
     monkeypatch.setattr(tracing, "_tracers", {})
+    monkeypatch.setattr("shared.messaging.handler.RETRY_SECONDS", (3600,))
     database = await new_database()
     event = envelope(
         an_event(), id=new_id("evt"), sequence=1, time=datetime(2026, 10, 1, tzinfo=UTC)
@@ -136,13 +137,14 @@ async def test_a_failed_attempt_has_a_span_with_the_errors_class_and_logs_in_its
         with log_to_stderr():
             await consume_events(database, {type(an_event()): [each(fail)]}, [event])
         await asyncio.to_thread(provider.shutdown)
-    (span,) = spans_in(server.received)
+    # The services that other tests share are still running, and use the same tracer.
+    logged = re.findall(r"reaction_failed .*trace_id=(\w+)", capsys.readouterr().err)
+    (span,) = (one for one in spans_in(server.received) if one.trace_id.hex() in logged)
     assert [(one.key, one.value.string_value) for one in span.attributes] == [
         ("error.type", "KeyError")
     ]
     assert span.status.code == span.status.STATUS_CODE_ERROR
     assert "complainant" not in str(span)
-    assert re.search(f"reaction_failed .*trace_id={span.trace_id.hex()}", capsys.readouterr().err)
 
 
 async def test_traces_follow_a_request_to_its_events_and_contain_no_ids(

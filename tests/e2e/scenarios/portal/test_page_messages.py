@@ -243,7 +243,7 @@ async def test_the_page_of_an_act_shows_what_it_is_about(suite: Suite) -> None:
     for provision in convention["provisions"]:
         assert all(line in instrument for line in provision["texts"]["zh"].splitlines())
 
-    async with association(suite, 2) as scenario:
+    async with association(suite, 11) as scenario:  # the proposer alone is less than a tenth
         change = {"kind": "replace", "id": "art_6", "texts": {"zh": "另一条文。"}}
         words = {"title": {"zh": "修改第六条"}, "reasons": {"zh": "更为清楚。"}}
         draft = {"base_version": convention["version"]["version"], "changes": [change], **words}
