@@ -296,6 +296,8 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
     proposal = await submit_draft(author, await create_draft(author, "art_11", "我的写法。"))
     draft = await create_draft(author, "art_11", "我的写法。")
     await scenario.amend("art_11")
+    newest = (await author.api.get("/v1/convention/versions"))["items"][0]["version"]
+    assert newest > proposal["base_version"]
     again = f"{NEW}?again={proposal['id']}"
     assert again in await author.html(page_of(proposal))
     assert "another amendment changed the same paragraph" in await author.text(page_of(proposal))
@@ -303,9 +305,9 @@ async def test_an_article_amended_meanwhile_is_shown_before_resubmission(
     await author.api.post(f"/v1{page_of(draft)}/submission", expect=409)
     for path in (again, edit_path(draft)):
         page = await edit(author, await author.get_page(path), provision="art_11")
-        assert "It now reads: 第1版之后的新条文。" in text_of(page)
+        assert f"It now reads: 第{proposal['base_version']}版之后的新条文。" in text_of(page)
         made = await submit_draft(author, await save(author, page))
-        assert (made["base_version"], made["changes"]) == (2, proposal["changes"])
+        assert (made["base_version"], made["changes"]) == (newest, proposal["changes"])
 
 
 @pytest.mark.soak
