@@ -1,6 +1,7 @@
 """Parsers that misbehave, for the tests of `shared.isolation`. A subprocess imports this module, so keep it small."""
 
 import os
+import resource
 import time
 
 
@@ -18,6 +19,9 @@ def crashing(data):
 
 
 def endless(data):
+    """Loop forever, as if ``data`` seconds of the CPU limit had already been used."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_CPU)
+    resource.setrlimit(resource.RLIMIT_CPU, (soft - int(data), hard - int(data)))
     while True:
         pass
 

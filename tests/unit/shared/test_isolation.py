@@ -22,8 +22,9 @@ def test_an_exception_or_a_crash_is_reported_as_a_failure(parse):
 
 @pytest.mark.slow
 def test_a_parser_that_takes_too_long_is_ended():
+    # With a limit of one second, the result would be Busy whenever other tests leave it less than half a core.
     with pytest.raises(LimitExceeded, match="time"):
-        run_isolated(bad_parsers.endless, b"", Limits(seconds=1))
+        run_isolated(bad_parsers.endless, b"29", Limits(seconds=30))
 
 
 @pytest.mark.slow
