@@ -14,6 +14,7 @@ from sqlalchemy import text
 
 from shared.contracts.base import Event
 from shared.db.database import Database
+from shared.db.planner import ignore_cached_plans, in_index_order
 from shared.db.stored_times import next_attempt_sql
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
@@ -181,7 +182,8 @@ class EventDispatcher:
                 return 0
             await ignore_cached_plans(tx)
             handled = {(row.source, row.aggregate_id): row.handled for row in claimed}
-            runs = _contiguous_runs(handled, await _next_events(tx, handled))
+            async with in_index_order(tx):
+                runs = _contiguous_runs(handled, await _next_events(tx, handled))
             tx.wakes.add(Topic.TIMERS)
             return await strategy(tx, runs)
 
@@ -226,14 +228,6 @@ class EventDispatcher:
         """Parse the event in an inbox row, or return None if its type has no handler."""
         event = self._events.get(row.type)
         return None if event is None else event.model_validate(row.envelope["data"])
-
-
-async def ignore_cached_plans(tx: Transaction) -> None:
-    """Make PostgreSQL replan each statement of the transaction.
-
-    Cached query plans may date from when the tables were empty, and would make every batch scan whole tables.
-    """
-    await tx.run("SELECT set_config('plan_cache_mode', 'force_custom_plan', true)")
 
 
 @dataclass(slots=True)

@@ -18,16 +18,11 @@ from shared.contracts.base import MAX_ENVELOPE_BYTES, Envelope
 from shared.db.database import Database
 from shared.db.errors import driver_error, is_invalid_value
 from shared.db.event_tables import poison_messages
+from shared.db.planner import ignore_cached_plans
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.logs import get_logger
-from shared.messaging.handler import (
-    MAX_BATCH_EVENTS,
-    Aggregate,
-    EventDispatcher,
-    IncomingEvent,
-    ignore_cached_plans,
-)
+from shared.messaging.handler import MAX_BATCH_EVENTS, Aggregate, EventDispatcher, IncomingEvent
 
 log = get_logger(__name__)
 

@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy import Row, text
 
 from shared.db.database import Database
+from shared.db.planner import in_index_order
 from shared.db.stored_times import next_attempt_sql
 from shared.db.transaction import Transaction
 from shared.db.wakeups import IDLE_DELAY_SECONDS, Topic
@@ -30,17 +31,19 @@ _CLAIM = text(
     WITH heads AS (
         SELECT aggregate_id, sequence FROM outgoing_events AS head
         WHERE published_at IS NULL AND {_DUE_AT} <= clock_timestamp()
-          AND NOT EXISTS (
-            SELECT FROM outgoing_events AS earlier
-            WHERE earlier.aggregate_id = head.aggregate_id AND earlier.published_at IS NULL
-              AND earlier.sequence < head.sequence)
+          AND sequence = (
+            SELECT sequence FROM outgoing_events
+            WHERE aggregate_id = head.aggregate_id AND published_at IS NULL ORDER BY sequence LIMIT 1)
         ORDER BY position LIMIT :heads FOR UPDATE SKIP LOCKED
     )
     SELECT o.event_id, o.aggregate_id, o.sequence, o.type, o.body, o.attempts,
            (SELECT EXISTS (SELECT FROM outgoing_replays)) AS replays_wait
-    FROM heads JOIN outgoing_events AS o
-      ON o.aggregate_id = heads.aggregate_id AND o.published_at IS NULL
-     AND o.sequence >= heads.sequence AND o.sequence < heads.sequence + :followers
+    FROM heads CROSS JOIN LATERAL (
+        SELECT * FROM outgoing_events
+        WHERE aggregate_id = heads.aggregate_id AND published_at IS NULL
+          AND sequence >= heads.sequence AND sequence < heads.sequence + :followers
+        ORDER BY sequence LIMIT :followers
+    ) AS o
     ORDER BY o.position
     """  # noqa: S608 - no user input
 )
@@ -104,9 +107,10 @@ class Relay:
         """Publish one batch of outbox events. Return the number accepted, and whether replays may be pending."""
         await self._bus.ready()
         async with self._database.begin_untimed() as tx:
-            rows = await tx.rows(
-                _CLAIM, heads=MAX_BATCH_AGGREGATES, followers=MAX_EVENTS_PER_AGGREGATE
-            )
+            async with in_index_order(tx):
+                rows = await tx.rows(
+                    _CLAIM, heads=MAX_BATCH_AGGREGATES, followers=MAX_EVENTS_PER_AGGREGATE
+                )
             if not rows:
                 return 0, True
             outcomes = await self._bus.publish(

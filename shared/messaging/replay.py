@@ -70,15 +70,13 @@ async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
 _GAPS = text(
     f"""
     WITH late AS MATERIALIZED (
-        SELECT DISTINCT source, aggregate_id FROM incoming_events
+        SELECT source, aggregate_id, max(follows) AS follows FROM incoming_events
         WHERE status = 'pending' AND {past_or_epoch("received_at")} < clock_timestamp() - CAST(:gap AS interval)
+        GROUP BY source, aggregate_id
     ), gaps AS (
         SELECT a.source, a.aggregate_id FROM late JOIN incoming_aggregates AS a USING (source, aggregate_id)
         WHERE {past_or_epoch("a.asked_at")} < clock_timestamp() - CAST(:gap AS interval)
-          AND EXISTS (SELECT FROM incoming_events AS e
-            WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id
-              AND e.status = 'pending' AND e.follows > a.handled
-              AND {past_or_epoch("e.received_at")} < clock_timestamp() - CAST(:gap AS interval))
+          AND late.follows > a.handled
           AND NOT EXISTS (SELECT FROM incoming_events AS e
             WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id
               AND e.status IN ('pending', 'dead') AND e.follows <= a.handled)
