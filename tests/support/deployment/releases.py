@@ -11,12 +11,12 @@ from shared.http.server.health import newest_revision
 from shared.service import Service
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
-RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6")
+RELEASED = ("aa3fd47", "1e62f0d", "4706886b", "bc3e29d6", "3056d1cc")
 """The released commits, oldest first."""
 
 NEWEST = RELEASED[-1]
 
-PREVIOUS_MINOR = ("bc3e29d6",)
+PREVIOUS_MINOR = ("bc3e29d6", "3056d1cc")
 """The releases that users can roll back to after they have used the current code."""
 
 NEXT_MIGRATION = """
