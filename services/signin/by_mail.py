@@ -22,6 +22,7 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 
 from services.portal.api import GATEWAY, Api, Refused, Visitor
+from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
 from services.signin.authenticators import RECOVERY_CODE_DIGITS, AuthenticatorStore, Holder
 from services.signin.code_emails import CodeEmails, MailSettings
@@ -178,7 +179,7 @@ class SignInByMail(Provider):
         await asyncio.gather(self._association.refresh(), self._mailbox.refresh())
         if request.method == "GET":
             return self._page(request, "address", 200)
-        async with request.form() as form:
+        async with read_form(request, SIGN_IN_FORM) as form:
             address, code = str(form.get("address", "")), form.get("code")
             number, is_new_phone = form.get("number"), "new_phone" in form
         attempt = request.cookies.get(ATTEMPT_COOKIE, "")

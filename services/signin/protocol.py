@@ -20,6 +20,7 @@ from starlette.responses import JSONResponse, PlainTextResponse, RedirectRespons
 from starlette.routing import Route
 
 from services.portal.sign_in import TOKEN_COOKIES
+from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import using_language
 from services.signin.layout import sign_in_language
 from services.signin.origins import CALLBACK_PATH, Redirects
@@ -190,7 +191,7 @@ class Provider(ABC):
         """Issue tokens for an authorization code with its PKCE verifier, a refresh token, or a system's client
         credentials.
         """
-        async with request.form() as form:
+        async with read_form(request, SIGN_IN_FORM) as form:
             kind = form.get("grant_type")
             if kind == "client_credentials":
                 return await self._for_system(self._system(request, form), form.get("scope"))
@@ -223,7 +224,7 @@ class Provider(ABC):
         """
         params = request.query_params
         if request.method == "POST":  # a cross-site request carries the cookie only with GET
-            async with request.form() as form:
+            async with read_form(request, SIGN_IN_FORM) as form:
                 given = {**params, **form}
             forwarded: dict[str, object] = {
                 name: given[name] for name in ("post_logout_redirect_uri", "state") if name in given

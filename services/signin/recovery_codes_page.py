@@ -17,6 +17,7 @@ from starlette.routing import Route
 from services.portal.api import Api, Refused, Visitor
 from services.portal.languages import LANGUAGES
 from services.portal.web.error_pages import error_page
+from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
 from services.portal.web.page import Page, check_site
 from services.portal.web.refusals import message_of
@@ -80,7 +81,7 @@ class RecoveryCodesPage:
         ]
 
     async def _serve(self, has_2fa: bool, request: Request) -> Response:
-        async with request.form() as form:
+        async with read_form(request, SIGN_IN_FORM) as form:
             number, chosen = str(form.get("number", "")), form.get("colleague")
         person = await self._provider.signed_in(request)
         if not person:

@@ -25,6 +25,7 @@ from services.portal.api import Api, Refused, Visitor
 from services.portal.client.models import Named
 from services.portal.languages import LANGUAGES
 from services.portal.web.error_pages import error_page
+from services.portal.web.form_data import SIGN_IN_FORM, read_form
 from services.portal.web.i18n import _l
 from services.portal.web.page import check_site
 from services.portal.web.refusals import message_of
@@ -134,7 +135,7 @@ class Systems:
         page = await self._layout.page_for(request, visitor)
         api, path, refusal, typed = page.connection, f"members/{member}", None, ""
         if request.method == "POST":
-            async with request.form() as form:
+            async with read_form(request, SIGN_IN_FORM) as form:
                 typed = str(form.get("name", "")).strip()
                 try:
                     check_site(request, self._url)

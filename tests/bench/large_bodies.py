@@ -1,17 +1,14 @@
 """How long ``/livez`` waits, and how much memory grows, while the suite handles the largest bodies that it accepts.
 
 Each route that accepts more than 64 kB gets a large valid body and large invalid ones. The suite runs in this process.
+``large_forms`` does the same for the pages.
 """
 
 import asyncio
-import ctypes
-import gc
 import random
-import time
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import httpx
@@ -25,8 +22,10 @@ from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
 from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
 from shared.http.validation import fields_of
-from tests.bench.goal import Count, Measured, Ratio, size
+from tests.bench import large_forms
+from tests.bench.goal import Count, Measured, size
 from tests.bench.servers import Servers
+from tests.bench.stalls import StallMeter
 from tests.support.amendments.convention import convention_import_body
 from tests.support.amendments.founding import an_initiating_unit
 from tests.support.checks import large_inputs as large
@@ -43,8 +42,6 @@ from tests.support.requests.world import (
     running_world,
 )
 
-MAX_SECONDS, MAX_MEGABYTES = 0.5, 100
-PAUSE = 0.005
 FILE_BYTES = size(20 * 1024 * 1024, 200_000)
 ROWS = size(3_000, 300)  # with fewer, the workbook compresses like a zip bomb
 CHARACTERS = size(299_000, 10_000)
@@ -56,28 +53,16 @@ EMPTY_LISTS = [[[]] * 1_000] * 330
 UNKNOWN = dict.fromkeys(large.names(990), 0)
 
 
-class Meter:
-    """Sends requests, and records the longest wait of ``/livez`` and the growth of memory for each."""
-
-    def __init__(self) -> None:
-        self.waits: dict[str, float] = {}
-        self.growths: dict[str, float] = {}
-        self.unexpected: list[str] = []
+class Meter(StallMeter):
+    """Sends requests to the API, and measures each."""
 
     @asynccontextmanager
     async def watching(self, world: World, what: str) -> AsyncIterator[httpx.AsyncClient]:
         """Measure the block. Yields a client that does not check responses against the documentation, which is slow."""
         transport = httpx.ASGITransport(world.host, raise_app_exceptions=False)
-        async with httpx.AsyncClient(transport=transport, base_url=world.http.base_url) as http:
-            before, over = _reset_peak_memory(), asyncio.Event()
-            polling = asyncio.create_task(_longest_wait(http, over))
-            await asyncio.sleep(0)
-            try:
-                yield http
-            finally:
-                over.set()
-                self.waits[what] = await polling
-                self.growths[what] = (_memory("VmHWM") - before) / 1e6
+        client = httpx.AsyncClient(transport=transport, base_url=world.http.base_url)
+        async with client as http, self.measuring(http, what):
+            yield http
 
     async def send(self, world: World, what: str, request: Request, *, valid: bool | None) -> Any:
         """Measure one request. ``valid`` is True if it must succeed, False if it must be rejected, None if either is
@@ -123,21 +108,10 @@ async def measure(servers: Servers) -> Measured:
         await _every_route(meter, world)
         await _reply_slips(meter, world)
         await _member_lists(meter, world)
-    return Measured(
-        [
-            *_highest(meter.waits, "wait of /livez", "s", MAX_SECONDS),
-            *_highest(meter.growths, "growth of memory", "MB", MAX_MEGABYTES),
-        ],
-        [Count(f"unexpected responses to {what}", 0, 1) for what in meter.unexpected],
-    )
 
-
-def _highest(values: Mapping[str, float], what: str, unit: str, limit: float) -> Iterator[Ratio]:
-    for name in sorted(values, key=values.__getitem__, reverse=True)[:5]:
-        title = f"{what}: {name}"
-        yield Ratio(
-            what=title, unit=unit, ours=[values[name]], peer="limit", peers=[limit], at_most=1
-        )
+    forms = await large_forms.measure(servers)
+    unexpected = [Count(f"unexpected responses to {what}", 0, 1) for what in meter.unexpected]
+    return Measured([*meter.highest(), *forms.ratios], [*unexpected, *forms.counts], forms.figures)
 
 
 async def _found_convention(meter: Meter, world: World) -> None:
@@ -273,32 +247,3 @@ async def _member_lists(meter: Meter, world: World) -> None:
     )
     await meter.import_list(world, "a wide list", large.wide_list(FILE_BYTES, ROWS), "checked")
     await meter.import_list(world, "a file of tiny cells", large.many_cells(FILE_BYTES), "refused")
-
-
-async def _longest_wait(http: httpx.AsyncClient, over: asyncio.Event) -> float:
-    """Poll ``/livez`` until ``over`` is set, and return the highest latency in seconds.
-
-    Latency counts from when the request was due, because the client shares the event loop with the suite.
-    """
-    longest = 0.0
-    while not over.is_set():
-        due = time.perf_counter() + PAUSE
-        await asyncio.sleep(PAUSE)
-        (await http.get("/livez")).raise_for_status()
-        longest = max(longest, time.perf_counter() - due)
-    return longest
-
-
-def _reset_peak_memory() -> int:
-    """Reset the peak memory counter and return the resident size in bytes.
-
-    Free memory is first released to the operating system, so that it cannot hide growth.
-    """
-    gc.collect()
-    ctypes.CDLL(None).malloc_trim(0)
-    Path("/proc/self/clear_refs").write_text("5")
-    return _memory("VmRSS")
-
-
-def _memory(name: str) -> int:
-    return int(Path("/proc/self/status").read_text().partition(f"{name}:")[2].split()[0]) * 1024

@@ -104,6 +104,7 @@ class Optionals:
     """Runs the calls that a page can do without. ``failed`` is true once a service has not answered."""
 
     failed = False
+    is_token_rejected = False
 
     async def __call__(self, call: Awaitable[T]) -> T | None:
         """Return the result, or None if the visitor may not see it or the service is unavailable."""
@@ -114,6 +115,7 @@ class Optionals:
             self.failed = True
         except Refused as refusal:
             self.failed |= refusal.is_temporary
+            self.is_token_rejected |= refusal.status == HTTPStatus.UNAUTHORIZED
         return None
 
     async def items(self, call: Awaitable[Items[T]]) -> list[T]:

@@ -15,10 +15,11 @@ from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
 from services.portal.sign_in import TRIED
 from services.portal.web.file_fields import UploadsField
+from services.portal.web.form_data import UnreadableForm
 from services.portal.web.i18n import _
 from services.portal.web.menu import MENU
 from services.portal.web.page import Page, Redirect, load_visitor, page_of, reading_form
-from services.portal.web.refusals import ActionUnavailable, message_of
+from services.portal.web.refusals import ActionUnavailable, TooManyRows, message_of
 from shared.logs import get_logger, request_id
 
 log = get_logger(__name__)
@@ -76,7 +77,8 @@ async def http_error(request: Request, error: HTTPException) -> Response:
         return response
     if error.status_code == HTTPStatus.NOT_FOUND:
         return await missing_page(page_of(request))
-    refusal = Refused(error.status_code, {"code": "invalid_request"})
+    code = "form_unreadable" if isinstance(error, UnreadableForm) else "invalid_request"
+    refusal = Refused(error.status_code, {"code": code})
     response = error_page(page_of(request), refusal)
     response.headers.update(error.headers or {})
     return response
@@ -89,7 +91,7 @@ def error_page(page: Page, refusal: Refused) -> Response:
     context = {"refusal": refusal, "message": message_of(refusal), "request_id": id}
     if page.formdata:
         context |= {"typed": _input_of(page)}
-        is_final = refusal.status in _FINAL and refusal.code != "acts_for_another"
+        is_final = _is_final(refusal)
         if is_final:
             context |= {"to": refusal.problem.get("to") or page.path.rpartition("/")[0]}
         return page.render_now(
@@ -98,6 +100,13 @@ def error_page(page: Page, refusal: Refused) -> Response:
     if isinstance(refusal, ActionUnavailable):
         return page.render_now("unavailable.html", refusal.status, **context)
     return page.render_now("error.html", refusal.status, **context)
+
+
+def _is_final(refusal: Refused) -> bool:
+    """Check whether sending the same form again is pointless."""
+    if isinstance(refusal, TooManyRows):
+        return True
+    return refusal.status in _FINAL and refusal.code != "acts_for_another"
 
 
 async def moved_form(request: Request, error: HTTPException) -> Response | None:
@@ -118,7 +127,8 @@ async def moved_form(request: Request, error: HTTPException) -> Response | None:
 
 async def missing_page(page: Page) -> Response:
     if page.visitor.token and not (page.me or page.is_offline):
-        await load_visitor(page)
+        with suppress(Refused):
+            await load_visitor(page)
     similar = get_close_matches(page.path[:50].lower(), _MENU_PATHS, 1, 0.7)
     return await page.render(
         "missing.html", HTTPStatus.NOT_FOUND, similar=similar, request_id=request_id.get()

@@ -51,7 +51,7 @@ class MemberField(TextAreaField):
     def process(self, formdata: Any, *args: Any, **kwargs: Any) -> None:
         super().process(formdata, *args, **kwargs)
         prefix = f"{self.name}:"
-        names = (name for name in formdata or () if name.startswith(prefix))
+        names = formdata.names_starting_with(prefix) if formdata else []
         self._answers = {name.removeprefix(prefix): str(formdata[name]) for name in names}
 
     @property

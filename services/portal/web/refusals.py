@@ -20,6 +20,9 @@ MESSAGES = {
     "form_moved": _l(
         "The site has been upgraded since you opened this form, and the form has changed."
     ),
+    "form_unreadable": _l(
+        "The form is too large or damaged, so it was not sent. Go back, and shorten it or attach long texts as files."
+    ),
     "internal_fault": _l("Something went wrong on our side. Nothing was changed."),
     "invalid_request": _l("Something in the form or in the address is not valid. Please check it."),
     "key_used_differently": _l(
@@ -58,6 +61,20 @@ class ActionUnavailable(Refused):
     def __init__(self, withheld: Withheld | None, what_happened: str = "") -> None:
         super().__init__(403, {"code": "action_unavailable", "what_happened": what_happened})
         self.withheld = withheld
+
+
+class TooManyRows(Refused):
+    """A submitted form has more rows than its repeated field allows."""
+
+    def __init__(self, label: str, limit: int) -> None:
+        detail = _(
+            "“%(field)s” can have at most %(count)s rows. Go back, remove some, and send the form again.",
+            field=label or _("Rows"),
+            count=limit,
+        )
+        super().__init__(
+            HTTPStatus.UNPROCESSABLE_ENTITY, {"code": "too_many_rows", "detail": detail}
+        )
 
 
 def message_of(refusal: Refused) -> str:

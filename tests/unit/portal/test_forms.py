@@ -50,7 +50,9 @@ class SampleForm(Form):
     respondent = MemberField("Member", required=False)
     channel = f.RadioField("Channel", choices={"mail": "Mail", "post": "Post"}, default="mail")
     address = f.TextField("Address", when=("channel", "post"))
-    incidents = RowsField(Incident, "Incident", add_label="Add", required=False, min_entries=1)
+    incidents = RowsField(
+        Incident, "Incident", max_rows=5, add_label="Add", required=False, min_entries=1
+    )
     documents = UploadsField("Files")
 
 

@@ -142,7 +142,7 @@ class FindingRow(Row):
 
 
 def findings_field() -> RowsField[FindingRow]:
-    return RowsField(FindingRow, _l("Allegation"), min_entries=0)
+    return RowsField(FindingRow, _l("Allegation"), max_rows=200, min_entries=0)
 
 
 class FindingsForm(EntryForm):
@@ -250,6 +250,7 @@ class PublicationForm(CorrectionForm):
     redactions = RowsField(
         RedactionRow,
         _l("Omission"),
+        max_rows=50,
         add_label=_l("Declare something that you left out"),
         required=False,
     )

@@ -61,7 +61,9 @@ class AllegationRow(Row):
 
 def allegations_field() -> RowsField[AllegationRow]:
     """Its initial value is a list of dictionaries with the fields of ``AllegationRow``."""
-    return RowsField(AllegationRow, _l("Allegation"), add_label=_l("Add another allegation"))
+    return RowsField(
+        AllegationRow, _l("Allegation"), max_rows=50, add_label=_l("Add another allegation")
+    )
 
 
 class OpeningForm(Form):

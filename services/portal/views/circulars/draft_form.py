@@ -32,7 +32,11 @@ from services.portal.web.fields import (
 from services.portal.web.file_fields import FileField
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _, _l, _lp
+from shared.http.strict import PROSE_LENGTH
 from shared.slips.lines import allows_several, clean_option, clean_question
+
+MAX_QUESTIONS = PROSE_LENGTH // 2
+"""The API limits only the length of a reply slip, in which a question needs one character and a line break."""
 
 AUDIENCES = {
     "all": _l("All members"),
@@ -162,8 +166,12 @@ class DraftForm(Form):
     )
     again = SelectField(_l("Earlier circular"), when=("audience", "again"))
     response = RadioField(_l("What should members do?"), choices=RESPONSES, default="none")
-    questions = RowsField(QuestionRow, _lp("reply", "Question"), required=False, min_entries=1)
-    repeated = RowsField(QuestionRow, _lp("reply", "Column"), required=False)
+    questions = RowsField(
+        QuestionRow, _lp("reply", "Question"), max_rows=MAX_QUESTIONS, required=False, min_entries=1
+    )
+    repeated = RowsField(
+        QuestionRow, _lp("reply", "Column"), max_rows=MAX_QUESTIONS, required=False
+    )
     repeated_for = RadioField(
         _l("One row for each"),
         choices={"person": _lp("row", "Person"), "comment": _lp("row", "Comment")},

@@ -58,6 +58,10 @@ async def new_circular(
     page: CurrentPage, kind: Annotated[str, Query(alias="audience.kind")] = "all", again: str = ""
 ) -> Response:
     page.require("secretary")
+    if page.formdata is not None and page.me is None:
+        # Membership is unavailable, so the token is unverified. This form can be too large to build for just anybody.
+        await page.api.lookups.inbox_counts()
+
     form = await page.form(DraftForm, audience=kind, again=again)
     form.omit(form.mistake, form.removed)
     await _offer_choices(page, form, None)

@@ -3,8 +3,6 @@
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from starlette.datastructures import FormData
-
 from services.portal.api import Api
 from services.portal.client.cases.matters import Attachment
 from services.portal.client.lookups import Upload
@@ -20,6 +18,7 @@ from services.portal.web.fields import (
     TextAreaField,
 )
 from services.portal.web.file_fields import ChosenFile, UploadsField
+from services.portal.web.form_data import IndexedFormData
 from services.portal.web.forms import Form, Row, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import Page
@@ -41,13 +40,12 @@ class ReplyForm(Form):
     rows: RowsField[Row]
 
     def __init__(
-        self, api: Api, formdata: FormData | None, etag: str, initial: Mapping[str, Any]
+        self, api: Api, formdata: IndexedFormData | None, etag: str, initial: Mapping[str, Any]
     ) -> None:
         super().__init__(api, formdata, etag, initial)
         self.rows.is_omitted = not any(one.repeated for one in self.questions)
         wanted = {"1": 1, "10": 10}.get(str(formdata.get("add")) if formdata else "", 0)
-        for _row in range(min(wanted, MAX_ROWS - len(self.rows.entries))):
-            self.rows.append_entry()
+        self.rows.add_blank_rows(wanted)
 
     def answers(self) -> Answers:
         first, *others = [self._answers_in(row) for row in self.rows.rows] or [{}]
@@ -110,7 +108,7 @@ def _form_class(questions: Sequence[Question]) -> type[ReplyForm]:
         for is_repeated in (False, True)
     )
     row = type("AnswerRow", (Row,), repeated)
-    rows: RowsField[Row] = RowsField(row, "", required=False, min_entries=1, max_entries=MAX_ROWS)
+    rows: RowsField[Row] = RowsField(row, "", required=False, min_entries=1, max_rows=MAX_ROWS)
     return type("Reply", (ReplyForm,), {**once, "rows": rows, "questions": questions})
 
 

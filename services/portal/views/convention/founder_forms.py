@@ -138,7 +138,9 @@ class FounderRow(Row):
 
 
 class FoundersForm(ListForm):
-    units = RowsField(FounderRow, _l("Founding member"), add_label=_l("Add an organization"))
+    units = RowsField(
+        FounderRow, _l("Founding member"), max_rows=200, add_label=_l("Add an organization")
+    )
 
 
 def row_of(founder: FounderDetails) -> dict[str, Any]:

@@ -103,7 +103,7 @@ class ImportForm(SectorFields, Form):
         _l("Put each paragraph on its own line. Paste a translation after the original."),
         rows=18,
     )
-    rule_changes = RowsField(RuleRow, _l("Rules of procedure"), required=False)
+    rule_changes = RowsField(RuleRow, _l("Rules of procedure"), max_rows=50, required=False)
     signing = RadioField(
         _l("Has the convention been signed?"),
         choices={

@@ -31,7 +31,9 @@ class SectorFields(Row):
             "reference": Option(_l("The sectors of the Internet industry")),
         },
     )
-    sectors = RowsField(SectorRow, _l("Sectors"), add_label=_l("Add a sector"), required=False)
+    sectors = RowsField(
+        SectorRow, _l("Sectors"), max_rows=50, add_label=_l("Add a sector"), required=False
+    )
 
     def validate(self, *args: Any, **kwargs: Any) -> bool:
         """The rows count only if the association has chosen its own sectors."""

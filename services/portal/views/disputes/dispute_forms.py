@@ -221,6 +221,7 @@ class OfferForm(Form):
             "Optional: add anything that must be done by a date. All parties will be reminded of it."
         ),
         add_label=_l("Add a commitment"),
+        max_rows=50,
         required=False,
     )
     documents = files_field()

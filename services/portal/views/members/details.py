@@ -116,7 +116,9 @@ class ExtrasForm(Form):
         rows=1,
     )
     remark = TextAreaField(_l("Remarks"), required=False, rows=3)
-    others = RowsField(ColumnRow, _l("Custom column"), add_label=_l("Add a column"), required=False)
+    others = RowsField(
+        ColumnRow, _l("Custom column"), max_rows=100, add_label=_l("Add a column"), required=False
+    )
 
     def extras(self) -> NewExtras:
         rows = self.others.rows

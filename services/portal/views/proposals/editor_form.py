@@ -207,8 +207,9 @@ class EditorForm(Form):
 
     base_version = HiddenField()
     written_for = HiddenField()
-    changes = RowsField(ChangeRow, _l("Proposed changes"), required=False)
-    rule_changes = RowsField(RuleRow, _l("Majorities and time limits"), required=False)
+    # One step can add several changes. Between 200 and this limit, the form stays usable and shows the API's error.
+    changes = RowsField(ChangeRow, _l("Proposed changes"), max_rows=250, required=False)
+    rule_changes = RowsField(RuleRow, _l("Majorities and time limits"), max_rows=50, required=False)
     provision = SelectField(_lp("amendment", "Provision"))
     how = RadioField(
         _l("Type of change"),

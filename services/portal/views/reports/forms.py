@@ -170,7 +170,9 @@ class ReportForm(Form):
         _l("My organization is reporting itself"),
         _l("Its other representatives will be able to read this complaint."),
     )
-    allegations = RowsField(IncidentRow, _l("Incident"), add_label=_l("Add another incident"))
+    allegations = RowsField(
+        IncidentRow, _l("Incident"), max_rows=50, add_label=_l("Add another incident")
+    )
     text = TextAreaField(
         _l("What should the association do?"),
         _l("The member does not read this. The association cannot order a refund or damages."),
