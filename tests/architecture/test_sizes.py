@@ -1,4 +1,4 @@
-"""Files have at most 650 lines, functions at most 60."""
+"""Files have at most 650 lines of code, functions at most 60. Blank lines, comments and docstrings do not count."""
 
 import ast
 from collections.abc import Iterator
@@ -20,18 +20,37 @@ def statements_in(parent: ast.AST) -> Iterator[ast.AST]:
             yield from statements_in(node)
 
 
+def code_lines(file: Path) -> set[int]:
+    """Return the numbers of the lines that are not blank, a comment or part of a docstring."""
+    lines = enumerate(file.read_text(encoding="utf-8").split("\n"), start=1)
+    numbers = {number for number, line in lines if line.strip()[:1] not in ("", "#")}
+
+    for node in statements_in(tree_of(file)):
+        match node:
+            case ast.Expr(ast.Constant(str())):
+                numbers -= lines_of(node)
+    return numbers
+
+
+def lines_of(node: ast.stmt) -> set[int]:
+    return set(range(node.lineno, node.end_lineno + 1))
+
+
 def too_long(file: Path) -> Iterator[str]:
     """Yield ``file`` and each of its functions if they exceed the line limits."""
-    if len(file.read_text(encoding="utf-8").splitlines()) > MAX_FILE_LINES:
+    code = code_lines(file)
+    if len(code) > MAX_FILE_LINES:
         yield str(file)
+
     for node in statements_in(tree_of(file)):
         is_function = isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
-        if is_function and node.end_lineno - node.lineno >= MAX_FUNCTION_LINES:
+        if is_function and len(code & lines_of(node)) > MAX_FUNCTION_LINES:
             yield f"{file}: {node.name}"
 
 
 def test_no_file_or_function_is_too_long() -> None:
-    assert [found for file in sources(*SOURCE_PACKAGES, "tests") for found in too_long(file)] == []
+    found = [name for file in sources(*SOURCE_PACKAGES, "tests") for name in too_long(file)]
+    assert found == [], "split a file by job, and a function into named steps; do not pack lines"
 
 
 @pytest.mark.parametrize(
@@ -42,8 +61,20 @@ def test_no_file_or_function_is_too_long() -> None:
         ("def f():\n" + "    x = 1\n" * 59, 0),
         ("async def f():\n" + "    x = 1\n" * 60, 1),
         ("class C:\n  def f():\n" + "    x = 1\n" * 60, 1),
+        ('x = 1\n"""A\ndocstring."""\n\n# A comment.\n' * 650, 0),
+        ('def f():\n    """A docstring."""\n' + "\n    # A comment.\n    x = 1\n" * 59, 0),
+        ('def f():\n    x = """\n' + "SQL\n" * 58 + '"""\n', 1),
     ],
-    ids=["longest file", "file too long", "longest function", "function too long", "method"],
+    ids=[
+        "longest file",
+        "file too long",
+        "longest function",
+        "function too long",
+        "method",
+        "documented file",
+        "documented function",
+        "long string",
+    ],
 )
 def test_the_limits_are_exact(source: str, violations: int, tmp_path: Path) -> None:
     (tmp_path / "planted.py").write_text(source)
