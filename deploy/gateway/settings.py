@@ -29,15 +29,15 @@ class PeerSettings(BaseSettings):
     model_config = SettingsConfigDict(env_prefix="GONGYUE_", frozen=True)
 
     internal_url: str = Field(
-        GATEWAY, description="The gateway's URL for the pages and the sign-in service."
+        default=GATEWAY, description="The gateway's URL for the pages and the sign-in service."
     )
     peer_pattern: str = Field(
-        "{name}:8000",
+        default="{name}:8000",
         pattern=r"^[\w.-]*\{name\}[\w.-]*:\d+$",
         description="The host and port of each component. `{name}` is replaced by `cases-api`, `hub` and so on.",
     )
     peers: dict[str, Address] = Field(
-        {}, description="The host and port of single components, by name, as a JSON object."
+        default={}, description="The host and port of single components, by name, as a JSON object."
     )
 
     def address(self, name: str) -> str:
@@ -65,24 +65,26 @@ class GatewaySettings(BaseSettings):
     model_config = SettingsConfigDict(env_prefix="GONGYUE_GATEWAY_", frozen=True)
 
     listen: str = Field(
-        "8000", pattern=f"^{_LISTEN}$", description="The port, or address and port, for visitors."
+        default="8000",
+        pattern=f"^{_LISTEN}$",
+        description="The port, or address and port, for visitors.",
     )
     internal_listen: str = Field(
-        "",
+        default="",
         pattern=f"^(?:{_LISTEN})?$",
         description="A second port without a rate limit, for the pages and the sign-in service. Never expose it.",
     )
     resolver: str = Field(
-        "127.0.0.11",
+        default="127.0.0.11",
         pattern=rf"^(?:{_HOST}(?::\d+)?)?$",
         description="The DNS server for the components' names. `system` takes the first in /etc/resolv.conf. Leave it empty if they have IP addresses.",
     )
     trusted_proxies: Annotated[str, AfterValidator(_check_networks)] = Field(
-        "10.0.0.0/8 100.64.0.0/10 172.16.0.0/12 192.168.0.0/16",
+        default="10.0.0.0/8 100.64.0.0/10 172.16.0.0/12 192.168.0.0/16",
         description="The addresses or networks whose X-Forwarded-For header is believed, separated by spaces.",
     )
     temporary_folder: str = Field(
-        "/tmp",  # noqa: S108 - a container's own
+        default="/tmp",  # noqa: S108 - a container's own
         pattern=r"^/[^\s;{}'\"$#]*$",
         description="The only folder to which nginx writes.",
     )

@@ -17,16 +17,16 @@ class CasesSettings(ServiceSettings):
     model_config = SettingsConfigDict(env_prefix="CASES_", frozen=True)
 
     reports_per_day: int = Field(
-        20,
+        default=20,
         ge=1,
         description="Maximum number of violation reports that a member can file per day. Further reports are rejected with status 429.",
     )
     authority_key: str = Field(
-        "",
+        default="",
         description="The supervising authority's public key, used to encrypt oversight reports. Generate it with `gongyue oversight keys authority.pem`. If empty, these reports are rejected in production; in development they are accepted but cannot be decrypted. To rotate it, put the new key before the old one, separated by a comma: the old key is needed to decrypt answers to earlier reports.",
     )
     receipt_key: Keys = Field(
-        SecretStr(""),
+        default=SecretStr(""),
         description="Keys for signing the receipts of oversight reports: 32 random bytes each, in base64 or hexadecimal, separated by commas. The first key signs new receipts; all keys verify. All replicas need the same keys. If empty, a key is generated at startup.",
     )
 

@@ -15,17 +15,17 @@ class MembershipSettings(ServiceSettings):
     model_config = SettingsConfigDict(env_prefix="MEMBERSHIP_", frozen=True)
 
     claim_code_lifetime: timedelta = Field(
-        timedelta(days=30), description="How long a claim code (access code) stays valid."
+        default=timedelta(days=30), description="How long a claim code (access code) stays valid."
     )
     applications_in_progress: int = Field(
-        50, ge=1, description="Maximum number of open membership applications per person."
+        default=50, ge=1, description="Maximum number of open membership applications per person."
     )
     parser_megabytes: int = Field(
-        PARSER_MEGABYTES,
+        default=PARSER_MEGABYTES,
         ge=200,
         description="The memory, in MB, that reading an .ods or .xls member list may take. A larger file must be saved as .xlsx or CSV.",
     )
     development_subjects: bool = Field(
-        False,
+        default=False,
         description="Make the test account dev:{member id} the legal representative of every imported member. Not allowed in production.",
     )

@@ -152,7 +152,7 @@ async def read_mailbox(ctx: CurrentContext) -> MailboxOut:
     waiting = await count_unsent_emails(ctx.db)
     return MailboxOut(
         is_refusing=True,
-        fault=known.fault,
+        fault=MailboxFault(known.fault),
         since=known.since,
         emails_waiting=waiting,
         refuses_content=known.refuses_content,

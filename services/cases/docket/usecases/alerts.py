@@ -1,7 +1,7 @@
 """Notifies case officers and mediators of tasks that have no deadline, such as a pending approval."""
 
 from collections.abc import Sequence
-from typing import Literal
+from typing import Literal, cast
 
 from services.cases.docket.domain.lifecycle import HANDLERS, procedure_of
 from services.cases.docket.store.alerts import is_hidden_from_an_officer
@@ -11,6 +11,7 @@ from shared.contracts.cases import (
     CaseDelayed,
     Delay,
     DelayReported,
+    MatterKind,
     OfficerAddressed,
     OfficersAlerted,
 )
@@ -78,7 +79,7 @@ async def _email_officer(
                     turn_id=new_id("trn"),
                     email=address,
                     stage=stage,
-                    kind=procedure_of(matter_id).path,
+                    kind=cast("MatterKind", procedure_of(matter_id).path),
                     matter_id=matter_id,
                 )
             )

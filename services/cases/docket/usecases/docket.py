@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from typing import Any, Generic, TypeVar, get_args
+from typing import Any, Generic, TypeVar, cast, get_args
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
 from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
@@ -51,6 +51,7 @@ from shared.contracts.cases import (
     Recipient,
     ReporterAddressed,
     Step,
+    UpdatedKind,
 )
 from shared.db.document_numbers import claim_number
 from shared.db.rulebooks import find_rulebook, rulebook_in_force
@@ -329,7 +330,7 @@ async def notify_units(
     Events with the step's name, and with its outcome or deadline, are published first.
     """
     if step in get_args(Step):
-        await tx.publish(MatterStepNamed(matter_id=matter.id, step=step))
+        await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
     outcome, term = outcome_of(payload), deadline_name_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
@@ -339,7 +340,7 @@ async def notify_units(
     await tx.publish(
         MatterUpdated(
             matter_id=matter.id,
-            kind=matter.procedure.path,
+            kind=cast("UpdatedKind", matter.procedure.path),
             recipients=[Recipient(member_id=unit) for unit in recipients],
             due_on=last_day,
             entered_at=tx.now,
