@@ -11,7 +11,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable
@@ -19,7 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
-from deploy.trial.processes import reserved_port
+from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, reserved_port
 
 INSTALLER = Path(__file__).with_name("install.sh")
 NOT_INSTALLED = f"needs RabbitMQ; to install it, run: sudo sh {INSTALLER} rabbitmq-server"
@@ -167,7 +166,7 @@ class RabbitNode:
         self._port, self._epmd_port, self._distribution_port, self._management_port = (
             port.getsockname()[1] for port in self._ports
         )
-        if sys.platform != "linux":  # other systems cannot reserve a port for a child
+        if not CHILD_CAN_USE_RESERVED_PORT:
             self._release_ports()
         cookie = folder / ".erlang.cookie"
         first = ""

@@ -4,11 +4,15 @@ import os
 import signal
 import socket
 import subprocess
+import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 STOP_SECONDS = 40
+
+CHILD_CAN_USE_RESERVED_PORT = sys.platform == "linux"
+"""On other systems, close a ``reserved_port`` before the child starts."""
 
 # Kills the process group when this process ends, even by SIGKILL: the pipe on standard input then closes.
 _GUARD = 'read -r _; kill -s KILL -- "-$1"'

@@ -9,7 +9,7 @@ import os
 import socket
 import sys
 from collections.abc import AsyncIterator, Sequence
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -28,7 +28,7 @@ from deploy.gateway.hub import create_hub
 from deploy.gateway.settings import GatewaySettings, PeerSettings
 from deploy.trial import broker
 from deploy.trial.gateway import find_nginx, nginx
-from deploy.trial.processes import Child, reserved_port
+from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, Child, reserved_port
 from deploy.trial.resending import resend_undelivered
 from deploy.trial.suite import SERVICES, EmbeddedSuite, serving_app
 from shared.messaging.rabbit import declare_topology
@@ -135,10 +135,13 @@ async def serving_separately(
         await _in_thread_to_the_end(node)
         await declare_topology(node.url, SERVICES)
 
-        def reserve() -> socket.socket:
-            return stack.enter_context(reserved_port())
+        reservations = stack.enter_context(ExitStack())
 
-        pages, internal = reserve(), _address(reserve())
+        def reserve() -> socket.socket:
+            return reservations.enter_context(reserved_port())
+
+        pages = stack.enter_context(reserved_port())
+        internal = _address(reserve())
         processes = Processes(node, _address(pages))
         for service in suite.services:
             for role in PARTS:
@@ -148,7 +151,7 @@ async def serving_separately(
         addresses |= dict.fromkeys(("hub", "issuer"), _address(pages))
         peers = PeerSettings(internal_url=f"http://{internal}", peers=addresses)
         public = _address(suite.listener)
-        stack.enter_context(suite.listener)
+        reservations.enter_context(suite.listener)
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="gongyue-gateway-")))
         settings = GatewaySettings(
             listen=public,
@@ -164,6 +167,8 @@ async def serving_separately(
         await stack.enter_async_context(api)
         trial = suite.trial_features(TestClock(databases), suite.issuer.verifier(), api)
         stack.push_async_callback(processes.stop)
+        if not CHILD_CAN_USE_RESERVED_PORT:
+            reservations.close()
         for child in processes.children:  # they load while the hub is built
             child.start()
         trial = replace(trial, routes=[*suite.issuer.app().routes, *trial.routes])
@@ -200,8 +205,8 @@ def _address(bound: socket.socket) -> str:
 def _process(service: Service, role: str, address: str, broker_url: str, logs: Path) -> Child:
     """Return one process of a service, which gets only that service's settings."""
     environment = {
-        **_as_environment(service.suite),
-        **_as_environment(service.settings),
+        **as_environment(service.suite),
+        **as_environment(service.settings),
         "GONGYUE_BROKER_URL": broker_url,
         "PYTHONPATH": str(Path(shared.__file__).parent.parent),
     }
@@ -211,7 +216,8 @@ def _process(service: Service, role: str, address: str, broker_url: str, logs: P
     return Child(name, address, command, environment, logs / f"{name}.log")
 
 
-def _as_environment(settings: BaseSettings) -> dict[str, str]:
+def as_environment(settings: BaseSettings) -> dict[str, str]:
+    """Return the settings that were set explicitly, as environment variables."""
     found = {}
     for name in settings.model_fields_set:
         value = getattr(settings, name)

@@ -7,6 +7,7 @@ from collections.abc import Generator
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
+from urllib.request import getproxies
 
 import pytest
 from pytest_asyncio import is_async_test
@@ -52,10 +53,28 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--extra-workers", type=int, default=0, help=help)
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    """Keep the user's proxy away from the test servers. Downloads still use ``HTTP_PROXY`` and ``HTTPS_PROXY``."""
+    environment = pytest.MonkeyPatch()
+    config.add_cleanup(environment.undo)
+
+    # httpx fails on a SOCKS proxy even for hosts that are exempt from it.
+    for scheme, proxy in getproxies().items():
+        if scheme == "all" or proxy.startswith("socks"):
+            environment.delenv(f"{scheme}_proxy", raising=False)
+            environment.delenv(f"{scheme.upper()}_PROXY", raising=False)
+
+    exempt = ",".join(filter(None, ["127.0.0.1", "localhost", getproxies().get("no")]))
+    environment.setenv("NO_PROXY", exempt)
+    environment.setenv("no_proxy", exempt)
+
+
 @pytest.hookimpl(optionalhook=True, tryfirst=True)
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     """Return the number of workers for ``-n auto``, respecting the container's CPU and memory limits."""
-    cores = len(os.sched_getaffinity(0))
+    cores = os.cpu_count() or 1
+    if hasattr(os, "sched_getaffinity"):  # macOS lacks it
+        cores = len(os.sched_getaffinity(0))
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     with suppress(OSError, ValueError):  # there is no such file, or it says "max"
         memory = min(memory, int(Path("/sys/fs/cgroup/memory.max").read_text()))

@@ -6,15 +6,19 @@ import resource
 RESERVED_DESCRIPTORS = 256
 """Number of file descriptors reserved for the database, the broker, files and incoming requests."""
 
+UNLIMITED_DESCRIPTORS = 10_240
+"""The limit that is used if there is no hard limit, as on macOS, which may refuse a higher one."""
+
 _OUT_OF_RESOURCES = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM})
 
 
 def raise_descriptor_limit() -> int:
     """Raise this process's limit on open file descriptors to the hard limit, and return the new limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if soft != hard:
-        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    return 1_000_000 if hard == resource.RLIM_INFINITY else hard
+    limit = UNLIMITED_DESCRIPTORS if hard == resource.RLIM_INFINITY else hard
+    if soft != resource.RLIM_INFINITY and soft < limit:
+        resource.setrlimit(resource.RLIMIT_NOFILE, (limit, hard))
+    return limit
 
 
 def cap_delivery_slots(fast: int, slow: int, limit: int) -> tuple[int, int]:

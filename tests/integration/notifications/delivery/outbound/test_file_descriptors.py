@@ -9,6 +9,7 @@ import pytest
 
 from services.notifications.delivery.outbound.descriptors import (
     RESERVED_DESCRIPTORS,
+    UNLIMITED_DESCRIPTORS,
     cap_delivery_slots,
     raise_descriptor_limit,
 )
@@ -50,9 +51,10 @@ async def test_an_attempt_without_a_free_descriptor_is_interrupted() -> None:
 
 def test_the_descriptor_limit_is_raised_to_the_hard_limit() -> None:
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    expected = UNLIMITED_DESCRIPTORS if hard == resource.RLIM_INFINITY else hard
     with limited(200):
-        assert raise_descriptor_limit() == hard
-        assert resource.getrlimit(resource.RLIMIT_NOFILE) == (hard, hard)
+        assert raise_descriptor_limit() == expected
+        assert resource.getrlimit(resource.RLIMIT_NOFILE) == (expected, hard)
 
 
 @pytest.mark.parametrize(
