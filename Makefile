@@ -9,7 +9,10 @@ BIN := .venv/bin
 PYTHON := $(BIN)/python
 INSTALLED := .venv/.installed
 compose = docker compose
-workers = auto
+# A single test runs faster without worker processes.
+workers = $(if $(findstring ::,$(only)),0,auto)
+python =
+port = 8000
 PYTEST = $(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder
 # All other files in tests/e2e are slow, so `make test` need not even import them.
 FAST = tests/unit tests/architecture tests/contract tests/released tests/e2e/test_demo.py tests/integration
@@ -58,10 +61,23 @@ pictures: $(INSTALLED) ## regenerate the screenshots in the README and the Help 
 up: $(INSTALLED) ## run all services locally until Ctrl-C (data in .gongyue)
 	@$(PYTHON) -m deploy.cli up
 
+.PHONY: dev
+dev: $(INSTALLED) ## serve the example and reload it when a file changes (data in .gongyue-dev); accepts `port=8001`
+	@$(PYTHON) -m deploy.dev.reloader --port $(port)
+
+.PHONY: dev-fresh
+dev-fresh: $(INSTALLED) ## like `make dev`, but reset its example data first
+	@$(PYTHON) -m deploy.dev.reloader --port $(port) --fresh
+
 ## Checking --------------------------------------------------------------------------------------
 
 .PHONY: check
 check: lint types imports test test-slow ## run everything that CI runs
+
+.PHONY: format
+format: $(INSTALLED) ## format the code, sort the imports and apply ruff's safe fixes
+	@$(BIN)/ruff check --quiet --fix-only .
+	@$(BIN)/ruff format .
 
 .PHONY: lint
 lint: $(INSTALLED) ## check style and formatting with ruff, and the templates with djlint
@@ -84,6 +100,11 @@ imports: $(INSTALLED) ## check the import rules in .importlinter
 test: rabbitmq-if-possible ## run the fast tests; select fast or slow ones with `make test only=tests/e2e/pages workers=1`
 	$(call step,tests)
 	@$(PYTEST) $(SELECTED)
+
+.PHONY: coverage
+coverage: rabbitmq-if-possible ## like `make test`, and write the branch coverage to htmlcov; `of=services/cases` limits the report
+	$(call step,tests with coverage)
+	@$(PYTEST) --cov$(if $(of),=$(of) --cov-report term-missing) --cov-report html $(SELECTED)
 
 # The slow tests also wait for timers and servers. One more worker uses that time.
 .PHONY: test-slow
@@ -157,8 +178,8 @@ messages: $(INSTALLED) ## update the list of messages in the Chinese translation
 	    --ignore-obsolete --no-fuzzy-matching --ignore-pot-creation-date
 
 .PHONY: migration
-migration: $(INSTALLED) ## print a new Alembic migration for a service: `make migration service=cases`
-	@$(PYTHON) -m tests.support.migrations services.$(service).service $(service)
+migration: $(INSTALLED) ## write a migration for changed tables: `make migration service=cases message="Add a note"`
+	@$(PYTHON) -m deploy.dev.new_migration "$$service" "$$message"
 
 .PHONY: lock
 lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for development and for the images
@@ -171,18 +192,14 @@ lock: $(INSTALLED) ## regenerate the lock files from pyproject.toml, for develop
 ## The virtual environment -----------------------------------------------------------------------
 
 .PHONY: venv
-venv: $(INSTALLED) ## create .venv from requirements.lock
+venv: $(INSTALLED) ## create or repair .venv; choose its interpreter with `make venv python=python3.14`
 
-$(INSTALLED): requirements.lock
+# The interpreter is gone after an upgrade of the system, and other tools can remove pip.
+IS_INTACT = $(and $(realpath $(PYTHON)),$(wildcard .venv/lib/*/site-packages/pip))
+
+$(INSTALLED): requirements.lock $(if $(IS_INTACT),,always) $(if $(python),always)
 	$(call step,virtual environment)
-	@[ -x $(PYTHON) ] || { \
-	    for python in python3.11 python3.12 python3.13 python3; do \
-	        $$python -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' \
-	            2>/dev/null && exec $$python -m venv .venv; \
-	    done; \
-	    echo 'Python 3.11 or newer, with its venv module, is needed.' >&2; exit 1; }
-	@$(PYTHON) -m pip install -qq --disable-pip-version-check --no-input \
-	    --require-hashes --only-binary :all: --requirement requirements.lock --no-compile
-	@$(PYTHON) -W ignore -m compileall -qq -j 0 .venv/lib || true  # pip would use one core; some files are not Python 3
-	@ln -sf ../../deploy/gongyue $(BIN)/gongyue
-	@touch $@
+	@sh deploy/venv.sh "$(python)"
+
+.PHONY: always
+always:

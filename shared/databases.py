@@ -6,6 +6,7 @@ the database administrator. A service can read them and insert rows, and can upd
 
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from functools import partial
 
 import asyncpg
@@ -15,7 +16,7 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.ext.asyncio import create_async_engine
 
 from shared.database_urls import asyncpg_url, engine_url
-from shared.db.migrations import Step, upgrade
+from shared.db.migration_runner import MigrationTarget, Step
 from shared.service import Service
 
 _OWNERS = text("""
@@ -52,17 +53,22 @@ def migrate(
     Returns False and changes nothing if a later release has already migrated the database, because only that release
     knows all of the history tables.
     """
+    target = migration_target(service, administrator)
+    return replace(target, fill=fill).upgrade(revision)
+
+
+def migration_target(service: Service, administrator: str | None) -> MigrationTarget:
+    """Return the database of ``service``. With an ``administrator`` URL, a migration protects its history."""
     url = service.settings.database_url.get_secret_value()
     if administrator is None:
-        return upgrade(url, service.migrations, revision, fill=fill)
-    return upgrade(
+        return MigrationTarget(url, service.migrations)
+
+    return MigrationTarget(
         url,
         service.migrations,
-        revision,
         connect=partial(
             asyncpg.connect, asyncpg_url(administrator), database=make_url(url).database
         ),
-        fill=fill,
         protect=partial(protect_history, service=service),
     )
 

@@ -3,7 +3,8 @@
 import argparse
 import asyncio
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -22,7 +23,7 @@ from shared.http.server.metrics import enable_multiprocess_metrics
 from shared.messaging.rabbit import RabbitBus
 from shared.service import ALL_PARTS, Part, Service, create_app
 from shared.settings import MigrationSettings, exit_on_invalid_settings
-from shared.startup import wait_for_database, waiting_app, why_unusable
+from shared.startup import reject_advanced_clock, wait_for_database, waiting_app, why_unusable
 from shared.tracing import export_traces
 
 SHARED_MEMORY_DIR = "/dev/shm"  # noqa: S108 - the folder in it is ours
@@ -133,6 +134,22 @@ def standalone(declare: Callable[[], Service], parts: frozenset[Part] = ALL_PART
     app.router.routes.extend(docs_routes([app]))
     freeze_gc()
     return app
+
+
+def asgi_app(declare: Callable[[], Service], parts: frozenset[Part]) -> ASGIApp:
+    """Create a service's app for a server that the user starts. It makes the checks of ``main``, but does not wait."""
+    with exit_on_invalid_settings():
+        app = standalone(declare, parts)
+    run_parts = app.router.lifespan_context
+
+    @asynccontextmanager
+    async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+        await reject_advanced_clock(app.state.service)
+        async with run_parts(app):
+            yield
+
+    app.router.lifespan_context = lifespan
+    return Framing(app)
 
 
 def server(app: ASGIApp, *, host: str = "127.0.0.1", port: int = 0) -> uvicorn.Server:

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Self
 from urllib.parse import quote
 
+from deploy.postgres.binaries import binaries, installations
 from deploy.postgres.cluster import prepare_cluster
 from deploy.postgres.data_folder import (
     SERVER_TIMEOUT_SECONDS,
@@ -118,6 +119,7 @@ class EmbeddedPostgres:
             match [line.strip() for line in lines_of(home / "pgdata" / "postmaster.pid")]:
                 case [_, _, _, port, sockets, _, _, "ready", *_]:
                     self._port, self._sockets = int(port), Path(sockets)
+                    self._bin = binaries(Account(), max(installations()))
                 case _:
                     raise PostgresUnavailable(f"{busy}, which is not ready yet") from None
 

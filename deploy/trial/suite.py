@@ -35,11 +35,14 @@ from services.membership.settings import MembershipSettings
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import AUDIENCE, JWKS_PATH
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.http.tokens import TokenVerifier
+from shared.logs import get_logger
 from shared.serve import server
 from shared.service import Service
 from shared.settings import OWN_ISSUER, SuiteSettings
+
+log = get_logger(__name__)
 
 AUTHORITY_KEY, RECEIPT_KEY = "authority.pem", "receipt_key"
 WEBHOOK_KEY, LOG_KEY = "webhook_key", "log_key"
@@ -87,16 +90,20 @@ class EmbeddedSuite:
 
 
 def prepare(
-    postgres: EmbeddedPostgres, *, port: int, keys: Path | None, is_demo: bool = False
+    postgres: EmbeddedPostgres,
+    *,
+    port: int | socket.socket,
+    keys: Path | None,
+    is_demo: bool = False,
 ) -> EmbeddedSuite:
     """Create and migrate the services' databases, and bind the listening socket.
 
-    A ``port`` of 0 selects any free port. ``keys`` is the directory for the issuer's key and the other secrets; if it
-    is None, new ones are generated at each start. For ``is_demo``, see ``build_services``.
+    ``port`` is a number, 0 for any free port, or a bound socket. ``keys`` is the directory for the issuer's key and the
+    other secrets; if it is None, new ones are generated at each start. For ``is_demo``, see ``build_services``.
     """
     if keys is not None:
         keys.mkdir(parents=True, exist_ok=True, mode=0o700)
-    listener = _listener(port)
+    listener = _listener(port) if isinstance(port, int) else port
     url = f"http://127.0.0.1:{listener.getsockname()[1]}"
     suite = SuiteSettings(
         environment="development",
@@ -112,7 +119,9 @@ def prepare(
         postgres.create_database(name, owner=name)
     services = build_services(postgres, suite, keys, is_demo=is_demo)
     for service in services:
-        upgrade(service.settings.database_url.get_secret_value(), service.migrations)
+        if not upgrade(service.settings.database_url.get_secret_value(), service.migrations):
+            hint = "It has a migration that this code lacks, and is used as it is."
+            log.warning("database_is_newer", database=service.name, hint=hint)
     issuer = DevelopmentIssuer(
         keys and keys / "issuer.json", issuer=OWN_ISSUER, environment=suite.environment
     )

@@ -27,6 +27,7 @@ from tests.architecture.source_code import (
 REQUIRED_AT_ROOT = {
     "__init__",
     "__main__",
+    "asgi",
     "migrations",
     "handlers",
     "routes",

@@ -13,7 +13,7 @@ from deploy.postgres.server import EmbeddedPostgres
 from deploy.trial.broker import RabbitNode
 from shared.contracts.catalog import bindings_of
 from shared.db.database import Database
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.messaging.rabbit import EVENTS_EXCHANGE, queue_name
 from tests.support.messaging.broker_topology import fresh_topology
 from tests.support.postgres import ZONE, TestPostgres

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from deploy.service_definitions import services
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from tests.bench.growth.data import build
 from tests.bench.growth.meter import ROLES, Cost
 from tests.bench.growth.run import Data, comparing

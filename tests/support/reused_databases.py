@@ -15,7 +15,7 @@ import asyncpg
 from pydantic import SecretStr
 
 from shared.db.database import Database
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.db.wakeups import Wakeups
 from shared.service import Service, open_database
 from shared.settings import ServiceSettings, SuiteSettings

@@ -1,3 +1,3 @@
-from shared.db.migrations import run
+from shared.db.migration_runner import run
 
 run()

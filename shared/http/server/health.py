@@ -9,6 +9,7 @@ from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 from starlette.routing import BaseRoute, Route
 
+from shared.db.revisions import InvalidRevision, newest_revision, revision_number
 from shared.db.transaction import Reader
 from shared.http.server.metrics import process_exposition
 from shared.logs import get_logger
@@ -16,19 +17,14 @@ from shared.logs import get_logger
 log = get_logger(__name__)
 
 
-def newest_revision(migrations: Path) -> str:
-    """Return the number of the latest migration. Migration files are named ``<number>_<title>.py``."""
-    return max(file.name.partition("_")[0] for file in (migrations / "versions").glob("[0-9]*.py"))
-
-
 async def is_migrated(db: Reader, migrations: Path) -> bool:
     """Check whether the database schema is at this code's latest migration or newer.
 
     A newer schema is accepted because migrations are only additive, so that two releases can run side by side during an
-    upgrade.
+    upgrade. Raises ``InvalidRevision``.
     """
     revision = await db.value("SELECT version_num FROM alembic_version")
-    return revision is not None and revision >= newest_revision(migrations)
+    return revision is not None and revision_number(revision) >= newest_revision(migrations)
 
 
 async def readiness(app: FastAPI) -> dict[str, str]:
@@ -38,6 +34,9 @@ async def readiness(app: FastAPI) -> dict[str, str]:
         async with app.state.database.read() as db:
             if not await is_migrated(db, app.state.service.migrations):
                 state["migrations"] = "behind"
+    except InvalidRevision as error:
+        log.error("not_ready", reason=str(error))
+        state["migrations"] = "unavailable"
     except Exception as error:
         log.warning("not_ready", fault=type(error).__name__)
         state["database"] = state["migrations"] = "unavailable"

@@ -10,7 +10,7 @@ import uvloop
 from deploy.postgres.server import EmbeddedPostgres
 from deploy.service_definitions import services
 from shared import logs
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from tests.bench.growth.data import build
 from tests.bench.growth.meter import ROLES
 from tests.bench.growth.pages import all_pages

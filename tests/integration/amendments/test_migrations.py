@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.service import Service
 from tests.integration.amendments.office import Office
 from tests.support.migrations import migration_steps

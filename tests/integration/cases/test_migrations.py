@@ -2,7 +2,7 @@
 
 import asyncio
 
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.service import Service
 from tests.support.membership.register import FakeRegister
 from tests.support.migrations import migration_steps

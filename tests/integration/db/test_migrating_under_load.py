@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from services.amendments.service import amendments
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from tests.support.postgres import raw_connection
 from tests.support.suite import SUITE
 

@@ -9,7 +9,7 @@ import asyncpg
 import pytest
 from sqlalchemy import Executable, FunctionElement
 
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.service import Service
 from tests.architecture.source_code import SERVICES, declared, module_name, sources
 from tests.architecture.sql_in_code import texts_in

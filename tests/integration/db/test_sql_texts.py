@@ -7,7 +7,7 @@ import asyncpg
 import pytest
 from sqlalchemy import text
 
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from tests.architecture.source_code import SERVICES, declared
 from tests.architecture.sql_in_code import SqlText, texts_in
 from tests.support.checks.statements import sql_of

@@ -11,7 +11,7 @@ from pydantic import SecretStr
 from deploy.postgres.server import EmbeddedPostgres
 from services.membership.service import membership
 from services.membership.settings import MembershipSettings
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.http.server.health import readiness
 from shared.messaging.memory import MemoryBus
 from tests.support.eventually import eventually

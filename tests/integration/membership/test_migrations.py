@@ -10,7 +10,7 @@ from sqlalchemy import text
 from sqlalchemy.ext.asyncio import create_async_engine
 
 from shared.contracts.membership import Contact, ContactsAnnounced
-from shared.db.migrations import LOCK, downgrade, upgrade
+from shared.db.migration_runner import LOCK, downgrade, upgrade
 from shared.service import Service
 from tests.integration.membership.office import Office
 from tests.support.eventually import eventually

@@ -9,7 +9,7 @@ from sqlalchemy import select, text
 from shared.contracts.base import Envelope, Event, envelope
 from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
 from shared.db.event_tables import incoming_events
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.ids import new_id
 from shared.service import Service
 from tests.integration.notifications.conftest import Office
@@ -47,7 +47,9 @@ async def test_a_migrated_service_is_ready(office: Office) -> None:
     }
 
 
-@pytest.mark.parametrize(("revision", "status"), [("0001", 503), ("9999", 200)])
+@pytest.mark.parametrize(
+    ("revision", "status"), [("0001", 503), ("9999", 200), ("c41f0a9be2d7", 503)]
+)
 async def test_service_is_ready_with_a_newer_schema_but_not_an_older_one(
     office: Office, revision: str, status: int
 ) -> None:

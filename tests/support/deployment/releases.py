@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from shared.http.server.health import newest_revision
+from shared.db.revisions import newest_revision
 from shared.service import Service
 from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
 
@@ -58,7 +58,7 @@ def next_release(services: Sequence[Service], folder: Path) -> Path:
     for package in SOURCE_PACKAGES:
         shutil.copytree(ROOT / package, folder / package)
     for service in services:
-        before = newest_revision(service.migrations)
+        before = f"{newest_revision(service.migrations):04}"
         revision = NEXT_MIGRATION.format(
             number=int(before) + 1,
             before=before,

@@ -33,7 +33,7 @@ from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
 from shared.databases import migrate
 from shared.db.database import Database
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.serve import server
 from shared.service import Service

@@ -11,7 +11,7 @@ from pydantic import SecretStr
 from deploy.oversight import public_key_hex
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.messaging.memory import MemoryBus
 from shared.service import Part
 from tests.support.postgres import TestPostgres

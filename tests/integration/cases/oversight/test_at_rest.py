@@ -17,7 +17,7 @@ from deploy.postgres.binaries import installations
 from deploy.postgres.server import EmbeddedPostgres
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part

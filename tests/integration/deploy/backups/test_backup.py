@@ -11,7 +11,7 @@ from sqlalchemy import text
 
 from deploy.backups.archive import NotEmpty, backup, restore
 from services.membership.register.store.register import _DIGEST
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.db.roster_check import _ROSTER
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus

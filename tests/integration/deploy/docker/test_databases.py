@@ -19,7 +19,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.databases import make_databases, migrate, why_empty
 from shared.db.database import Database
-from shared.http.server.health import newest_revision
+from shared.db.revisions import newest_revision
 from shared.service import Service
 from tests.integration.deploy.backups.test_released_backups import FILES, restored_services
 from tests.support.postgres import ZONE, TestPostgres, raw_connection
@@ -77,7 +77,7 @@ def with_revision(service: Service, revision: str, folder: Path) -> Service:
     """Return a copy of ``service`` with an additional Alembic revision."""
     migrations = folder / "migrations"
     copytree(service.migrations, migrations)
-    before = newest_revision(service.migrations)
+    before = f"{newest_revision(service.migrations):04}"
     (migrations / "versions" / "9999_further.py").write_text(revision.format(before=before))
     return replace(service, migrations=migrations)
 

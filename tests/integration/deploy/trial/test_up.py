@@ -16,7 +16,7 @@ import pytest
 from deploy.issuer import DevelopmentIssuer
 from deploy.oversight import decrypt_report, read_key
 from deploy.trial.suite import AUTHORITY_KEY, open_data_folder
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.kernel.actor import Role
 from shared.settings import OWN_ISSUER
 from tests.support.ports import free_port

@@ -9,7 +9,7 @@ import pytest
 from deploy.demo.caller import if_match, path_of
 from deploy.demo.member_list import invented_member_list
 from shared.contracts.membership import MemberParticularsChanged, MemberRecordChanged
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.actor import Role
 from tests.integration.membership.office import Json, Office, Unit
 

@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from shared.contracts.membership import ApplicationWaits
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.service import Service
 from tests.integration.membership.imports.test_imports import member_list_csv
 from tests.integration.membership.mandates.test_claim_codes import claim, issue_code_batch

@@ -41,7 +41,7 @@ from services.membership.service import membership
 from shared.contracts.base import Envelope, RegisterChange
 from shared.contracts.membership import MemberAcceded, MemberEnded, RegisterDigested
 from shared.db.database import Database
-from shared.db.migrations import upgrade
+from shared.db.migration_runner import upgrade
 from shared.db.roster import members_at, watermark
 from shared.db.roster_changes import ROSTER_EVENTS, apply_register_changes
 from shared.db.roster_check import check_roster

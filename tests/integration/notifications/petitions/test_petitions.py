@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from shared.contracts.base import envelope
 from shared.contracts.membership import Ending
-from shared.db.migrations import downgrade, upgrade
+from shared.db.migration_runner import downgrade, upgrade
 from shared.kernel.ids import new_id
 from tests.integration.notifications.conftest import Office
 from tests.support.messaging.event_pipeline import consume_events

@@ -1,0 +1,3 @@
+from deploy.dev.alembic_command import run_command
+
+run_command()

@@ -1,0 +1,17 @@
+"""App factories, as in ``uvicorn --factory services.cases.asgi:create_app``."""
+
+from starlette.types import ASGIApp
+
+from services.cases.service import cases
+from shared.serve import asgi_app
+from shared.service import ALL_PARTS, Part
+
+
+def create_app() -> ASGIApp:
+    """Create the whole service, with its background work. It needs RabbitMQ."""
+    return asgi_app(cases, ALL_PARTS)
+
+
+def create_api() -> ASGIApp:
+    """Create only the API. Another process must run the background work."""
+    return asgi_app(cases, frozenset({Part.API}))

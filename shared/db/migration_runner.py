@@ -1,0 +1,138 @@
+"""Runs a service's Alembic migrations. It needs no ``alembic.ini``.
+
+Running services do not import this module, because Alembic is large.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import sqlalchemy as sa
+from alembic import command, context
+from alembic.config import Config
+from alembic.migration import MigrationContext
+from sqlalchemy.exc import DBAPIError
+from sqlalchemy.ext.asyncio import create_async_engine
+
+from shared.database_urls import engine_url
+from shared.db.errors import DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE, sqlstate_of
+from shared.db.revisions import InvalidRevision, newest_revision, revision_number
+
+LOCK = 7_271_833
+"""The key of the advisory lock that prevents concurrent migrations."""
+
+LOCK_SECONDS = 3
+"""How long a migration waits for a table lock. All other queries on that table are blocked while it waits."""
+
+TRIES = 20
+PAUSE_SECONDS = 2
+
+Step = Callable[[sa.Connection], None]
+
+
+class LaterRelease(Exception):
+    """A later release has migrated the database. This release can use it as it is, but must not change it."""
+
+
+@dataclass(frozen=True)
+class MigrationTarget:
+    """A database, and the folder with its migrations.
+
+    ``connect``, if given, opens the asyncpg connection instead of ``url``. ``fill`` inserts rows within the migration's
+    transaction. ``protect`` is called before the migration and again at the end of its transaction.
+    """
+
+    url: str
+    migrations: Path
+    connect: Callable[[], Awaitable[Any]] | None = None
+    fill: Step = lambda _connection: None
+    protect: Step = lambda _connection: None
+
+    def upgrade(self, revision: str = "head") -> bool:
+        """Upgrade to ``revision``. Return False, and change nothing, if a later release has migrated the database."""
+        try:
+            command.upgrade(_config(self), revision)
+        except LaterRelease:
+            return False
+        return True
+
+
+def upgrade(url: str, migrations: Path, revision: str = "head") -> bool:
+    """Upgrade the database at ``url`` as its own user. See ``MigrationTarget.upgrade``."""
+    return MigrationTarget(url, migrations).upgrade(revision)
+
+
+def downgrade(url: str, migrations: Path, revision: str) -> None:
+    """Downgrade the database at ``url`` to ``revision``."""
+    command.downgrade(_config(MigrationTarget(url, migrations)), revision)
+
+
+def _config(target: MigrationTarget) -> Config:
+    config = Config(attributes={"target": target})
+    config.set_main_option("script_location", str(target.migrations).replace("%", "%%"))
+    return config
+
+
+def run(target: MigrationTarget | None = None, **options: Any) -> None:
+    """Run Alembic's current command in one transaction. Call this from an ``env.py``.
+
+    ``options`` are passed to ``context.configure``. Concurrent calls are serialized. The services can keep running: if
+    a table stays locked for too long, or a request locks the same tables in another order, this backs off and retries.
+
+    Raises ``LaterRelease`` and ``InvalidRevision``.
+    """
+    asyncio.run(_run_with_retries(target or context.config.attributes["target"], options))
+
+
+async def _run_with_retries(target: MigrationTarget, options: dict[str, Any]) -> None:
+    for tries_left in reversed(range(TRIES)):
+        try:
+            await _run_once(target, options)
+            return
+        except DBAPIError as error:
+            is_blocked = sqlstate_of(error) in (LOCK_NOT_AVAILABLE, DEADLOCK_DETECTED)
+            if not (is_blocked and tries_left):
+                raise
+        await asyncio.sleep(PAUSE_SECONDS)
+
+
+async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
+    newest = newest_revision(target.migrations)
+    _check_ids()
+
+    def migrate(connection: sa.Connection) -> None:
+        context.configure(connection=connection, **options)
+        with context.begin_transaction():
+            context.run_migrations()
+        target.fill(connection)
+        target.protect(connection)
+
+    engine = create_async_engine(
+        engine_url(target.url), poolclass=sa.NullPool, async_creator=target.connect
+    )
+    for step in (target.protect, migrate):
+        async with engine.begin() as connection:
+            await connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({LOCK})"))
+            await connection.execute(sa.text(f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s'"))
+            await connection.run_sync(_refuse_later_release, newest)
+            await connection.run_sync(step)
+
+
+def _check_ids() -> None:
+    """Check that each revision has the number of its file, and follows a lower number."""
+    for script in context.script.walk_revisions():
+        name = Path(script.path).name
+        number = revision_number(script.revision)
+
+        if not name.startswith(f"{script.revision}_"):
+            raise InvalidRevision(f"{name} has another revision id: {script.revision}")
+        if script.down_revision and revision_number(str(script.down_revision)) >= number:
+            raise InvalidRevision(f"{name} needs a higher number than {script.down_revision}")
+
+
+def _refuse_later_release(connection: sa.Connection, newest: int) -> None:
+    present = MigrationContext.configure(connection).get_current_revision()
+    if present and revision_number(present) > newest:
+        raise LaterRelease(f"the database has revision {present}, which is newer than this code")
