@@ -18,12 +18,24 @@ jobs:
     timeout-minutes: 90
     container: debian:12  # the tests install Debian's packages, as root
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates git make procps python3-venv
+      - run: apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates curl git make procps python3-venv
       - uses: actions/checkout@v5
         with: {fetch-depth: 0}  # the tests run earlier releases
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - run: git config --global --add safe.directory "$PWD" && .ci/run
+
+  newest-python:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with: {fetch-depth: 0}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.14"}
+      - run: sudo sh deploy/trial/install.sh rabbitmq-server
+      - run: make venv python=python3.14
+      - run: make test
 
   deploy:
     runs-on: ubuntu-24.04

@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import httpx
+import pytest
 from playwright.async_api import Browser, Page
 from starlette.applications import Starlette
 from starlette.requests import Request
@@ -35,6 +36,10 @@ HERE = Path(__file__).parent / "frontend"
 async def oidc_provider(port: int, redirect: str, key_file: Path) -> AsyncIterator[None]:
     """Run the npm package ``oidc-provider``."""
     node = await asyncio.to_thread(node_with, "oidc-provider@9")
+    probe = await asyncio.create_subprocess_exec(node, "--eval", "URL.parse('')")
+    if await probe.wait():
+        pytest.skip("needs Node.js 20.18 or later")
+
     script = FOLDER / "issuer.mjs"
     script.write_text((HERE / "issuer.mjs").read_text())
     process = await asyncio.create_subprocess_exec(
