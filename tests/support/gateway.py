@@ -18,17 +18,19 @@ CONFIGURATION = Path(__file__).parents[2] / "deploy/gateway/nginx.conf"
 async def running_gateway(
     upstream: int | Mapping[str, int],
     change: Callable[[str], str] = lambda configuration: configuration,
+    log: Path | None = None,
 ) -> AsyncIterator[int]:
     """Run the nginx gateway for the duration of the block and yield its port.
 
     ``upstream`` is the port for all requests, or the ports by host name in the deployment's routing table.
     ``change`` modifies the configuration text, so that a test can verify that it detects a wrong configuration.
+    ``log`` is a file for the output of nginx.
     """
     port = free_port()
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         file = _write_configuration(Path(name), port, upstream, change)
         program = (await asyncio.to_thread(find_tool, "nginx")).path
-        process = nginx(program, file, f"127.0.0.1:{port}", file.with_name("log"))
+        process = nginx(program, file, f"127.0.0.1:{port}", log or file.with_name("log"))
         process.start()
         try:
             await eventually(lambda: accepts_connections(port))

@@ -11,6 +11,7 @@ from tests.support.downloads import CACHE, lock_folder
 FOLDER = CACHE / "tools"
 PACKAGES = {
     "nginx": ("nginx",),
+    "caddy": ("caddy",),
     "wrk": ("wrk", "libluajit-5.1-2"),
     "pgbouncer": ("pgbouncer", "libc-ares2", "libevent-2.1-7"),
     "promtool": ("prometheus",),
