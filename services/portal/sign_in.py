@@ -9,10 +9,12 @@ import base64
 import hashlib
 import secrets
 import time
+from contextlib import suppress
 from typing import Any
 from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
 
 import httpx
+from starlette.middleware import Middleware
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
@@ -20,6 +22,9 @@ from starlette.routing import Route
 from services.portal.api import NO_MEMBER, Api, Refused, Visitor
 from services.portal.languages import LANGUAGES
 from services.portal.redirects import address_of
+from shared.logs import get_logger
+
+log = get_logger(__name__)
 
 COOKIE_PREFIX = "gongyue_"
 """The start of the names of all cookies that Gongyue reads."""
@@ -32,6 +37,22 @@ TOKEN_COOKIES = (TOKEN, f"{TOKEN}1", f"{TOKEN}2")
 PIECE = 3_500
 """Characters of a token in each cookie. Browsers keep at most 4,096 bytes, with the name and the attributes."""
 
+ID_TOKEN = "gongyue_id_token"  # noqa: S105 - a cookie's name
+"""The cookie with the provider's ID token, or with ``TOO_LONG``. Browsers send it only to ``SIGN_OUT_PATH``."""
+
+TOO_LONG = "too-long"
+SIGN_OUT_PATH = "/sign-out"
+MAX_LENGTH_OF_BOTH_TOKENS = 3_000
+"""The ID token must not push the response's headers over 4 KiB, which is the default limit of an nginx proxy."""
+
+SILENT_PREFIX = "silent-"
+"""The start of the ``state`` of a request with ``prompt=none``."""
+
+NEEDS_INTERACTION = ("interaction_required", "consent_required", "account_selection_required")
+"""Ordinary responses to ``prompt=none``, besides ``login_required`` (OpenID Connect Core 1.0, section 3.1.2.6)."""
+
+MAX_REASON_LENGTH = 500
+
 LAPSED_SECONDS = 12 * 3_600
 """How long an expired token is kept. It grants no access, but shows that the provider may still have a session."""
 
@@ -42,6 +63,18 @@ UNREACHABLE = (
 )
 MANY = "mandates"
 """The page on which a person chooses a member to act for."""
+
+
+class SignInRefused(Exception):
+    """Raised if the provider refuses a sign-in, or the API its token.
+
+    ``reason`` is untrusted text. ``to`` is the page that the visitor wanted to open.
+    """
+
+    def __init__(self, reason: str, to: str) -> None:
+        super().__init__(reason)
+        self.reason = reason
+        self.to = to
 
 
 class SignIn:
@@ -84,12 +117,12 @@ class SignIn:
         self._is_secure = url.startswith("https:")
         self._roles_claim = roles_claim
 
-    def routes(self) -> list[Route]:
-        """The three routes."""
+    def routes(self, *middleware: Middleware) -> list[Route]:
+        """The three routes. ``middleware`` wraps the route that raises ``SignInRefused``."""
         return [
             Route("/sign-in", self.start),
-            Route("/signed-in", self.finish),
-            Route("/sign-out", self.sign_out),
+            Route("/signed-in", self.finish, middleware=middleware),
+            Route(SIGN_OUT_PATH, self.sign_out),
         ]
 
     def visitor(self, request: Request) -> Visitor:
@@ -118,6 +151,8 @@ class SignIn:
         ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` if the provider must not ask.
         """
         state, verifier = secrets.token_urlsafe(24), secrets.token_urlsafe(48)
+        if request.query_params.get("prompt") == "none":
+            state = SILENT_PREFIX + state
         challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest())
         asked = {
             **self._client,
@@ -146,21 +181,40 @@ class SignIn:
         """Exchange the provider's code for a token. Without a valid code, the cookies stay as they are."""
         state, verifier, to = (unquote(request.cookies.get(ATTEMPT) or "..")).split(".", 2)
         query = request.query_params
-        is_own = state and secrets.compare_digest(state, query.get("state", ""))
+        is_own = state and secrets.compare_digest(state.encode(), query.get("state", "").encode())
+        if is_own and "error" in query:
+            return self._refused(state, to, query["error"], query.get("error_description", ""))
         if not is_own or "code" not in query:
             return self._unchanged(to)
-        asked = {"grant_type": "authorization_code", "code": query["code"]}
-        asked |= {**self._client, "code_verifier": verifier}
+
         try:
-            endpoint = (await self._endpoints())["token_endpoint"]
-            endpoint = endpoint.replace(self._provider, self._inside, 1)
-            given = (await self._http.post(endpoint, data=asked)).raise_for_status().json()
-            visitor = Visitor(given["access_token"], roles_claim=self._roles_claim)
+            tokens = await self._redeem(query["code"], verifier)
+            if not tokens.get("access_token"):
+                error = str(tokens.get("error", "no_access_token"))
+                return self._refused(state, to, error, str(tokens.get("error_description") or ""))
+            visitor = Visitor(tokens["access_token"], roles_claim=self._roles_claim)
             api = Api(self._api, visitor, "en")
             mandates = [] if visitor.roles else (await api.get("mandates"))["items"]
-        except (httpx.HTTPError, Refused):
+        except (httpx.HTTPError, Refused) as failure:
+            if isinstance(failure, Refused) and failure.status == httpx.codes.UNAUTHORIZED:
+                return self._refused(state, to, "token_refused")
+            log.warning("sign_in_unavailable", error=type(failure).__name__)
             return self._unchanged(to)
+
         members = [mandate["member_id"] for mandate in mandates]
+        page, member = self._page_and_member(request, visitor, members, to)
+
+        response = RedirectResponse(page, 303)
+        response.delete_cookie(ATTEMPT)
+        self._store_tokens(request, response, tokens)
+        self._set(response, MEMBER, member)
+        self._set(response, TRIED, "1", TRIED_SECONDS)
+        return response
+
+    def _page_and_member(
+        self, request: Request, visitor: Visitor, members: list[str], to: str
+    ) -> tuple[str, str]:
+        """Return the next page and the member to act for. A visitor with several members may have to choose first."""
         page, member = own_path(to), request.cookies.get(MEMBER, "")
         before = self._kept(request)
         if before.is_private and before.sub and before.sub == visitor.sub:
@@ -173,17 +227,47 @@ class SignIn:
             language = page[1:3] if page[1:3] in LANGUAGES else "zh"
             is_own_page = page[3:].partition("?")[0] not in ("", "/", f"/{MANY}")
             page = f"/{language}/{MANY}" + (f"?{urlencode({'to': page})}" if is_own_page else "")
-        response = RedirectResponse(page, 303)
-        response.delete_cookie(ATTEMPT)
-        token, seconds = given["access_token"], int(given.get("expires_in") or 0) + LAPSED_SECONDS
+        return page, member
+
+    async def _redeem(self, code: str, verifier: str) -> dict[str, Any]:
+        """Return the provider's tokens or its ``error``, which some providers send with status 200."""
+        endpoint = (await self._endpoints())["token_endpoint"]
+        endpoint = endpoint.replace(self._provider, self._inside, 1)
+        form = {"grant_type": "authorization_code", "code": code, "code_verifier": verifier}
+        response = await self._http.post(endpoint, data=form | self._client)
+        if response.is_server_error:
+            response.raise_for_status()
+
+        with suppress(ValueError):
+            if isinstance(body := response.json(), dict):
+                return body
+        return {"error": f"HTTP {response.status_code}"}
+
+    def _refused(self, state: str, to: str, error: str, description: str = "") -> Response:
+        """Log a refusal and raise ``SignInRefused``. A silent renewal returns to its page instead."""
+        is_silent = state.startswith(SILENT_PREFIX)
+        if error == "login_required" or (is_silent and error in NEEDS_INTERACTION):
+            return self._unchanged(to)
+
+        reason = f"{error}: {description}" if description else error
+        reason = "".join(char if char.isprintable() else " " for char in reason[:MAX_REASON_LENGTH])
+        log.warning("sign_in_refused", reason=reason)
+        if is_silent:
+            return self._unchanged(to)
+        raise SignInRefused(reason, own_path(to))
+
+    def _store_tokens(self, request: Request, response: Response, tokens: dict[str, Any]) -> None:
+        token = tokens["access_token"]
+        seconds = int(tokens.get("expires_in") or 0) + LAPSED_SECONDS
         for number, name in enumerate(TOKEN_COOKIES):
             if piece := token[number * PIECE : (number + 1) * PIECE]:
                 self._set(response, name, piece, seconds)
             elif name in request.cookies:
                 response.delete_cookie(name)
-        self._set(response, MEMBER, member)
-        self._set(response, TRIED, "1", TRIED_SECONDS)
-        return response
+
+        if id_token := tokens.get("id_token"):
+            fits = len(token) + len(id_token) <= MAX_LENGTH_OF_BOTH_TOKENS
+            self._set(response, ID_TOKEN, id_token if fits else TOO_LONG, seconds, SIGN_OUT_PATH)
 
     async def sign_out(self, request: Request) -> Response:
         """Forget the token, and end the session at the provider, so that the next person at this device is asked again."""
@@ -192,13 +276,23 @@ class SignIn:
             leave = (await self._endpoints()).get("end_session_endpoint")
         except httpx.HTTPError:
             leave = None
-        asked = {"client_id": self._client["client_id"]}
-        asked["post_logout_redirect_uri"] = self._client["redirect_uri"]
+        asked = self._sign_out_parameters(request.cookies.get(ID_TOKEN, ""))
         response = RedirectResponse(f"{leave}?{urlencode(asked)}" if leave else own_path(to), 303)
         for name in (*TOKEN_COOKIES, MEMBER):
             response.delete_cookie(name)
+        response.delete_cookie(ID_TOKEN, SIGN_OUT_PATH)
         self._set(response, ATTEMPT, f"..{quote(to, safe='')}", ATTEMPT_SECONDS)
         return response
+
+    def _sign_out_parameters(self, id_token: str) -> dict[str, str]:
+        parameters = {"client_id": self._client["client_id"]}
+        if id_token == TOO_LONG:  # a provider may refuse a return address without the ID token
+            return parameters
+
+        parameters["post_logout_redirect_uri"] = self._client["redirect_uri"]
+        if id_token:
+            parameters["id_token_hint"] = id_token
+        return parameters
 
     def act_for(self, response: Response, member_id: str) -> None:
         """Let the visitor act for a member from now on, or for itself (``none``)."""
@@ -222,9 +316,17 @@ class SignIn:
         found: dict[str, Any] = (await self._http.get(url)).raise_for_status().json()
         return found
 
-    def _set(self, response: Response, name: str, value: str, seconds: int | None = None) -> None:
+    def _set(
+        self, response: Response, name: str, value: str, seconds: int | None = None, path: str = "/"
+    ) -> None:
         response.set_cookie(
-            name, value, max_age=seconds, httponly=True, samesite="lax", secure=self._is_secure
+            name,
+            value,
+            max_age=seconds,
+            path=path,
+            httponly=True,
+            samesite="lax",
+            secure=self._is_secure,
         )
 
 

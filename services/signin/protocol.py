@@ -179,6 +179,9 @@ class Provider(ABC):
             return _redirect_to_client(page, params, error="login_required")
         # Read the roles now: a person who becomes an officer before the code is redeemed has not passed 2FA.
         account = await self.account_of(person)
+        if is_silent and not self._matches_hint(params, account):
+            return _redirect_to_client(page, params, error="login_required")
+
         now, code = time.time(), secrets.token_urlsafe(24)
         response = _redirect_to_client(page, params, code=code)
         if person != known:
@@ -186,6 +189,11 @@ class Provider(ABC):
         self._grants = {code: one for code, one in self._grants.items() if one.ends_at > now}
         self._grants[code] = _Grant(account, session, params, now + CODE_SECONDS)
         return response
+
+    def _matches_hint(self, params: QueryParams, account: Account) -> bool:
+        """Check that ``id_token_hint``, if given, names this account (OpenID Connect Core 1.0, section 3.1.2.1)."""
+        hint = params.get("id_token_hint")
+        return not hint or self._signer.subject_of_id_token(hint, self._url + PREFIX) == account.sub
 
     async def token(self, request: Request) -> Response:
         """Issue tokens for an authorization code with its PKCE verifier, a refresh token, or a system's client

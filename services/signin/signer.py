@@ -142,6 +142,22 @@ class Signer:
             return ""
         return str(claims["sub"])
 
+    def subject_of_id_token(self, id_token: str, issuer: str) -> str:
+        """Return the ``sub`` of an ID token, even an expired one, or an empty string if the token is invalid."""
+        try:
+            is_rsa = jwt.get_unverified_header(id_token).get("alg") == "RS256"
+            key = self._rsa_key() if is_rsa else PyJWK(self._jwk)
+            claims = jwt.decode(
+                id_token,
+                key.key.public_key(),
+                [key.algorithm_name],
+                issuer=issuer,
+                options={"verify_exp": False, "verify_aud": False},
+            )
+        except PyJWTError:
+            return ""
+        return str(claims["sub"])
+
     def sign_proof(self, name: str, seconds: int) -> str:
         """Return a signed JWT that serves as a person's session token or a system's client secret.
 

@@ -10,16 +10,21 @@ from fastapi import FastAPI, Request
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import RedirectResponse, Response
 from starlette.exceptions import HTTPException
+from starlette.middleware import Middleware
+from starlette.middleware.exceptions import ExceptionMiddleware
 
 from services.portal.api import Refused
 from services.portal.client.endpoints import AwaitsApproval
-from services.portal.sign_in import TRIED
+from services.portal.languages import LANGUAGES
+from services.portal.sign_in import TRIED, SignInRefused
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.form_data import UnreadableForm
-from services.portal.web.i18n import _
+from services.portal.web.i18n import _, using_language
 from services.portal.web.menu import MENU
 from services.portal.web.page import Page, Redirect, load_visitor, page_of, reading_form
 from services.portal.web.refusals import ActionUnavailable, TooManyRows, message_of
+from services.portal.web.site import Site
+from shared.http.problems import language_of
 from shared.logs import get_logger, request_id
 
 log = get_logger(__name__)
@@ -69,6 +74,25 @@ def install(app: FastAPI) -> None:
         log.error("page failed", exc_info=error)
         problem = {"detail": _("Something went wrong on our side.")}
         return error_page(page_of(request), Refused(HTTPStatus.INTERNAL_SERVER_ERROR, problem))
+
+
+def sign_in_refusals(site: Site) -> Middleware:
+    """Return middleware that shows a ``SignInRefused`` as a page, in the language of the page that was wanted."""
+
+    async def show(request: Request, refusal: SignInRefused) -> Response:
+        language = refusal.to[1:3]
+        if language not in LANGUAGES:
+            language = language_of(request.headers.get("accept-language", ""), otherwise="zh")
+
+        with using_language(language):
+            page = Page(request, site)
+            page.address = refusal.to
+            return await page.render(
+                "sign_in_refused.html", HTTPStatus.FORBIDDEN, reason=refusal.reason
+            )
+
+    handlers: dict[type[Exception], Any] = {SignInRefused: show}
+    return Middleware(ExceptionMiddleware, handlers=handlers)
 
 
 async def http_error(request: Request, error: HTTPException) -> Response:

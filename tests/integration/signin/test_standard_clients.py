@@ -11,6 +11,7 @@ import pytest
 from structlog.testing import capture_logs
 
 from services.signin.by_mail import create_provider
+from services.signin.signer import Signer
 from shared.serve import server
 from tests.architecture.source_code import ROOT
 from tests.integration.signin.test_cross_origin_sign_in import REFUSED, ZHAO, Visit, visit
@@ -74,6 +75,25 @@ async def test_listed_redirect_uris_match_exactly(visit: Visit) -> None:
         assert (
             await visit.browser.get(authorization_url(redirect_uri=other))
         ).status_code == 400, other
+
+
+@pytest.mark.parametrize("client", ["pages", "pages-rs256"])
+async def test_silent_sign_in_is_only_for_the_user_in_the_hint(visit: Visit, client: str) -> None:
+    async def error_for(hint: str) -> str | None:
+        back = await visit.browser.get(authorization_url(prompt="none", id_token_hint=hint))
+        return httpx.URL(back.headers["location"]).params.get("error")
+
+    tokens = await visit.tokens(code_exchange_form(await visit.type_code(ZHAO, client_id=client)))
+    claims = jwt.decode(tokens["id_token"], options={"verify_signature": False})
+    signer = Signer(visit.key_file, issuer="")
+
+    assert await error_for(tokens["id_token"]) is None
+    assert await error_for(signer.id_token(**claims | {"exp": 1})) is None
+
+    of_colleague = signer.id_token(**claims | {"sub": "qian@unit.example"})
+    with_other_key = Signer(None, issuer="").id_token(**claims)
+    for hint in (of_colleague, with_other_key, tokens["access_token"], "令牌"):
+        assert await error_for(hint) == "login_required"
 
 
 async def test_userinfo_takes_only_access_tokens(visit: Visit) -> None:

@@ -275,6 +275,8 @@ async def test_the_audience_can_be_configured() -> None:
 @pytest.mark.parametrize(
     ("claim", "claims"),
     [
+        ("groups", {"groups": [{"owner": "office", "name": "registrar"}]}),
+        ("groups", {"groups": [{"value": "registrar", "name": "operator"}]}),
         ("realm_access.roles", {"realm_access": {"roles": ["uma", "registrar"]}}),
         ("https://gongyue.example/roles", {"https://gongyue.example/roles": ["registrar"]}),
     ],
