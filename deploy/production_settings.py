@@ -21,6 +21,7 @@ Settings = Mapping[str, str]
 ADMINISTRATOR = "GONGYUE_DATABASE_ADMINISTRATOR_URL"
 BROKER, MANAGEMENT = "GONGYUE_BROKER_URL", "GONGYUE_BROKER_MANAGEMENT_URL"
 ENVIRONMENT = "GONGYUE_ENVIRONMENT"
+CA_FILE = "GONGYUE_CA_FILE"
 
 _PREFIXES = tuple(name.upper() for name in SERVICE_NAMES)
 _BROKER_PASSWORDS = tuple(f"{prefix}_BROKER_PASSWORD" for prefix in _PREFIXES)
@@ -135,7 +136,7 @@ def by_component(settings: Settings) -> dict[str, dict[str, str]]:
     public = [name for name in suite if name != ENVIRONMENT]
     found = {
         "commands": dict(settings),
-        "topology": only(BROKER, MANAGEMENT, *_BROKER_PASSWORDS),
+        "topology": only(BROKER, MANAGEMENT, CA_FILE, "GONGYUE_SERVICES", *_BROKER_PASSWORDS),
         "gateway": only(*names_of(PeerSettings, GatewaySettings)),
         "hub": only(*public, *names_of(PeerSettings), "CASES_AUTHORITY_KEY"),
     }
@@ -146,5 +147,5 @@ def by_component(settings: Settings) -> dict[str, dict[str, str]]:
         if settings.get(MANAGEMENT):  # the topology then creates a user for each service
             broker = _as_user(broker, name, settings[f"{name.upper()}_BROKER_PASSWORD"])
         found[name] = {**only(*suite, *names_of(kind)), BROKER: broker}
-        found[f"migrate-{name}"] = only(f"{name.upper()}_DATABASE_URL", ADMINISTRATOR)
+        found[f"migrate-{name}"] = only(f"{name.upper()}_DATABASE_URL", ADMINISTRATOR, CA_FILE)
     return found

@@ -1,5 +1,7 @@
 # `--target service --build-arg SERVICE=membership` builds the image of one service. `--target suite` builds an image with all
 # services and deploy/, for migrations, the pages, sign-in and the demonstration.
+#
+# COPY keeps the modes of the checkout, so each image runs chmod in case it was made with a strict umask.
 
 FROM python:3.11.16-slim-bookworm AS dependencies
 ARG PIP_INDEX_URL
@@ -26,7 +28,7 @@ COPY shared shared
 COPY services services
 COPY deploy deploy
 COPY --from=source /app/shared/build_id.txt shared/
-RUN python -m compileall -q .
+RUN python -m compileall -q . && chmod -R a+rX .
 USER 10001:10001
 
 FROM base AS service
@@ -40,5 +42,5 @@ COPY shared shared
 COPY services/__init__.py services/
 COPY services/${SERVICE} services/${SERVICE}
 COPY --from=source /app/shared/build_id.txt shared/
-RUN python -m compileall -q .
+RUN python -m compileall -q . && chmod -R a+rX .
 USER 10001:10001

@@ -54,8 +54,12 @@ ingress:
   className: ""
   host: ""
   tlsSecret: ""
-  # Switch the controller's access log off, here or in its own settings. The log would expose complainants.
-  annotations: {}
+  # The controller's access log and error log would expose complainants. These annotations are for ingress-nginx, which
+  # also needs `error-log-level: emerg` in its own ConfigMap. See docs/operations/proxies.md.
+  annotations:
+    nginx.ingress.kubernetes.io/enable-access-log: "false"
+    nginx.ingress.kubernetes.io/proxy-body-size: 24m
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
 
 backup:
   # A cron schedule, such as "30 2 * * *". If empty, there is no CronJob.
@@ -70,6 +74,10 @@ restore:
   # The name of a backup on the backup volume.
   file: ""
 
+recovery:
+  # For `gongyue recover`: stops all APIs and workers, and gives the pod for commands the broker administrator's URL.
+  enabled: false
+
 monitoring:
   # Adds a PodMonitor and the alert rules, for the Prometheus operator.
   enabled: false
@@ -82,7 +90,8 @@ jobs:
 # Environment variables for all of Gongyue's containers. They take precedence over the Secrets.
 env: {}
 
-# A ConfigMap whose key ca.crt has additional CA certificates, for your sign-in provider or mail server.
+# A ConfigMap whose key ca.crt has additional CA certificates, for PostgreSQL, RabbitMQ, your sign-in provider or your
+# mail server. Create it before you install the chart.
 caConfigMap: ""
 
 clusterDomain: cluster.local

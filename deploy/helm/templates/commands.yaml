@@ -2,9 +2,14 @@
 {{- if and .Values.signIn.builtIn (not (include "gongyue.hasData" (dict "root" $))) }}
 {{- $_ := set $claims "sign-in" "/data" }}
 {{- end }}
+{{- $secrets := keys .Values.services | sortAlpha }}
+{{- if (.Values.recovery).enabled }}
+{{- /* A service's broker user can read only its own queue. The last Secret takes precedence. */}}
+{{- $secrets = append $secrets "topology" }}
+{{- end }}
 {{- $commands := dict
   "root" $ "name" "commands"
-  "image" "suite" "command" (list "sleep" "infinity") "secrets" (keys .Values.services | sortAlpha) "claims" $claims
+  "image" "suite" "command" (list "sleep" "infinity") "secrets" $secrets "claims" $claims
   "resources" .Values.jobs.resources "env" (dict "GONGYUE_GATEWAY_URL" (printf "http://%s-gateway:8000" .Release.Name)) }}
 {{ include "gongyue.claim" (dict "root" $ "name" "backups" "volume" .Values.backup.volume) }}
 ---

@@ -191,3 +191,29 @@ def test_secrets_are_the_same_each_time_and_addresses_belong_to_the_chart(tmp_pa
     assert secrets_manifest(tmp_path, "gongyue") == first
     with pytest.raises(SystemExit, match="GONGYUE_GATEWAY_LISTEN is set by the chart"):
         secrets_manifest(write_settings(tmp_path, "GONGYUE_GATEWAY_LISTEN=80\n"), "gongyue")
+
+
+@pytest.mark.parametrize("values", [EVERYTHING, f"{RESTORING},caConfigMap=ca"])
+def test_every_pod_gets_the_ca_file(secrets, values):
+    for pod in pods(values).values():
+        assert settings_of(pod, secrets)["GONGYUE_CA_FILE"] == "/etc/gongyue/ca.crt"
+        assert "/etc/gongyue" in {mount["mountPath"] for mount in ours(pod)["volumeMounts"]}
+
+
+def test_the_ingress_neither_logs_nor_buffers_requests():
+    assert rendered()["Ingress", "gateway"]["metadata"]["annotations"] == {
+        "nginx.ingress.kubernetes.io/enable-access-log": "false",
+        "nginx.ingress.kubernetes.io/proxy-body-size": "24m",
+        "nginx.ingress.kubernetes.io/proxy-request-buffering": "off",
+    }
+
+
+def test_a_recovery_stops_the_services_and_can_read_all_queues(secrets):
+    values = "recovery.enabled=true"
+    stopped = {
+        name for (_, name), found in rendered(values).items() if found["spec"].get("replicas") == 0
+    }
+    assert stopped == {f"{name}-{role}" for name in SERVICE_NAMES for role in ("api", "worker")}
+
+    settings = settings_of(pods(values)["commands"], secrets)
+    assert settings["GONGYUE_BROKER_URL"].startswith("amqp://administrator:")

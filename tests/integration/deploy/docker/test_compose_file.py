@@ -1,6 +1,7 @@
 """Tests of ``docker-compose.yml``: services, secrets, networks, images and broker permissions."""
 
 import re
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -323,6 +324,35 @@ def test_make_env_warns_of_a_password_that_compose_would_truncate(
     text = make_env(file).stderr
     assert ("NOTIFICATIONS_SMTP_URL has a $" in text) == is_cut
     assert "word" not in text
+
+
+def test_every_own_container_gets_the_ca_file() -> None:
+    for name, container in CONTAINERS.items():
+        if "build" in container:
+            assert container["environment"]["GONGYUE_CA_FILE"] == "/run/authority.pem", name
+            assert COMPOSE["x-authority"] in container["volumes"], name
+
+
+@pytest.mark.parametrize("image", ["suite", "service"])
+def test_images_make_all_copied_files_readable(image: str) -> None:
+    assert "chmod -R a+rX ." in stage(image).rpartition("\nCOPY ")[2]
+
+
+def test_the_gateway_can_read_a_checkout_with_a_strict_umask(tmp_path: Path) -> None:
+    for name in ("deploy/docker", "deploy/gateway"):
+        shutil.copytree(ROOT / name, tmp_path / name)
+    shutil.copy(ROOT / "docker-compose.yml", tmp_path)
+
+    script = "umask 027 && chmod -R g-w,o= . && sh deploy/docker/make-env demo"
+    subprocess.run(["sh", "-c", script], cwd=tmp_path, check=True)
+
+    readable = {
+        path.name: path.stat().st_mode & 0o777
+        for path in tmp_path.rglob("*")
+        if path.stat().st_mode & 0o007
+    }
+    assert readable == {"gateway": 0o755, "nginx.conf": 0o644, "upstreams.conf": 0o644}
+    assert re.findall(r"\./([\w/.-]+):/", TEXT) == ["deploy/gateway"], "nothing else is mounted"
 
 
 def test_images_install_locked_versions() -> None:

@@ -73,3 +73,13 @@ def test_an_error_names_the_setting_and_nothing_is_written(tmp_path, line):
     with pytest.raises(SystemExit, match=line.partition("=")[0]):
         written(tmp_path, f"{GIVEN}{line}\n")
     assert [file.name for file in tmp_path.iterdir()] == ["settings.env"]
+
+
+def test_the_jobs_get_the_ca_file_and_the_topology_gets_the_services(tmp_path):
+    ca_file = tmp_path / "ca.pem"
+    ca_file.touch()
+    services = '["membership", "cases"]'
+    files = written(tmp_path, f"{GIVEN}GONGYUE_CA_FILE={ca_file}\nGONGYUE_SERVICES='{services}'\n")
+
+    assert [name for name in files if "GONGYUE_CA_FILE" not in files[name]] == ["gateway"]
+    assert files["topology"]["GONGYUE_SERVICES"] == services
