@@ -1,34 +1,67 @@
-"""Converts a PostgreSQL URL, as a provider or libpq writes it, for SQLAlchemy and for asyncpg."""
+"""Parses a PostgreSQL URL, as a provider, libpq or SQLAlchemy writes it.
 
+Several servers can be listed before the path (``@db1,db2:5433/name``), or in the query
+(``@/name?host=db1:5432&host=db2:5433``).
+"""
+
+import re
 from inspect import signature
-from urllib.parse import urlencode
+from typing import NamedTuple
+from urllib.parse import unquote
 
 import asyncpg
 from sqlalchemy import URL, make_url
 
-_ONLY_IN_DSN = ("sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword", "sslcrl")
-"""The options of libpq that asyncpg reads from a connection string, but does not take as arguments."""
+DRIVER_ARGUMENTS = frozenset(signature(asyncpg.connect).parameters)
+DIALECT_OPTIONS = ("prepared_statement_cache_size", "async_fallback")
+
+_TLS_OPTIONS = ("sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword", "sslcrl")
+_URL_PARTS = re.compile(r"([^:]+://(?:[^:/]*(?::[^@]*)?@)?)([^/?]*)(.*)", re.DOTALL)
+"""The scheme with the user and password, the servers, and the rest."""
+
+_HOST_AND_PORT = re.compile(r"(\[.*\]|[^:/]*):([^:]*)")
+
+
+class Server(NamedTuple):
+    """A host name or socket folder, and a port. None stands for the driver's default."""
+
+    host: str | None
+    port: int | None
+
+
+def parse_url(url: str) -> URL:
+    """Parse a URL. A list of servers is moved into the query. Raises ``ArgumentError`` or ``ValueError``."""
+    parts = _URL_PARTS.fullmatch(url)
+    if parts is None or "," not in parts[2]:
+        return make_url(url)
+
+    start, hosts, rest = parts.groups()
+    if "@" in hosts:
+        raise ValueError("an @ in the password must be written as %40")
+    return make_url(start + rest).update_query_dict({"host": unquote(hosts)})
+
+
+def servers_of(url: URL) -> list[Server]:
+    """Return the servers of a parsed URL, in their order. Raises ``ValueError`` for an invalid port."""
+    hosts = _listed(url, "host") or [unquote(url.host or "")]
+    ports = _listed(url, "port") or [str(url.port or "")]
+    if len(ports) == 1:
+        ports *= len(hosts)
+
+    return [_server(host, port) for host, port in zip(hosts, ports, strict=True)]
+
+
+def _listed(url: URL, name: str) -> list[str]:
+    return [part for value in url.normalized_query.get(name, ()) for part in value.split(",")]
+
+
+def _server(host: str, port: str) -> Server:
+    if with_port := _HOST_AND_PORT.fullmatch(host):
+        host, port = with_port.groups()
+    return Server(host.strip("[]") or None, int(port) if port else None)
 
 
 def unsupported_options(url: str) -> list[str]:
-    """Return the query parameters with which every connection would fail, such as ``channel_binding``."""
-    of_dialect = ("prepared_statement_cache_size", "async_fallback")
-    known = {*_ONLY_IN_DSN, *signature(asyncpg.connect).parameters, *of_dialect}
-    return sorted(make_url(url).query.keys() - known)
-
-
-def engine_url(url: str) -> URL:
-    """Return the URL for ``create_async_engine``, which passes each query parameter to asyncpg as an argument."""
-    parsed = make_url(url).set(drivername="postgresql+asyncpg")
-    options = {name: value for name, value in parsed.query.items() if name in _ONLY_IN_DSN}
-    if not options:
-        return parsed
-    dsn = f"postgresql://?{urlencode(options, doseq=True)}"
-    return parsed.difference_update_query(options).update_query_dict({"dsn": dsn})
-
-
-def asyncpg_url(url: str) -> str:
-    """Return the URL for ``asyncpg.connect``."""
-    address, mark, query = url.replace("+asyncpg://", "://", 1).partition("?")
-    options = (f"sslmode={one[4:]}" if one.startswith("ssl=") else one for one in query.split("&"))
-    return f"{address}{mark}{'&'.join(options)}"
+    """Return the query parameters that a service's URL must not have, such as ``channel_binding``."""
+    known = {*_TLS_OPTIONS, *DRIVER_ARGUMENTS, *DIALECT_OPTIONS}
+    return sorted(parse_url(url).query.keys() - known)

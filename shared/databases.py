@@ -11,11 +11,11 @@ from functools import partial
 
 import asyncpg
 import sqlalchemy as sa
-from sqlalchemy import make_url, text
+from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.ext.asyncio import create_async_engine
 
-from shared.database_urls import asyncpg_url, engine_url
+from shared.database_urls import parse_url
+from shared.db.connections import connect, create_engine
 from shared.db.migration_runner import MigrationTarget, Step
 from shared.service import Service
 
@@ -34,7 +34,7 @@ async def make_databases(administrator: str, services: Sequence[Service]) -> Non
     """
     async with _connected(administrator) as connection:
         for service in services:
-            url = make_url(service.settings.database_url.get_secret_value())
+            url = parse_url(service.settings.database_url.get_secret_value())
             await _make_role(connection, url.username, url.password)
             await _make_database(connection, url.database, url.username)
 
@@ -63,12 +63,11 @@ def migration_target(service: Service, administrator: str | None) -> MigrationTa
     if administrator is None:
         return MigrationTarget(url, service.migrations)
 
+    as_administrator = parse_url(administrator).difference_update_query(["database"])
+    as_administrator = as_administrator.set(database=parse_url(url).database)
     return MigrationTarget(
-        url,
+        as_administrator.render_as_string(hide_password=False),
         service.migrations,
-        connect=partial(
-            asyncpg.connect, asyncpg_url(administrator), database=make_url(url).database
-        ),
         protect=partial(protect_history, service=service),
     )
 
@@ -77,7 +76,7 @@ async def why_empty(service: Service) -> str | None:
     """Return the reason why the database of ``service`` looks unused or is unreadable, or None if it is in use."""
     url = service.settings.database_url.get_secret_value()
     try:
-        engine = create_async_engine(engine_url(url), poolclass=sa.NullPool)
+        engine = create_engine(url, poolclass=sa.NullPool)
         async with engine.connect() as connection:
             tables = {name for name, _owner in await connection.execute(_OWNERS)}
             if "alembic_version" not in tables:
@@ -96,7 +95,7 @@ def protect_history(connection: sa.Connection, service: Service) -> None:
     The service's role owns all other tables. It can update only the history columns listed in ``Service.history``.
     """
     quote = connection.dialect.identifier_preparer.quote
-    role = make_url(service.settings.database_url.get_secret_value()).username or ""
+    role = parse_url(service.settings.database_url.get_secret_value()).username or ""
     administrator = connection.scalar(text("SELECT current_user"))
     # The owner of a schema could drop all its tables.
     statements = ["ALTER SCHEMA public OWNER TO CURRENT_USER"]
@@ -115,7 +114,7 @@ def protect_history(connection: sa.Connection, service: Service) -> None:
 
 @asynccontextmanager
 async def _connected(administrator: str) -> AsyncIterator[asyncpg.Connection]:
-    connection = await asyncpg.connect(asyncpg_url(administrator))
+    connection = await connect(administrator)
     try:
         yield connection
     finally:

@@ -23,6 +23,9 @@ FAILING_AFTER_SECONDS = 60.0
 Databases and brokers restart in less time.
 """
 
+OUTAGE_RETRY_SECONDS = 35.0
+"""A task that cannot reach a server fails again within this time: the longest pause, and the timeouts of an attempt."""
+
 Count = Callable[[str, int], None]
 Run = Callable[[], Coroutine[None, None, None]]
 
@@ -48,10 +51,13 @@ class FailureTracker:
         self._count = count
         self._clock = clock
         self._first = self._last = float("-inf")
+        self._is_outage = False
 
     @property
     def is_persistent(self) -> bool:
-        """Whether the task has been failing repeatedly for at least a minute, without a failure-free minute since."""
+        """Whether the task has been failing repeatedly for at least a minute, and has not recovered since."""
+        if self._is_outage and self._clock() - self._last > OUTAGE_RETRY_SECONDS:
+            return False
         return not self._has_recovered() and self._last - self._first >= FAILING_AFTER_SECONDS
 
     def add(self, error: Exception) -> float:
@@ -62,6 +68,7 @@ class FailureTracker:
         if self._has_recovered():
             self._first = self._clock()
         self._last = self._clock()
+        self._is_outage = isinstance(error, ConnectionError | TimeoutError)
         pause = min(max(self._last - self._first, FIRST_PAUSE_SECONDS), MAX_PAUSE_SECONDS)
         pause *= random.uniform(0.8, 1.2)
         reason = f"{type(error).__name__}: {error}"

@@ -29,9 +29,9 @@ from deploy.keys import (
     missing_key_settings,
     require_matching_webhook_keys,
 )
-from shared.database_urls import asyncpg_url
 from shared.databases import make_databases, migrate
 from shared.db.acts import BACKUPS_RESOURCE, record_act
+from shared.db.connections import connect
 from shared.db.database import Database
 from shared.kernel.actor import Actor, Role, Subject
 from shared.service import Service
@@ -56,6 +56,12 @@ WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace AND attnum > 0 AND
   AND pg_get_serial_sequence(quote_ident(relname), attname) IS NOT NULL
 """
 """Query for all serial and identity columns, with their sequences."""
+
+_PUBLISH_AGAIN = """
+UPDATE outgoing_events SET published_at = NULL
+WHERE recorded_at > (SELECT max(recorded_at) FROM outgoing_events) - interval '90 days'
+"""
+"""Older events are left out, because their consumers may have forgotten them, and would handle them again."""
 
 
 class NotRestored(SystemExit):
@@ -134,8 +140,8 @@ def restore(
     ``other_keys``, the configured keys need not match those of the backup. Each database is either restored completely
     or left empty, so running the restore again after a failure fills those that are still empty.
 
-    All events are published again, because the message broker has lost those that were in transit. Consumers ignore
-    duplicates.
+    Recent events are published again, because the message broker has lost those that were in transit. Consumers
+    ignore duplicates.
     """
     with _open_backup(file) as archive:
         revisions = _known_revisions(archive, services)
@@ -229,7 +235,7 @@ def _fill(connection: sa.Connection, service: str, archive: ZipFile, mark: str) 
         # COPY leaves the sequence at 1, so new rows would get lower numbers than the restored ones.
         highest = f"SELECT max({column}) FROM {table}"  # noqa: S608 - quoted names
         connection.exec_driver_sql(f"SELECT setval('{sequence}', ({highest}))")
-    connection.exec_driver_sql("UPDATE outgoing_events SET published_at = NULL")
+    connection.exec_driver_sql(_PUBLISH_AGAIN)
     connection.exec_driver_sql(f"COMMENT ON TABLE alembic_version IS '{mark}'")
     return tables
 
@@ -325,8 +331,7 @@ async def _empty_services(services: Sequence[Service], mark: str) -> list[Servic
 
 
 async def _connect(service: Service, stack: AsyncExitStack) -> asyncpg.Connection:
-    url = asyncpg_url(service.settings.database_url.get_secret_value())
-    connection = await asyncpg.connect(url)
+    connection = await connect(service.settings.database_url.get_secret_value())
     stack.push_async_callback(connection.close)
     return connection
 

@@ -12,9 +12,9 @@ from asyncpg import InternalClientError, PostgresError
 from sqlalchemy import ExceptionContext
 from sqlalchemy.event import listen
 from sqlalchemy.exc import DBAPIError, InvalidatePoolError
-from sqlalchemy.ext.asyncio import AsyncConnection, AsyncEngine, create_async_engine
+from sqlalchemy.ext.asyncio import AsyncConnection, AsyncEngine
 
-from shared.database_urls import engine_url
+from shared.db.connections import CONNECT_SECONDS, create_engine
 from shared.db.errors import DISK_FULL, driver_error, handle_error, sqlstate_of
 from shared.db.transaction import CACHED_STATEMENTS, Reader, Transaction
 from shared.db.wakeups import Wakeups
@@ -30,7 +30,6 @@ Once the tables are large, PostgreSQL overestimates the queries of lists, and wo
 than to run them.
 """
 
-CONNECT_SECONDS = 5
 _TRANSIENT_SQLSTATE_CLASSES = ("08", "53", "55", "57")
 """SQLSTATE classes that indicate a transient connection failure in PostgreSQL or PgBouncer."""
 DISK_FULL_SECONDS = 60
@@ -48,15 +47,15 @@ class Database:
         application: str = "gongyue",
     ) -> None:
         self._zone = zone
-        self.engine: AsyncEngine = create_async_engine(
-            engine_url(url),
+        self.engine: AsyncEngine = create_engine(
+            url,
             pool_size=pool_size + pool_size // 2 + 1,  # one extra for LISTEN
             max_overflow=0,  # overflow connections would be closed after each use
             pool_timeout=5,
             pool_use_lifo=True,  # the last connection has the statements prepared and its caches filled
             query_cache_size=CACHED_STATEMENTS,
             hide_parameters=True,  # keep personal data out of logged errors
-            connect_args={
+            driver_options={
                 "timeout": CONNECT_SECONDS,
                 "server_settings": {"application_name": application, "TimeZone": "UTC"},
             },

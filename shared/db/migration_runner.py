@@ -4,7 +4,7 @@ Running services do not import this module, because Alembic is large.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -14,9 +14,8 @@ from alembic import command, context
 from alembic.config import Config
 from alembic.migration import MigrationContext
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.ext.asyncio import create_async_engine
 
-from shared.database_urls import engine_url
+from shared.db.connections import create_engine
 from shared.db.errors import DEADLOCK_DETECTED, LOCK_NOT_AVAILABLE, sqlstate_of
 from shared.db.revisions import InvalidRevision, newest_revision, revision_number
 
@@ -40,13 +39,12 @@ class LaterRelease(Exception):
 class MigrationTarget:
     """A database, and the folder with its migrations.
 
-    ``connect``, if given, opens the asyncpg connection instead of ``url``. ``fill`` inserts rows within the migration's
-    transaction. ``protect`` is called before the migration and again at the end of its transaction.
+    ``fill`` inserts rows within the migration's transaction. ``protect`` is called before the migration and again at
+    the end of its transaction.
     """
 
     url: str
     migrations: Path
-    connect: Callable[[], Awaitable[Any]] | None = None
     fill: Step = lambda _connection: None
     protect: Step = lambda _connection: None
 
@@ -109,9 +107,7 @@ async def _run_once(target: MigrationTarget, options: dict[str, Any]) -> None:
         target.fill(connection)
         target.protect(connection)
 
-    engine = create_async_engine(
-        engine_url(target.url), poolclass=sa.NullPool, async_creator=target.connect
-    )
+    engine = create_engine(target.url, poolclass=sa.NullPool)
     for step in (target.protect, migrate):
         async with engine.begin() as connection:
             await connection.execute(sa.text(f"SELECT pg_advisory_xact_lock({LOCK})"))

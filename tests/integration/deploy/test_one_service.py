@@ -10,12 +10,12 @@ import pytest
 
 from deploy.issuer import create_issuer
 from services.amendments.settings import AmendmentsSettings
-from shared.database_urls import asyncpg_url
+from shared.db.connections import connect
 from shared.db.database import Database
 from tests.architecture.source_code import ROOT
 from tests.support.eventually import eventually
 from tests.support.ports import free_port
-from tests.support.postgres import ZONE, raw_connection
+from tests.support.postgres import ZONE
 
 PRODUCTION = {
     "GONGYUE_ENVIRONMENT": "production",
@@ -29,8 +29,10 @@ async def test_a_url_is_accepted_as_providers_write_it(postgres, scheme):
     url = f"{postgres.server.url().replace('postgresql+asyncpg', scheme)}&sslmode=disable"
     accepted = AmendmentsSettings(database_url=url).database_url.get_secret_value()
     database = Database(accepted, zone=ZONE)
-    async with database.read() as db, raw_connection(asyncpg_url(accepted)) as raw:
+    raw = await connect(accepted)
+    async with database.read() as db:
         assert await db.value("SELECT 1") == await raw.fetchval("SELECT 1") == 1
+    await raw.close()
     await database.close()
 
 

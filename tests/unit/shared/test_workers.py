@@ -47,3 +47,16 @@ def test_retries_start_quickly_and_back_off_during_a_long_outage() -> None:
     assert part.counted["timer"] >= 3
     part.fail_for(900)
     assert part.counted["timer"] < 90
+
+
+def test_a_part_counts_as_working_soon_after_a_long_outage() -> None:
+    now = 0
+    failures = FailureTracker("relay", lambda _part, _count: None, lambda: now)
+    while now < 100:
+        now += 25
+        failures.add(ConnectionError())
+
+    now += 30
+    assert failures.is_persistent
+    now += 10
+    assert not failures.is_persistent

@@ -1,0 +1,144 @@
+"""Opens every connection to PostgreSQL, so that all of them find the primary and notice a dead machine."""
+
+import socket
+from functools import partial
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlencode
+
+import asyncpg
+from pydantic_settings import BaseSettings, SettingsConfigDict
+from sqlalchemy import URL
+from sqlalchemy.ext.asyncio import AsyncEngine, create_async_engine
+
+from shared.database_urls import DIALECT_OPTIONS, DRIVER_ARGUMENTS, Server, parse_url, servers_of
+from shared.settings import own_ca_file
+
+CONNECT_SECONDS = 5
+"""How long each of several servers can take to accept a connection."""
+
+SILENCE_SECONDS = 15
+"""How long a server's machine can be silent before its connections are closed."""
+
+_TCP_OPTIONS = {
+    "TCP_KEEPIDLE": 5,
+    "TCP_KEEPINTVL": 5,
+    "TCP_KEEPCNT": 2,
+    "TCP_USER_TIMEOUT": SILENCE_SECONDS * 1000,
+}
+
+_SERVER_UNUSABLE = (
+    OSError,  # includes a timeout
+    asyncpg.CannotConnectNowError,
+    asyncpg.PostgresConnectionError,
+    asyncpg.TargetServerAttributeNotMatched,
+)
+
+_last_used: dict[tuple[Server, ...], Server] = {}
+"""For each list of servers, the one that last accepted a connection of this process."""
+
+
+class LibpqSettings(BaseSettings):
+    """The standard variables with which asyncpg configures TLS."""
+
+    model_config = SettingsConfigDict(env_prefix="PG")
+
+    sslmode: str = ""
+    sslrootcert: str = ""
+
+
+def create_engine(
+    url: str, driver_options: dict[str, Any] | None = None, **options: Any
+) -> AsyncEngine:
+    """Create a SQLAlchemy engine that opens its connections with ``connect``."""
+    parsed = parse_url(url)
+    of_dialect = {k: v for k, v in parsed.query.items() if k == "prepared_statement_cache_size"}
+    return create_async_engine(
+        URL.create("postgresql+asyncpg", query=of_dialect),
+        connect_args={"async_creator_fn": partial(connect, url, **(driver_options or {}))},
+        **options,
+    )
+
+
+async def connect(url: str, **options: Any) -> asyncpg.Connection:
+    """Connect to the server in ``url``, or to the one of several that accepts writes.
+
+    ``options`` are arguments of ``asyncpg.connect``. Each server gets its own timeout, because asyncpg would spend all
+    of it on a silent one.
+    """
+    parsed = parse_url(url)
+    servers = tuple(servers_of(parsed))
+    arguments = _driver_arguments(parsed) | options
+    if len(servers) == 1:
+        return await _connect_to(servers[0], arguments)
+
+    arguments["timeout"] = CONNECT_SECONDS
+    arguments.setdefault("target_session_attrs", "read-write")
+    failures = []
+    for server in sorted(servers, key=lambda server: server != _last_used.get(servers)):
+        try:
+            connection = await _connect_to(server, arguments)
+        except _SERVER_UNUSABLE as error:
+            failures.append(f"{server.host}: {str(error) or 'no answer'}")
+        else:
+            _last_used[servers] = server
+            return connection
+
+    raise ConnectionError(f"no database server is usable. {'; '.join(failures)}")
+
+
+async def _connect_to(server: Server, arguments: dict[str, Any]) -> asyncpg.Connection:
+    connection = await asyncpg.connect(host=server.host, port=server.port, **arguments)
+    _detect_silence(socket_of(connection))
+    return connection
+
+
+def _driver_arguments(url: URL) -> dict[str, Any]:
+    """Convert all of a URL but its servers. asyncpg takes some options as arguments, and the others in a DSN."""
+    ignored = ("host", "port", "timeout", *DIALECT_OPTIONS)
+    query = {k: values[-1] for k, values in url.normalized_query.items() if k not in ignored}
+    if _lacks_ca(query) and (ca_file := own_ca_file()):
+        query["sslrootcert"] = ca_file
+
+    in_dsn = {name: value for name, value in query.items() if name not in DRIVER_ARGUMENTS}
+    return {
+        "dsn": f"postgresql://?{urlencode(in_dsn)}",
+        "user": url.username or None,
+        "password": url.password or None,
+        "database": url.database or None,
+        **{name: value for name, value in query.items() if name in DRIVER_ARGUMENTS},
+    }
+
+
+def _lacks_ca(query: dict[str, str]) -> bool:
+    """Check whether the server's certificate must be verified, and asyncpg would find no CA for that."""
+    libpq = LibpqSettings()
+    mode = query.get("ssl") or query.get("sslmode") or libpq.sslmode
+    if (
+        not mode.startswith("verify")
+        or libpq.sslrootcert
+        or query.keys() & {"sslrootcert", "service"}
+    ):
+        return False
+
+    try:
+        return not (Path.home() / ".postgresql" / "root.crt").exists()
+    except (RuntimeError, OSError):  # the user has no home folder, or cannot read it
+        return True
+
+
+def socket_of(connection: asyncpg.Connection) -> socket.socket:
+    """Return a connection's socket. asyncpg has neither keepalive options nor a public way to get it."""
+    found: socket.socket = connection._transport.get_extra_info("socket")  # noqa: SLF001
+    return found
+
+
+def _detect_silence(connection: socket.socket) -> None:
+    """Make the kernel close the connection if the other machine is silent. A slow statement is not affected."""
+    if connection.family == socket.AF_UNIX:
+        return
+
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for name, value in _TCP_OPTIONS.items():
+        if hasattr(socket, name):  # only Linux has all of them
+            connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
