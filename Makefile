@@ -13,6 +13,7 @@ compose = docker compose
 workers = $(if $(findstring ::,$(only)),0,auto)
 python =
 port = 8000
+servers =
 PYTEST = $(PYTHON) -m pytest --quiet -n $(workers) --max-worker-restart 1 --dist loadfile --no-loadscope-reorder
 # All other files in tests/e2e are slow, so `make test` need not even import them.
 FAST = tests/unit tests/architecture tests/contract tests/released tests/e2e/test_demo.py tests/integration
@@ -157,6 +158,21 @@ rabbitmq: $(INSTALLED)
 rabbitmq-if-possible: $(INSTALLED)
 	$(call step,rabbitmq)
 	@sh deploy/trial/install.sh rabbitmq-server >/dev/null 2>&1 || true
+
+# `servers=pinned` uses conda-forge's builds of the release lines in docker-compose.yml. It needs micromamba.
+line_of = $(shell sed -n 's/^ *image: $(1):\([0-9.]*\)\..*/\1/p' docker-compose.yml)
+ifeq ($(servers),pinned)
+export GONGYUE_TRIAL_PROGRAMS := $(CURDIR)/.cache/pinned
+broker-and-gateway rabbitmq rabbitmq-if-possible: .cache/pinned/.installed
+else ifdef servers
+$(error The only value of `servers` is `pinned`)
+endif
+
+.cache/pinned/.installed: docker-compose.yml
+	$(call step,pinned servers)
+	@micromamba create --quiet --yes --prefix $(CURDIR)/$(@D) --channel conda-forge \
+	    postgresql=$(call line_of,postgres) rabbitmq-server=$(call line_of,rabbitmq) nginx=$(call line_of,nginx)
+	@touch $@
 
 ## Generating ------------------------------------------------------------------------------------
 

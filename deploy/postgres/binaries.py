@@ -5,6 +5,7 @@ from contextlib import suppress
 from importlib import metadata, util
 from pathlib import Path
 
+from deploy.conda_programs import conda_programs
 from deploy.postgres.data_folder import Account, PostgresUnavailable, lines_of, new_folder
 
 _CATALOGUE = Path("share/postgresql/postgres.bki")
@@ -31,6 +32,9 @@ def binaries(account: Account, major: int) -> Path:
 
     If ``account`` cannot read the wheel, the installation is copied to a folder that it can read.
     """
+    if (programs := conda_programs()) and _major_of(programs / "share/postgres.bki") == major:
+        return programs / "bin"
+
     here = installations()[major]
     if account.can_run(here / "bin/postgres", "--version") and account.can_run(
         "test", "-r", here / _CATALOGUE

@@ -18,6 +18,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
+from deploy.conda_programs import conda_programs
 from deploy.trial.processes import CHILD_CAN_USE_RESERVED_PORT, reserved_port
 
 INSTALLER = Path(__file__).with_name("install.sh")
@@ -224,8 +225,9 @@ class RabbitNode:
             )
 
     def _environment(self, folder: Path) -> dict[str, str]:
+        programs = conda_programs()
         return {
-            "PATH": _PATH,
+            "PATH": f"{programs}/bin:{_PATH}" if programs else _PATH,
             "HOME": str(folder),
             "LANG": "C.UTF-8",
             "ERL_CRASH_DUMP": os.devnull,
@@ -319,6 +321,9 @@ def is_installed() -> bool:
 
 
 def _server_script() -> str | None:
+    if programs := conda_programs():
+        return str(programs / "lib/rabbitmq/sbin/rabbitmq-server")
+
     packaged = Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
     return str(packaged) if packaged.exists() else shutil.which("rabbitmq-server", path=_PATH)
 

@@ -7,6 +7,8 @@
 # Exit status: 0 present or installed; 2 root is needed; 3 no apt-get here; else apt-get's.
 set -eu
 
+[ -z "${GONGYUE_TRIAL_PROGRAMS:-}" ] || exit 0  # that folder has the programs
+
 policy=/usr/sbin/policy-rc.d
 units="rabbitmq-server.service epmd.service epmd.socket nginx.service"
 

@@ -3,6 +3,7 @@
 Programs and libraries are mounted read-only from the host. Everything else comes from the image.
 """
 
+import os
 import shlex
 import subprocess
 import sys
@@ -15,6 +16,9 @@ STATE = Path("/run/containers")
 VENV, TOOLS = Path("/opt/gongyue"), Path("/opt/tools")
 """Mount points in containers for the packages of ``.venv`` and the programs of ``tests.support.tools``."""
 
+PROGRAMS = "GONGYUE_TRIAL_PROGRAMS"
+"""The variable with the servers of ``make servers=pinned``. Their own path is compiled into them."""
+
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 _SYSTEM = [path for path in map(Path, ("/usr", "/bin", "/sbin", "/lib", "/lib64")) if path.exists()]
@@ -26,6 +30,8 @@ def host_mounts() -> dict[Path, Path]:
     folders = {path: path for path in _SYSTEM if not path.is_symlink()}
     if not python.is_relative_to("/usr"):
         folders[python] = python
+    if programs := os.environ.get(PROGRAMS):  # noqa: TID251 - importing the settings would slow down each command
+        folders |= dict.fromkeys((Path(programs), Path("/opt/pinned")), Path(programs))
     tools = Path(__file__).parents[3] / ".cache/tools"
     return folders | {VENV: Path(sys.prefix)} | ({TOOLS: tools} if tools.exists() else {})
 

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
+from tests.support.containers.isolation import PROGRAMS
 from tests.support.tools import find_tool
 
 ROOT = Path(__file__).parents[3]
@@ -27,7 +28,7 @@ mount -t tmpfs tmpfs /run
 mv /srv/hosts /run/hosts
 mount --bind /run/hosts /etc/hosts
 mkdir -p /run/containers {_BIN}
-printf '#!/bin/sh\\nPYTHONSAFEPATH=1 PYTHONPATH=%s exec %s -m tests.support.containers "$@"\\n' "$1" "$2" >{_BIN}/docker
+printf '#!/bin/sh\\n{PROGRAMS}=%s PYTHONSAFEPATH=1 PYTHONPATH=%s exec %s -m tests.support.containers "$@"\\n' "${PROGRAMS}" "$1" "$2" >{_BIN}/docker
 chmod +x {_BIN}/docker
 ip link set lo up
 ip addr add {ADDRESS}/32 dev lo
