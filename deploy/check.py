@@ -2,12 +2,13 @@
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager
 from functools import partial
 
 import httpx
 from sqlalchemy import text
 
+from deploy.consistency.checking import lasting_differences
 from deploy.docker.broker_nodes import nodes_without_copies
 from deploy.docker.broker_users import users_lacking_rights, vhost_of
 from deploy.keys import WEBHOOK_KEYS, webhook_secrets_without_key
@@ -15,6 +16,7 @@ from deploy.service_definitions import usable_services
 from services.notifications.encryption import Keyring
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import JWKS_PATH
+from shared.db.connections import connect
 from shared.db.database import Database
 from shared.db.heartbeats import HEARTBEAT_AGE, STALE_SECONDS
 from shared.db.transaction import Reader
@@ -22,12 +24,15 @@ from shared.http.jwks import fetch_key_set, read_keys
 from shared.http.server.health import is_migrated
 from shared.http.server.metrics import Metrics
 from shared.http.tokens import ALGORITHMS
-from shared.messaging.rabbit import consumers_of_queues, dead_letter_queue_name, queue_name
+from shared.messaging.rabbit import dead_letter_queue_name, queue_name, read_queues
 from shared.service import Service, db_application_name
 from shared.startup import reject_advanced_clock
 from shared.timers import seconds_until_due
 
 TIMEOUT_SECONDS = 15
+COMPARISON_SECONDS = 120
+"""The time limit of the check that reads the events of all databases."""
+
 BACKUP_AGE, MAX_BACKUP_AGE_DAYS = "backup_age_seconds", 2
 
 MAX_DELAY_SECONDS = 600
@@ -74,7 +79,7 @@ async def check(
             checks["broker nodes"] = partial(_broker_nodes, services, management)
         if gateway:
             checks["pages"] = partial(_pages, services[0], gateway)
-    found = await asyncio.gather(*map(_run_check, checks.values()))
+    found = await asyncio.gather(*(_run_check(name, check) for name, check in checks.items()))
     settings = ("settings", not errors, "; ".join(errors) or "complete")
     return [settings, *((name, *outcome) for name, outcome in zip(checks, found, strict=True))]
 
@@ -98,12 +103,13 @@ def warnings() -> list[str]:
     return found
 
 
-async def _run_check(check: Check) -> tuple[bool, str]:
+async def _run_check(name: str, check: Check) -> tuple[bool, str]:
+    seconds = COMPARISON_SECONDS if name == "events" else TIMEOUT_SECONDS
     try:
-        async with asyncio.timeout(TIMEOUT_SECONDS):
+        async with asyncio.timeout(seconds):
             return True, await check()
     except TimeoutError:
-        return False, f"no answer within {TIMEOUT_SECONDS} seconds"
+        return False, f"no answer within {seconds} seconds"
     except (
         Exception
     ) as error:  # each check uses a different client library, with its own exceptions
@@ -135,7 +141,30 @@ async def _reader(service: Service) -> AsyncIterator[Reader]:
         yield db
 
 
+async def _refuse_transaction_pooling(service: Service) -> None:
+    """Fail if connections share their server processes, as behind PgBouncer in transaction mode."""
+    url = service.settings.database_url.get_secret_value()
+    async with AsyncExitStack() as stack:
+        clients = []
+        for _ in range(2):
+            clients.append(await connect(url, statement_cache_size=0))
+            stack.push_async_callback(clients[-1].close)
+
+        processes = []
+        for client in (*clients, clients[0], clients[0]):
+            async with client.transaction():
+                processes.append(await client.fetchval("SELECT pg_backend_pid()"))
+
+    of_second = processes.pop(1)
+    if of_second in processes or len(set(processes)) > 1:
+        raise CheckFailed(
+            "it is behind PgBouncer or another pooler in transaction mode, which is not supported:"
+            " set pool_mode = session, or connect to PostgreSQL directly"
+        )
+
+
 async def _database(service: Service) -> str:
+    await _refuse_transaction_pooling(service)
     await reject_advanced_clock(service)
     async with _open_database(service) as database, database.read() as db:
         if not await db.value(_HAS_TABLES):
@@ -201,8 +230,9 @@ async def _pages(service: Service, gateway: str) -> str:
 
 
 async def _broker(services: Sequence[Service]) -> str:
-    consumers = await consumers_of_queues(services[0].suite.broker(), _names(services))
-    if missing := [name for name, count in consumers.items() if count is None]:
+    queues = await read_queues(services[0].suite.broker(), _names(services))
+    consumers = {name: queue.consumers for name, queue in queues.items() if queue}
+    if missing := [name for name in queues if name not in consumers]:
         raise CheckFailed(f"lacks the queues {', '.join(missing)}: run gongyue topology")
     without_consumer = [
         s.name for s in services if not consumers[queue_name(s.name)] and await _is_running(s)
@@ -270,10 +300,16 @@ async def _workers(services: Sequence[Service]) -> str:
 
 
 async def _events(services: Sequence[Service]) -> str:
-    """Check that no incoming event is rejected, dead or unreadable.
+    """Check that the databases agree, and that no incoming event is rejected, dead or unreadable.
 
     Such events are not retried automatically, so an operator must retry or discard them.
     """
+    if differences := await lasting_differences(services):
+        raise CheckFailed(
+            f"{'; '.join(differences)}. Events that RabbitMQ has lost are sent again within ten minutes."
+            " Otherwise stop the services and run gongyue recover: see docs/operations/runbook.md"
+        )
+
     found = []
     for service in [service for service in services if await _is_running(service)]:
         async with _open_database(service) as database:

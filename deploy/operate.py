@@ -91,23 +91,35 @@ def topology(
         str | None,
         typer.Option(
             envvar="GONGYUE_BROKER_MANAGEMENT_URL",
-            help="URL of RabbitMQ's management API. If set, a broker user is also created for each service.",
+            help="URL of RabbitMQ's management API. If set, the virtual host and a broker user for each service are also created.",
         ),
     ] = None,
 ) -> None:
-    """Declare the RabbitMQ exchanges and queues.
+    """Declare the RabbitMQ exchanges, queues and bindings.
 
     Run this once for each release, as a RabbitMQ user with the configure permission. A new release may need additional
-    broker permissions.
+    broker permissions. Run it again if RabbitMQ has lost its data; the services then repeat the lost events.
     """
-    from deploy.docker.broker_users import make_broker_users, vhost_of
-    from shared.messaging.rabbit import declare_topology
+    from deploy.docker.broker_users import make_broker_users, make_vhost, vhost_of
+    from shared.messaging.rabbit import VhostRefused, declare_topology
     from shared.settings import SERVICE_NAMES, SuiteSettings, exit_on_invalid_settings
 
     with exit_on_invalid_settings():
-        broker = SuiteSettings().broker()
+        suite = SuiteSettings()
+        broker = suite.broker()
+
     with _as_administrator("RABBITMQ_PASSWORD"):
-        asyncio.run(declare_topology(broker, SERVICE_NAMES))
+        if management is not None:
+            asyncio.run(make_vhost(management, broker))
+
+        try:
+            asyncio.run(declare_topology(broker, SERVICE_NAMES, bound=suite.services))
+        except VhostRefused:
+            sys.exit(
+                f"RabbitMQ has no virtual host {vhost_of(broker)}, or the user in GONGYUE_BROKER_URL may not use it.\n"
+                "Create it and grant the permissions, or set GONGYUE_BROKER_MANAGEMENT_URL to have it created."
+            )
+
         if management is not None:
             asyncio.run(make_broker_users(management, vhost_of(broker), SERVICE_NAMES))
     console.print(f"[green]✓[/] queues for {', '.join(SERVICE_NAMES)}")

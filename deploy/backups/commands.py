@@ -54,7 +54,7 @@ def backup(
 
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # lets the partial file be removed
     try:
-        with _services(data) as services:
+        with selected_services(data) as services:
             is_advanced = asyncio.run(archive.backup(file, services))
             deleted = asyncio.run(deletions.export_deletions(services))
             needs_later_release = archive.needs_later_release(file, services)
@@ -130,7 +130,7 @@ def restore(
 
     list_file = file.with_name(deletion_list.LIST)
     listed = _read_list(list_file)
-    with _services(data, is_new=True) as services:
+    with selected_services(data, is_new=True) as services:
         unset = archive.restore(
             file, services, None if data else administrator, other_keys=other_keys
         )
@@ -169,7 +169,7 @@ def repeat_deletions(
 ) -> None:
     """Reapply deletions of personal data after restoring older databases. The services can keep running."""
     listed = _read_list(file)
-    with _services(data) as services:
+    with selected_services(data) as services:
         _repeat(services, listed, file)
 
 
@@ -234,7 +234,7 @@ def _repeat(services: "Sequence[Service]", listed: "Sequence[Deletion]", file: P
 
 
 @contextmanager
-def _services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
+def selected_services(data: Path | None, *, is_new: bool = False) -> "Iterator[Sequence[Service]]":
     """Yield the services configured in the environment, or those of the data folder ``data`` if it is given."""
     if data is None:
         from deploy.service_definitions import services

@@ -16,6 +16,7 @@ from pydantic_settings import BaseSettings
 from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging.bus import direct_key
 from shared.messaging.rabbit import EVENTS_EXCHANGE, dead_letter_queue_name, queue_name
+from shared.settings import own_ca_file
 
 NOTHING = "^$"
 Rights = Mapping[str, str]
@@ -72,7 +73,23 @@ def vhost_of(broker_url: str) -> str:
 
 def management_api(url: str) -> httpx.AsyncClient:
     """Return an HTTP client for RabbitMQ's management API. ``url`` must include administrator credentials."""
-    return httpx.AsyncClient(base_url=url, timeout=30, trust_env=False)
+    tls = httpx.create_ssl_context(trust_env=False)
+    if url.startswith("https:") and (ca_file := own_ca_file()):
+        tls.load_verify_locations(ca_file)
+    return httpx.AsyncClient(base_url=url, verify=tls, timeout=30, trust_env=False)
+
+
+async def make_vhost(management: str, broker_url: str) -> None:
+    """Create the virtual host of ``broker_url`` if it is missing, and give that URL's user all permissions on it."""
+    vhost = quote(vhost_of(broker_url), safe="")
+    user = urlsplit(broker_url).username or "guest"
+
+    async with management_api(management) as http:
+        if await _get_or_none(http, f"/api/vhosts/{vhost}") is None:
+            (await http.put(f"/api/vhosts/{vhost}", json={})).raise_for_status()
+
+            everything = dict.fromkeys(("configure", "write", "read"), ".*")
+            (await http.put(f"/api/permissions/{vhost}/{user}", json=everything)).raise_for_status()
 
 
 async def make_broker_users(management: str, vhost: str, services: Sequence[str]) -> None:

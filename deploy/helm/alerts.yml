@@ -75,7 +75,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No worker of {{ $labels.service }} is running and connected to RabbitMQ."
+          summary: "No worker of {{ $labels.service }} is running and connected to RabbitMQ. If RabbitMQ has lost its data, run gongyue topology."
           runbook: docs/operations/runbook.md#gongyueworkerstopped
       - alert: GongyueEventsFailing
         expr: max by (service) (incoming_failing) > 0
@@ -109,6 +109,19 @@ groups:
         annotations:
           summary: "Events of {{ $labels.service }} have been pending for more than five minutes. Is RabbitMQ running? /operations/{{ $labels.service }}/incoming-events?status=pending has the last errors."
           runbook: docs/operations/runbook.md#gongyueeventslate
+      - alert: GongyueEventsMissing
+        expr: max by (service) (incoming_missing_seconds) > 600
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service }} lacks events that RabbitMQ has lost, and has requested them in vain. Run gongyue check."
+          runbook: docs/operations/runbook.md#gongyueeventsmissing
+      - alert: GongyueRosterDiffers
+        expr: max by (service) (roster_differs) > 0 or max by (service) (roster_version) != on () group_left () max(register_version)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "The list of members in {{ $labels.service }} differs from the register. Run gongyue check."
+          runbook: docs/operations/runbook.md#gongyuerosterdiffers
       - alert: GongyueWebhooksLate
         expr: max(deliveries_late_seconds) > 600
         for: 5m

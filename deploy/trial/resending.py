@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 
 from deploy.clock import ClockedService
-from shared.contracts.catalog import CATALOG
+from shared.contracts.catalog import is_sent_to
 
 _PUBLISHED = """
-    SELECT event_id, type FROM outgoing_events WHERE published_at > now() - interval '90 days'
+    SELECT event_id, type, aggregate_id FROM outgoing_events WHERE recorded_at > now() - interval '90 days'
 """
 
 
@@ -22,8 +22,8 @@ async def resend_undelivered(parts: Sequence[ClockedService]) -> None:
             lost = [
                 row.event_id
                 for row in await tx.rows(_PUBLISHED)
-                if row.type in CATALOG
-                and any(row.event_id not in received[name] for name in CATALOG[row.type].listeners)
+                for consumer, ids in received.items()
+                if row.event_id not in ids and is_sent_to(consumer, row.type, row.aggregate_id)
             ]
             await tx.run(
                 "UPDATE outgoing_events SET published_at = NULL WHERE event_id = ANY (:ids)",

@@ -133,7 +133,7 @@ async def serving_separately(
         node = broker.RabbitNode(log=logs / "rabbitmq.log")
         stack.callback(node.stop)
         await _in_thread_to_the_end(node)
-        await declare_topology(node.url, SERVICES)
+        await declare_topology(node.url, SERVICES, bound=SERVICES)
 
         reservations = stack.enter_context(ExitStack())
 

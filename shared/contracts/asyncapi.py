@@ -111,10 +111,11 @@ def _send_operation(type_: str, entry: CatalogEntry) -> dict[str, Any]:
 
 
 def _receive_operation(type_: str, entry: CatalogEntry, consumer: str) -> dict[str, Any]:
+    binding = f"to.{consumer}" if entry.is_list else entry.binding
     return {
         **_operation("receive", type_, consumer),
         "summary": f"{consumer} consumes this event",
-        "description": f"The queue of {consumer} is bound with `{entry.binding}`.",
+        "description": f"The queue of {consumer} is bound with `{binding}`.",
         "bindings": {"amqp": {"ack": True, **_BINDING}},
     }
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from shared.contracts.membership import ContactsAnnounced
 from shared.contracts.membership_deletions import DataDeleted
+from shared.db.event_tables import LOST_SOURCE
 from shared.db.transaction import Transaction
 
 
@@ -32,7 +33,10 @@ async def redact_events(tx: Transaction, deleted: DataDeleted) -> None:
         ids=[f"%{id}%" for _, _, ids in fields for id in ids],
     )
     events = [json.loads(row.body) for row in rows]
-    _remove_contacts(events, members, deleted.last_contacts)
+    lost = await tx.rows(
+        "SELECT event_id FROM incoming_events WHERE source = :source", source=LOST_SOURCE
+    )
+    _remove_contacts(events, members, deleted.last_contacts, {row.event_id for row in lost})
     for row, event in zip(rows, events, strict=True):
         data = event["data"]
         data |= {name: "" for name, key, ids in fields if name in data and data.get(key) in ids}
@@ -54,24 +58,24 @@ async def _replace(tx: Transaction, old: str, event: Any) -> None:
 
 
 def _remove_contacts(
-    events: Sequence[Any], members: set[str], remove_all_of: Sequence[str]
+    events: Sequence[Any], members: set[str], remove_all_of: Sequence[str], lost_ids: set[str]
 ) -> None:
     """Remove the contact entries of ``members`` from ``ContactsAnnounced`` events, in place.
 
     Each member's latest entry is retained, because a replay must still deliver the current address. Members in
-    ``remove_all_of`` lose that entry too.
+    ``remove_all_of`` lose that entry too. An event that its publisher has lost is never the latest.
     """
     lists = [event for event in events if event["type"] == ContactsAnnounced.type]
     latest = {
-        contact["member_id"]: event["sequence"]
+        contact["member_id"]: event["id"]
         for event in sorted(lists, key=lambda event: event["sequence"])
         for contact in event["data"]["contacts"]
-        if contact["member_id"] not in remove_all_of
+        if contact["member_id"] not in remove_all_of and event["id"] not in lost_ids
     }
     for event in lists:
         event["data"]["contacts"] = [
             contact
             for contact in event["data"]["contacts"]
             if contact["member_id"] not in members
-            or latest.get(contact["member_id"]) == event["sequence"]
+            or latest.get(contact["member_id"]) == event["id"]
         ]

@@ -46,6 +46,12 @@ outgoing_events = Table(
     Column("next_attempt_at", Instant, nullable=False, server_default=func.clock_timestamp()),
     Column("last_error", String(200)),
     Column("published_at", Instant),
+    Column(
+        "is_listed",
+        Boolean,
+        server_default=text("false"),
+        comment="Null if it is older than the lists",
+    ),
     UniqueConstraint("aggregate_id", "sequence"),
 )
 Index(
@@ -63,6 +69,11 @@ Index(
     "ix_outgoing_events_published_at",
     outgoing_events.c.published_at,
     postgresql_where=~outgoing_events.c.is_retained,
+)
+Index(
+    "ix_outgoing_events_unlisted",
+    outgoing_events.c.position,
+    postgresql_where=~outgoing_events.c.is_listed,
 )
 
 outgoing_replays = Table(
@@ -141,6 +152,20 @@ incoming_aggregates = Table(
 )
 RETAINED = "retained"
 """Placeholder aggregate id for the row that records when a publisher's retained events were last requested."""
+
+LOST_SOURCE = "lost"
+"""The ``source`` of the inbox events that ``gongyue recover`` has set aside, because their publisher has lost them."""
+
+missing_events = Table(
+    "missing_events",
+    metadata,
+    Column("source", String(40), primary_key=True),
+    Column("aggregate_id", IdText, primary_key=True),
+    Column("sequence", Integer, primary_key=True),
+    Column("noticed_at", Instant, nullable=False, server_default=func.clock_timestamp()),
+    Column("asked_at", Instant),
+    comment="Events that their publisher has listed, and that have not arrived",
+)
 
 poison_messages = Table(
     "poison_messages",

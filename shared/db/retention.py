@@ -1,16 +1,21 @@
 """Cleanup of old rows in the outbox, the event inbox and the idempotency key table."""
 
+from datetime import timedelta
+
 from shared.db.transaction import Transaction
+
+OUTBOX_RETENTION = timedelta(days=90)
 
 
 async def delete_old_rows(tx: Transaction) -> int:
     """Delete one batch of old events and expired idempotency keys, and return the number of deleted rows."""
     # Published events are retained for replays, and handled events to detect late duplicates.
-    deleted: int = await tx.value("""
+    deleted: int = await tx.value(
+        """
         WITH published AS (
             DELETE FROM outgoing_events WHERE event_id IN (
                 SELECT event_id FROM outgoing_events
-                WHERE NOT is_retained AND published_at < now() - interval '90 days' LIMIT 1000)
+                WHERE NOT is_retained AND published_at < now() - CAST(:retention AS interval) LIMIT 1000)
             RETURNING true
         ), handled AS (
             DELETE FROM incoming_events WHERE (source, event_id) IN (
@@ -25,5 +30,7 @@ async def delete_old_rows(tx: Transaction) -> int:
         )
         SELECT (SELECT count(*) FROM published) + (SELECT count(*) FROM handled)
              + (SELECT count(*) FROM answered)
-        """)
+        """,
+        retention=OUTBOX_RETENTION,
+    )
     return deleted

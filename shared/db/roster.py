@@ -43,6 +43,7 @@ roster_state = Table(
     Column("head", String(64), nullable=False, server_default=EMPTY_HEAD),
     Column("reached", Integer, nullable=False, server_default="0"),
     Column("is_rebuilt", Boolean, nullable=False, server_default=text("false")),
+    Column("differs_from", Integer, comment="The first version that has arrived with two contents"),
     CheckConstraint('"only"', name="one_row"),
     comment="reached: the highest watermark so far. If the watermark is lower, changes are missing."
     " is_rebuilt: the changes in roster_arrivals will replace the roster once they reach its version",
@@ -136,7 +137,7 @@ async def watermark(db: Reader) -> Watermark:
 async def highest_version(db: Reader) -> int:
     """Return the highest version that the local copy of the member register has ever reached.
 
-    A rebuild does not reset this value.
+    A rebuild lowers this value only if the register has gone back in time.
     """
     return await db.value("SELECT reached FROM roster_state") or 0
 

@@ -70,6 +70,8 @@ async def apply_register_changes(
         if not are_complete:
             return []
         reached, changes = Watermark(0, EMPTY_HEAD), []
+    await _note_fork(tx, [c for c in changes if c.register_version <= reached.version])
+
     buffered = {
         row.register_version: _ARRIVAL_TYPES[row.type].model_validate(row.data)
         for row in await tx.rows(_ARRIVALS)
@@ -107,6 +109,40 @@ async def apply_register_changes(
     return next_changes
 
 
+async def _note_fork(tx: Transaction, repeated: Sequence[RegisterChange]) -> None:
+    """Record it if a known version has arrived with other content. The register has then gone back in time."""
+    if not repeated:
+        return
+
+    version = await tx.value(
+        """
+        WITH received AS MATERIALIZED (
+            SELECT CAST(body AS jsonb) -> 'data' AS data FROM incoming_events
+            WHERE source = 'membership' AND type = ANY (CAST(:types AS text[])))
+        SELECT min(version) FROM unnest(CAST(:versions AS integer[]), CAST(:heads AS text[])) AS new (version, head)
+        JOIN received ON CAST(data ->> 'register_version' AS integer) = version AND data ->> 'register_head' <> head
+        """,
+        types=list(_ARRIVAL_TYPES),
+        versions=[change.register_version for change in repeated],
+        heads=[change.register_head for change in repeated],
+    )
+    if version is not None:
+        log.error("register_went_back", register_version=version, hint="Run gongyue check.")
+        await tx.run(
+            "UPDATE roster_state SET differs_from = least(differs_from, :version)", version=version
+        )
+
+
+async def replace_roster(tx: Transaction, changes: Sequence[RegisterChange]) -> None:
+    """Rebuild the roster at once from the register's first ``changes``. All later versions count as new again."""
+    await tx.run("""
+        WITH periods AS (DELETE FROM roster_periods), particulars AS (DELETE FROM roster_particulars),
+             mandates AS (DELETE FROM roster_mandates), arrivals AS (DELETE FROM roster_arrivals)
+        DELETE FROM roster_state
+        """)
+    await apply_register_changes(tx, changes)
+
+
 def _arrival(change: RegisterChange) -> dict[str, Any]:
     data = change.model_dump(mode="json")
     return {"register_version": change.register_version, "type": change.type, "data": data}
@@ -117,7 +153,7 @@ async def rebuild_roster(tx: Transaction) -> None:
 
     The existing copy stays readable until all changes have arrived again, and is then replaced atomically. The received
     changes are deleted from the event inbox, along with the time of the last replay request, so that they are requested
-    again immediately and not ignored as duplicates.
+    again immediately and not ignored as duplicates. Versions that the register has replaced count as new again.
     """
     await lock_roster(tx)
     # If a rebuild is already running, leave the time of the last request, so that the next one comes after a delay.
@@ -129,7 +165,7 @@ async def rebuild_roster(tx: Transaction) -> None:
              request AS (DELETE FROM incoming_aggregates
                  WHERE source = 'membership' AND aggregate_id = :retained
                    AND NOT (SELECT is_rebuilt FROM roster_state))
-        UPDATE roster_state SET is_rebuilt = true
+        UPDATE roster_state SET is_rebuilt = true, reached = least(reached, differs_from - 1), differs_from = NULL
         """,
         types=list(_ARRIVAL_TYPES),
         retained=RETAINED,

@@ -14,6 +14,17 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
+ROSTER_GAUGES = {
+    "roster_version": (
+        "The version of the service's copy of the register. It follows register_version",
+        text("SELECT coalesce(max(watermark), 0) FROM roster_state"),
+    ),
+    "roster_differs": (
+        "1 if the service's copy of the register is known to be wrong, and is not rebuilt yet",
+        text("SELECT count(*) FROM roster_state WHERE is_rebuilt OR differs_from IS NOT NULL"),
+    ),
+}
+
 
 def register_digest_query(*, members: str, mandates: str, id: str) -> TextClause:
     """Build a query for a SHA-256 checksum (hex) of all current members and their representatives' mandates.
@@ -51,7 +62,7 @@ _ROSTER = register_digest_query(
 async def check_roster(tx: Transaction, event: RegisterDigested) -> None:
     """Compare the local copy of the member register with the published checksum, and rebuild it if they differ.
 
-    The check is skipped if the copy is incomplete or at a different version.
+    The check is skipped if the copy is incomplete or at a different version. ``ROSTER_GAUGES`` show these states.
     """
     known = await lock_roster(tx)
     if known.version != event.register_version or not known.is_whole:

@@ -58,6 +58,9 @@ class BusUnavailable(ConnectionError):
 class Bus(Protocol):
     """A message bus with at-least-once delivery. The messages of one ``publish`` call arrive in order."""
 
+    has_queues: bool
+    """Whether an accepted message waits outside its consumer's database, where it could be lost."""
+
     async def ready(self) -> None:
         """Connect to the bus if necessary, or raise ``BusUnavailable``. Call this before beginning a transaction."""
 

@@ -35,6 +35,9 @@ MAX_DELIVERY_SECONDS = 1.0
 MAX_CRASHES = 3
 """Maximum number of process crashes that a message can cause before it is quarantined as a poison message."""
 
+SEQUENCE_TAKEN = "its sequence belongs to another event"
+"""The reason of a poison message whose publisher has gone back in time."""
+
 _ARRIVED = """
     arrived AS (
         SELECT * FROM unnest(
@@ -225,8 +228,7 @@ async def store_messages(tx: Transaction, bodies: Sequence[bytes]) -> int:
     if others := events.keys() - {row.event_id for row in rows}:
         known = await tx.rows(_FIND, **_columns([events[id][0] for id in others]))
         poison.extend(
-            (events[id][1], "its sequence belongs to another event")
-            for id in others - {row.event_id for row in known}
+            (events[id][1], SEQUENCE_TAKEN) for id in others - {row.event_id for row in known}
         )
     await _store_poison(tx, poison)
     tx.wakes.update((Topic.INCOMING_EVENTS, Topic.TIMERS))

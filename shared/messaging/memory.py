@@ -19,6 +19,8 @@ class MemoryBus:
     received it.
     """
 
+    has_queues = False
+
     def __init__(self, expected: Mapping[str, Sequence[str]] = {}) -> None:
         self._absent = {
             service: ((*bindings, direct_key(service)), None)

@@ -6,9 +6,11 @@ first attempt could be mistaken for the confirm of the next one.
 
 import asyncio
 import contextlib
-from collections.abc import Awaitable, Callable, Sequence
+import ssl
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
-from typing import TypeAlias, cast
+from typing import NamedTuple, TypeAlias, cast
+from urllib.parse import parse_qsl, urlsplit
 
 import aio_pika
 from aio_pika.abc import (
@@ -19,10 +21,12 @@ from aio_pika.exceptions import AMQPError, ChannelNotFoundEntity, DeliveryError,
 from aiormq import spec
 from aiormq.abc import DeliveredMessage
 from aiormq.channel import Channel as FrameChannel
-from aiormq.exceptions import ChannelInvalidStateError
+from aiormq.exceptions import ChannelInvalidStateError, InvalidFrameError
 
+from shared.contracts.catalog import bindings_of
 from shared.logs import get_logger
 from shared.messaging.bus import BusUnavailable, Consumer, Message, PublishResult, direct_key
+from shared.settings import own_ca_file
 from shared.workers import part_failed
 
 log = get_logger(__name__)
@@ -49,6 +53,10 @@ Hot paths use aiormq directly, because aio-pika's message objects would double t
 _CONNECTION_ERRORS = (AMQPError, ChannelInvalidStateError, ConnectionError, OSError, RuntimeError)
 
 
+class VhostRefused(BusUnavailable):
+    """The virtual host does not exist, or the user has no permissions on it."""
+
+
 def queue_name(service: str) -> str:
     """Return the name of the service's RabbitMQ queue."""
     return f"{service}.events.v1"
@@ -61,6 +69,8 @@ def dead_letter_queue_name(service: str) -> str:
 
 class RabbitBus:
     """A RabbitMQ message bus with one connection for publishing and one for each consumer."""
+
+    has_queues = True
 
     def __init__(
         self,
@@ -198,8 +208,12 @@ async def _publish_one(frames: FrameChannel, message: Message) -> PublishResult:
     return PublishResult.ACCEPTED
 
 
-async def declare_topology(url: str, services: Sequence[str], *, delivery_limit: int = 50) -> None:
+async def declare_topology(
+    url: str, services: Sequence[str], *, bound: Collection[str] = (), delivery_limit: int = 50
+) -> None:
     """Declare the RabbitMQ exchanges and queues. A deployment job runs this as a user with configure permission.
+
+    The queues of the services in ``bound`` collect their events from now on, even before these services start.
 
     Dead-lettering can lose messages without the ``at-least-once`` strategy and the ``reject-publish`` overflow mode.
     """
@@ -215,7 +229,7 @@ async def declare_topology(url: str, services: Sequence[str], *, delivery_limit:
                 arguments={"x-queue-type": "quorum", "x-delivery-limit": 1_000_000},
             )
             await dead_queue.bind(dead, queue_name(service))
-            await channel.declare_queue(
+            queue = await channel.declare_queue(
                 queue_name(service),
                 durable=True,
                 arguments={
@@ -227,16 +241,26 @@ async def declare_topology(url: str, services: Sequence[str], *, delivery_limit:
                     "x-delivery-limit": delivery_limit,
                 },
             )
+            if service in bound:
+                for key in (*bindings_of(service), direct_key(service)):
+                    await queue.bind(EVENTS_EXCHANGE, key)
     finally:
         await _close(connection)
 
 
-async def consumers_of_queues(url: str, services: Sequence[str]) -> dict[str, int | None]:
-    """Return the number of consumers of each of the services' queues, keyed by queue name.
+class QueueState(NamedTuple):
+    """The numbers of a queue's consumers, and of the messages that it has not delivered yet."""
+
+    consumers: int
+    messages: int
+
+
+async def read_queues(url: str, services: Sequence[str]) -> dict[str, QueueState | None]:
+    """Return the state of each of the services' queues, keyed by queue name.
 
     The value is None for a queue that ``declare_topology`` has not created. Raise if the broker is unreachable.
     """
-    found: dict[str, int | None] = {}
+    found: dict[str, QueueState | None] = {}
     connection = await _connect(url)
     try:
         for name in [make(s) for s in services for make in (queue_name, dead_letter_queue_name)]:
@@ -246,14 +270,56 @@ async def consumers_of_queues(url: str, services: Sequence[str]) -> dict[str, in
             except ChannelNotFoundEntity:
                 found[name] = None
             else:
-                found[name] = queue.declaration_result.consumer_count
+                declared = queue.declaration_result
+                found[name] = QueueState(declared.consumer_count or 0, declared.message_count or 0)
     finally:
         await _close(connection)
     return found
 
 
+async def drain_queue(url: str, name: str, consumer: Consumer) -> None:
+    """Store all messages of a queue with ``consumer``, without handling them. Its service must be stopped."""
+    connection = await _connect(url)
+    try:
+        channel = await connection.channel()
+        queue = await channel.get_queue(name)
+        while message := await queue.get(fail=False):
+            await consumer.ingest([message.body])
+            await message.ack()
+    finally:
+        await _close(connection)
+
+
 async def _connect(url: str) -> AbstractConnection:
-    return await aio_pika.connect(url, timeout=CONNECT_SECONDS, heartbeat=HEARTBEAT_SECONDS)
+    try:
+        return await aio_pika.connect(
+            url,
+            timeout=CONNECT_SECONDS,
+            heartbeat=HEARTBEAT_SECONDS,
+            ssl_context=_tls_with_own_ca(url),
+        )
+    except InvalidFrameError as error:
+        if "Connection.OpenOk" not in str(error):  # aiormq does not pass on the broker's reason
+            raise
+        raise VhostRefused(
+            "the virtual host is missing, or closed to this user: run gongyue topology"
+        ) from None
+
+
+def _tls_with_own_ca(url: str) -> ssl.SSLContext | None:
+    """Return a context that also trusts ``GONGYUE_CA_FILE``, or None to leave TLS to the URL's options."""
+    parts = urlsplit(url)
+    options = dict(parse_qsl(parts.query))
+    verifies = parts.scheme == "amqps" and options.get("no_verify_ssl", "0") == "0"
+    names_ca = options.keys() & {"cafile", "capath", "cadata"}
+    if not verifies or names_ca or not (ca_file := own_ca_file()):
+        return None
+
+    context = ssl.create_default_context()
+    context.load_verify_locations(ca_file)
+    if "certfile" in options:
+        context.load_cert_chain(options["certfile"], options.get("keyfile"))
+    return context
 
 
 async def _close(connection: AbstractConnection) -> None:

@@ -8,6 +8,7 @@ from typing import Any
 
 from sqlalchemy import Row, text
 
+from shared.contracts.outbox import addressee_of
 from shared.db.database import Database
 from shared.db.planner import in_index_order
 from shared.db.stored_times import next_attempt_sql
@@ -113,16 +114,16 @@ class Relay:
                 )
             if not rows:
                 return 0, True
-            outcomes = await self._bus.publish(
-                [
-                    Message(r.event_id, r.type, r.body.encode(), mandatory=self._is_heard(r.type))
-                    for r in rows
-                ]
-            )
+            outcomes = await self._bus.publish([self._message(row) for row in rows])
             self._reached("after_confirm")
             if not _UNCONFIRMED.isdisjoint(outcomes):  # the broker may be out of memory
                 part_failed(BusUnavailable("the broker does not confirm events"))
             return await _record_outcomes(tx, rows, outcomes), rows[0].replays_wait
+
+    def _message(self, row: Row[Any]) -> Message:
+        addressee = addressee_of(row.aggregate_id)  # a restore puts lists back into the outbox
+        is_needed = addressee is None and self._is_heard(row.type)
+        return Message(row.event_id, row.type, row.body.encode(), mandatory=is_needed, to=addressee)
 
     async def _publish_replays(self) -> int:
         async with self._database.begin_untimed() as tx:

@@ -4,7 +4,8 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import select, text
 
-from shared.contracts.catalog import CATALOG
+from shared.contracts.catalog import CATALOG, bindings_of
+from shared.contracts.outbox import LIST_PREFIX
 from shared.contracts.replay import ReplayRequested
 from shared.db.event_tables import RETAINED
 from shared.db.roster import watermark
@@ -42,7 +43,10 @@ def replay_handlers(publisher: str) -> EventHandlers:
 
 
 async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
-    """Queue the requested events that still exist in ``outgoing_replays``, addressed only to the requesting service."""
+    """Queue the requested events that still exist in ``outgoing_replays``, addressed only to the requesting service.
+
+    It gets only the events that it subscribes to, and its own lists.
+    """
     # A request for the member register from version 1 also replays the officer events.
     await tx.run(
         """
@@ -52,14 +56,17 @@ async def replay_events(tx: Transaction, request: ReplayRequested) -> None:
         FROM (SELECT *, coalesce(lag(sequence) OVER (PARTITION BY aggregate_id ORDER BY sequence), :before)
                      AS follows
               FROM outgoing_events
-              WHERE (CAST(:missing AS text) IS NULL AND is_retained)
-                 OR (aggregate_id = :missing AND sequence > :before)) AS kept
+              WHERE ((CAST(:missing AS text) IS NULL AND is_retained)
+                     OR (aggregate_id = :missing AND sequence > :before))
+                AND (type ^@ ANY (CAST(:subscribed AS text[])) OR aggregate_id = :own_lists)) AS kept
         WHERE CAST(:register_from AS integer) IS NULL
            OR CAST(CAST(body AS jsonb) -> 'data' ->> 'register_version' AS integer) >= :register_from
            OR (:register_from = 1 AND type = 'membership.officer.changed.v1')
         ORDER BY position
         """,
         asker=request.asker,
+        subscribed=[binding.removesuffix("#") for binding in bindings_of(request.asker)],
+        own_lists=LIST_PREFIX + request.asker,
         missing=request.missing,
         before=(request.sequence_from or 1) - 1,
         register_from=request.register_from,

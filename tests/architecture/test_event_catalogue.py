@@ -5,7 +5,7 @@ import ast
 import pytest
 
 from shared.contracts.base import Classification, Event
-from shared.contracts.catalog import CATALOG, bindings_of, published_by
+from shared.contracts.catalog import CATALOG, bindings_of, is_bookkeeping, is_sent_to, published_by
 from shared.contracts.replay import ReplayRequested
 from shared.messaging.bus import topic_matches
 from tests.architecture.source_code import ROOT, SERVICES, declared, layer_files, tree_of
@@ -49,9 +49,13 @@ def test_publishers_answer_the_replay_requests_of_their_consumers(service: str) 
 
 @each_service
 def test_every_event_of_a_service_is_published_by_a_use_case(service: str) -> None:
-    """Events that ``shared`` publishes for every service are exempt: replay requests and two-person approvals."""
+    """Events that ``shared`` publishes for every service are exempt: replay requests, lists and approvals."""
     common = (declared(service).replay_request, declared(service).pending_event)
-    published = {event for event in published_by(service) if event not in common}
+    published = {
+        event
+        for event in published_by(service)
+        if event not in common and not CATALOG[event.type].is_list
+    }
     assert {event.__name__ for event in published} <= constructed_by(service)
 
 
@@ -60,7 +64,11 @@ def test_a_consumer_is_bound_to_all_events_of_an_aggregate(service: str) -> None
     """Otherwise the consumer would wait for sequence numbers that it never gets."""
     bindings = bindings_of(service)
     aggregates = {(event.type.split(".")[0], event.aggregate) for event in consumed_by(service)}
-    of_them = [t for t, e in CATALOG.items() if (e.publisher, e.event.aggregate) in aggregates]
+    of_them = [
+        t
+        for t, e in CATALOG.items()
+        if (e.publisher, e.event.aggregate) in aggregates and not e.is_list
+    ]
     assert [t for t in of_them if not any(topic_matches(b, t) for b in bindings)] == []
 
 
@@ -74,3 +82,10 @@ def test_a_service_gets_only_the_restricted_events_it_consumes(service: str) -> 
     sent = {t for t in restricted if any(topic_matches(b, t) for b in bindings)}
     assert restricted
     assert sent <= consumed
+
+
+@each_service
+def test_a_publisher_sends_lists_to_exactly_its_consumers(service: str) -> None:
+    types = [event.type for event in published_by(service) if not is_bookkeeping(event.type)]
+    consumers = {name for name in SERVICES for type in types if is_sent_to(name, type, "any")}
+    assert CATALOG[f"{service}.outbox.listed.v1"].listeners == consumers

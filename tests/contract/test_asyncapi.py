@@ -15,7 +15,7 @@ from shared.contracts.asyncapi import EVENTS_EXCHANGE, asyncapi
 from shared.contracts.base import Classification
 from shared.contracts.catalog import CATALOG, bindings_of
 from shared.messaging import rabbit
-from shared.messaging.bus import topic_matches
+from shared.messaging.bus import direct_key, topic_matches
 from tests.contract.freeze import EXAMPLES
 
 CACHE = Path(__file__).parents[2] / ".cache"
@@ -136,8 +136,11 @@ def test_an_operation_describes_the_binding_of_the_consumers_queue(type_: str) -
     for listener in CATALOG[type_].listeners:
         described = document()["operations"][f"{listener}.hear.{type_}"]["description"]
         binding = described.split("`")[1]
-        assert binding in bindings_of(listener)
-        assert topic_matches(binding, type_)
+        if CATALOG[type_].is_list:
+            assert binding == direct_key(listener)
+        else:
+            assert binding in bindings_of(listener)
+            assert topic_matches(binding, type_)
 
 
 @each_type

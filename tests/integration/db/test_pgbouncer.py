@@ -10,6 +10,7 @@ from sqlalchemy import text
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError
 
+from deploy.check import check
 from shared.db.database import Database
 from shared.db.wakeups import Topic
 from tests.support.eventually import eventually
@@ -29,7 +30,7 @@ listen_port = {port}
 unix_socket_dir =
 auth_type = trust
 auth_file = {folder}/users.txt
-pool_mode = session
+pool_mode = {mode}
 default_pool_size = 3
 {user}
 """
@@ -48,7 +49,7 @@ def user_for(sockets):
 
 
 @pytest.fixture
-async def pgbouncer_url(postgres, tmp_path):
+async def pgbouncer_url(postgres, tmp_path, request):
     """The URL of a new database behind PgBouncer."""
     try:
         program = await asyncio.to_thread(find_tool, "pgbouncer")
@@ -59,7 +60,13 @@ async def pgbouncer_url(postgres, tmp_path):
     (tmp_path / "users.txt").write_text(f'"{direct.username}" ""\n')
     file = tmp_path / "pgbouncer.ini"
     file.write_text(
-        CONFIGURATION.format(sockets=sockets, port=port, folder=tmp_path, user=user_for(sockets))
+        CONFIGURATION.format(
+            mode=getattr(request, "param", "session"),
+            sockets=sockets,
+            port=port,
+            folder=tmp_path,
+            user=user_for(sockets),
+        )
     )
     process = await asyncio.create_subprocess_exec(
         program.path, "--quiet", file, env=dict(program.environment)
@@ -118,3 +125,22 @@ async def test_server_that_pgbouncer_cannot_reach_is_an_outage(pgbouncer_url):
             async with database.read():
                 pass
     await database.close()
+
+
+@pytest.mark.parametrize(
+    ("pgbouncer_url", "finding"),
+    [
+        ("session", "it is empty"),
+        ("transaction", "PgBouncer or another pooler in transaction mode"),
+    ],
+    indirect=["pgbouncer_url"],
+)
+async def test_check_names_transaction_mode(pgbouncer_url, finding, postgres, monkeypatch):
+    for name in ("MEMBERSHIP", "AMENDMENTS", "NOTIFICATIONS"):
+        monkeypatch.setenv(f"{name}_DATABASE_URL", postgres.server.url())
+    monkeypatch.setenv("CASES_DATABASE_URL", pgbouncer_url)
+    monkeypatch.setenv("GONGYUE_BROKER_URL", "")
+    monkeypatch.setenv("GONGYUE_JWKS_URL", f"http://127.0.0.1:{free_port()}/keys")
+
+    messages = {name: message for name, _, message in await check()}
+    assert finding in messages["database of cases"]

@@ -84,7 +84,10 @@ _PRESENT = select(roster_periods.c.member_id).where(
 )
 _ROSTER = select(
     *roster_state.c["watermark", "head"],
-    func.coalesce(_LATEST_VERSION, 0).label("latest_notice_version"),
+    # A notice can cite a version that the register has lost. Waiting for that would hold up all later notices.
+    func.least(func.coalesce(_LATEST_VERSION, 0), roster_state.c.reached).label(
+        "latest_notice_version"
+    ),
     func.array(_PRESENT.scalar_subquery()).label("present"),
     IS_WHOLE.label("is_whole"),
 )

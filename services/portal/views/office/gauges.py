@@ -52,6 +52,13 @@ CHECKS = {
             "They are retried for three days, and block later events about the same record. Fix the error below, then retry."
         ),
     ),
+    "incoming_missing_seconds": Check(
+        _l("Longest wait for a lost event"),
+        _l(
+            "Its sender has been asked to send it again. Run “gongyue check” to see what is missing."
+        ),
+        10 * MINUTE,
+    ),
     "incoming_oldest_seconds": Check(
         _l("Longest wait of an unprocessed event"),
         _l("Check that a worker of the service is running, and that no failed event blocks it."),
@@ -126,7 +133,34 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]
     for service, values in gauges.items():
         for problem in _problems_of(values or {}):
             found.setdefault(problem.title, problem).services.append(service)
-    return [*filter(None, outages), *found.values()]
+    return [*filter(None, [*outages, _differing_rosters(gauges)]), *found.values()]
+
+
+def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Problem | None:
+    """Report the rosters that are known to be wrong, or have another version a minute after the last change."""
+    answers = {service: values for service, values in gauges.items() if values}
+    settled_versions = [
+        values["register_version"]
+        for values in answers.values()
+        if values.get("register_unchanged_seconds", 0) > MINUTE
+    ]
+
+    def differs(values: Mapping[str, int]) -> bool:
+        other_versions = (
+            values.get("roster_version", version) != version for version in settled_versions
+        )
+        return bool(values.get("roster_differs")) or any(other_versions)
+
+    services = [service for service, values in answers.items() if differs(values)]
+    if not services:
+        return None
+    return Problem(
+        _("A service’s list of members differs from the register"),
+        _(
+            "The wrong members may be able to vote or get notices. If this lasts, run “gongyue check”."
+        ),
+        services,
+    )
 
 
 def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:

@@ -115,3 +115,17 @@ async def test_check_reports_a_new_node_without_queue_replicas(
             return "broker nodes" not in await run("check")
 
         await eventually(has_replicas)  # The management API lags by a few seconds.
+
+
+def test_topology_creates_a_missing_virtual_host_or_names_it(node: RabbitNode) -> None:
+    settings = {f"{name.upper()}_BROKER_PASSWORD": "secret" for name in SERVICES}
+    settings["GONGYUE_BROKER_URL"] = f"{node.url}association"
+
+    refused = CliRunner().invoke(commands, ["topology"], env=settings)
+    assert "RabbitMQ has no virtual host association" in refused.output
+    assert "docker" not in refused.output
+
+    created = CliRunner().invoke(
+        commands, ["topology", "--management", node.management_url], env=settings
+    )
+    assert created.exit_code == 0, created.output

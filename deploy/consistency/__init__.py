@@ -1,0 +1,1 @@
+"""Compares the databases of the services, to find events that one of them has lost or missed."""

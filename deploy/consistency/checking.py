@@ -1,0 +1,113 @@
+"""The part of ``gongyue check`` that compares the databases. It tells lost events from those that are on their way."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import replace
+
+from deploy.consistency.comparison import Difference
+from deploy.consistency.survey import enabled, open_databases, take_survey
+from shared.db.database import Database
+from shared.http.server.health import is_migrated
+from shared.messaging.rabbit import read_queues
+from shared.service import Service
+
+POLL_SECONDS = 0.25
+QUIET_POLLS = 8
+"""How often a consumer must be seen idle, with an empty queue, before an event that it lacks counts as lost."""
+
+MAX_POLLS = 40
+
+
+async def lasting_differences(services: Sequence[Service]) -> list[str]:
+    """Describe where the databases disagree. An unusable database is left out, because its own check reports it."""
+    services = enabled(services)
+    async with open_databases(services) as opened:
+        usable = [
+            service for service in services if await _is_usable(service, opened[service.name])
+        ]
+        survey = await take_survey({service.name: opened[service.name] for service in usable})
+
+        confirmed = await asyncio.gather(
+            *(_confirm(service, opened[service.name], survey.differences) for service in usable)
+        )
+
+    differences = [found for of_consumer in confirmed for found in of_consumer]
+    return replace(survey, differences=differences).describe()
+
+
+async def _is_usable(service: Service, database: Database) -> bool:
+    try:
+        async with database.read() as db:
+            return await is_migrated(db, service.migrations)
+    except Exception:  # the check of this database reports the cause
+        return False
+
+
+async def _confirm(
+    consumer: Service, database: Database, differences: Sequence[Difference]
+) -> list[Difference]:
+    """Return a consumer's differences, without the events that have arrived since, or still may."""
+    own = [found for found in differences if found.consumer == consumer.name]
+    awaited = {event.id: found.publisher for found in own for event in found.missing.values()}
+    absent = await _never_arriving(consumer, database, awaited)
+
+    return [
+        replace(
+            found, missing={n: event for n, event in found.missing.items() if event.id in absent}
+        )
+        for found in own
+    ]
+
+
+async def _never_arriving(
+    consumer: Service, database: Database, awaited: dict[str, str]
+) -> set[str]:
+    """Watch the consumer, and return the ids in ``awaited`` that it still lacks when it has nothing left to receive."""
+    quiet_polls = 0
+    for _ in range(MAX_POLLS):
+        before = len(awaited)
+        awaited = await _not_received(database, awaited)
+        if not (awaited and consumer.suite.has_broker):  # without a broker, published means stored
+            return set(awaited)
+        if await _has_backlog(consumer):
+            break
+
+        if len(awaited) < before:
+            quiet_polls = 0
+        elif not await _is_receiving(database):
+            quiet_polls += 1
+        if quiet_polls == QUIET_POLLS:
+            return set(await _not_received(database, awaited))
+        await asyncio.sleep(POLL_SECONDS)
+
+    return set()
+
+
+async def _not_received(database: Database, publishers_by_id: dict[str, str]) -> dict[str, str]:
+    async with database.read() as db:
+        rows = await db.rows(
+            """
+            SELECT id, publisher FROM unnest(CAST(:ids AS text[]), CAST(:publishers AS text[])) AS a (id, publisher)
+            WHERE NOT EXISTS (SELECT FROM incoming_events WHERE source = publisher AND event_id = id)
+            """,
+            ids=list(publishers_by_id),
+            publishers=list(publishers_by_id.values()),
+        )
+    return {row.id: row.publisher for row in rows}
+
+
+async def _has_backlog(consumer: Service) -> bool:
+    queues = await read_queues(consumer.suite.broker(), [consumer.name])
+    return any(queue.messages for queue in queues.values() if queue)
+
+
+async def _is_receiving(database: Database) -> bool:
+    """Check whether a transaction is writing to the event inbox. The broker does not count the messages behind it."""
+    async with database.read() as db:
+        is_writing: bool = await db.value("""
+            SELECT EXISTS (
+                SELECT FROM pg_locks JOIN pg_database AS d ON d.oid = database
+                WHERE d.datname = current_database() AND relation = CAST('incoming_events' AS regclass)
+                  AND mode = 'RowExclusiveLock')
+            """)
+    return is_writing

@@ -1,0 +1,182 @@
+"""Makes a consumer's database agree with its publishers again. The services must be stopped."""
+
+import json
+from collections.abc import Collection, Sequence
+from typing import cast
+
+from deploy.consistency.comparison import Difference
+from deploy.consistency.survey import REGISTER, ROSTER_TYPES, Databases, Survey
+from shared.contracts.base import SEQUENCE_DIGITS, Envelope, RegisterChange
+from shared.contracts.catalog import CATALOG, is_sent_to
+from shared.contracts.membership_officers import OfficerChanged
+from shared.db.database import Database
+from shared.db.event_tables import LOST_SOURCE
+from shared.db.officers import save_officer_copy
+from shared.db.roster_changes import replace_roster
+from shared.db.transaction import Transaction
+from shared.messaging.ingestor import SEQUENCE_TAKEN, store_messages
+
+
+async def repair_consumer(consumer: str, databases: Databases, survey: Survey) -> None:
+    """Repair one database in one transaction. The service handles the missing events when it starts."""
+    differences = [found for found in survey.differences if found.consumer == consumer]
+    if not differences and consumer not in survey.wrong_rosters:
+        return
+
+    async with databases[consumer].begin() as tx:
+        lost = []
+        for found in differences:
+            lost += await _repair_aggregate(tx, databases[found.publisher], found)
+        await _clear_poison(tx, [found for found in differences if found.lost])
+        await tx.run(
+            "DELETE FROM missing_events WHERE source = ANY (CAST(:names AS text[]))",
+            names=list(databases),
+        )
+
+        for officer_id in {
+            event.partitionkey for event in lost if event.type == OfficerChanged.type
+        }:
+            await _rebuild_officer(tx, databases[REGISTER], officer_id, consumer)
+
+        lost_versions = [
+            event.data["register_version"] for event in lost if event.type in ROSTER_TYPES
+        ]
+        if lost_versions or consumer in survey.wrong_rosters:
+            await _rebuild_roster(tx, databases[REGISTER], lost_versions)
+
+
+async def _repair_aggregate(
+    tx: Transaction, publisher: Database, found: Difference
+) -> list[Envelope]:
+    """Set the lost events aside and return them, skip the expired ones, and store the missing ones."""
+    lost = await _set_aside(tx, found) if found.lost else []
+
+    if found.expired:
+        await tx.run(
+            "UPDATE incoming_aggregates SET handled = greatest(handled, :last) WHERE source = :source AND aggregate_id = :id",
+            source=found.publisher,
+            id=found.aggregate_id,
+            last=max(found.expired),
+        )
+
+    if found.missing:
+        events = await _events_for(found.consumer, publisher, found.aggregate_id)
+        await store_messages(
+            tx, [event.to_json() for event in events if int(event.sequence) in found.missing]
+        )
+    return lost
+
+
+async def _set_aside(tx: Transaction, found: Difference) -> list[Envelope]:
+    """Free the sequence numbers of the lost events. They stay in the inbox, where erasure and retention find them."""
+    rows = await tx.rows(
+        """
+        UPDATE incoming_events
+        SET source = :lost_source, aggregate_id = event_id, status = 'discarded', last_error = 'lost_by_publisher',
+            handled_at = coalesce(handled_at, clock_timestamp())
+        WHERE source = :source AND aggregate_id = :id AND sequence = ANY (CAST(:lost AS integer[]))
+        RETURNING body
+        """,
+        lost_source=LOST_SOURCE,
+        source=found.publisher,
+        id=found.aggregate_id,
+        lost=found.lost,
+    )
+
+    # The publisher may have gone on beyond the lost numbers. Those events stay handled.
+    await tx.run(
+        """
+        UPDATE incoming_aggregates AS a SET handled = least(handled, greatest(:shared, (
+            SELECT max(sequence) FROM incoming_events AS e
+            WHERE e.source = a.source AND e.aggregate_id = a.aggregate_id AND e.sequence <= a.handled)))
+        WHERE source = :source AND aggregate_id = :id
+        """,
+        source=found.publisher,
+        id=found.aggregate_id,
+        shared=min(found.lost) - 1,
+    )
+    return [Envelope.model_validate_json(row.body) for row in rows]
+
+
+async def _events_for(consumer: str, publisher: Database, aggregate_id: str) -> list[Envelope]:
+    """Return the events of an aggregate that ``consumer`` subscribes to. As in a replay, each follows the last."""
+    async with publisher.read() as db:
+        rows = await db.rows(
+            "SELECT type, body FROM outgoing_events WHERE aggregate_id = :id ORDER BY sequence",
+            id=aggregate_id,
+        )
+
+    events = []
+    previous = "0" * SEQUENCE_DIGITS
+    for row in rows:
+        if is_sent_to(consumer, row.type, aggregate_id):
+            event = Envelope.model_validate_json(row.body)
+            events.append(event.model_copy(update={"follows": previous}))
+            previous = event.sequence
+    return events
+
+
+async def _clear_poison(tx: Transaction, forked: Sequence[Difference]) -> None:
+    """Delete the messages that were refused because a lost event had their sequence number."""
+    aggregates = {(f"/{found.publisher}", found.aggregate_id) for found in forked}
+    messages = await tx.rows(
+        "SELECT sha256, body FROM poison_messages WHERE reason = :reason", reason=SEQUENCE_TAKEN
+    )
+
+    for message in messages:
+        event = json.loads(message.body)
+        if (event["source"], event["partitionkey"]) in aggregates:
+            await tx.run("DELETE FROM poison_messages WHERE sha256 = :id", id=message.sha256)
+
+
+async def _rebuild_officer(
+    tx: Transaction, register: Database, officer_id: str, consumer: str
+) -> None:
+    """Rebuild the copy of an officer. With a lost version, it would ignore the same change when it is entered again."""
+    await tx.run(
+        """
+        WITH officer AS (DELETE FROM officers WHERE id = :id RETURNING subject)
+        DELETE FROM officer_appointments WHERE subject IN (SELECT subject FROM officer)
+        """,
+        id=officer_id,
+    )
+    handled = await tx.value(
+        "SELECT handled FROM incoming_aggregates WHERE source = :source AND aggregate_id = :id",
+        source=REGISTER,
+        id=officer_id,
+    )
+
+    for event in await _events_for(consumer, register, officer_id):
+        if event.type == OfficerChanged.type and int(event.sequence) <= handled:
+            tx.event_time = event.time
+            await save_officer_copy(tx, OfficerChanged.model_validate(event.data))
+
+
+async def _rebuild_roster(
+    tx: Transaction, register: Database, lost_versions: Collection[int]
+) -> None:
+    """Rebuild the roster up to the last version that it shares with the register, and queue the later changes.
+
+    The service may have taken those for duplicates, so they are handled again.
+    """
+    trusted = await tx.value("SELECT least(reached, differs_from - 1) FROM roster_state") or 0
+    shared = min([trusted, *(version - 1 for version in lost_versions)])
+
+    async with register.read() as db:
+        rows = await db.rows(
+            "SELECT body FROM outgoing_events WHERE type = ANY (CAST(:types AS text[]))",
+            types=ROSTER_TYPES,
+        )
+    events = [Envelope.model_validate_json(row.body) for row in rows]
+    earlier = [event for event in events if event.data["register_version"] <= shared]
+    later = [event for event in events if event.data["register_version"] > shared]
+
+    changes = [CATALOG[event.type].event.model_validate(event.data) for event in earlier]
+    await replace_roster(tx, cast("list[RegisterChange]", changes))
+
+    await tx.run(
+        "DELETE FROM incoming_events WHERE source = :source AND event_id = ANY (CAST(:ids AS text[])) AND status <> 'pending'",
+        source=REGISTER,
+        ids=[event.id for event in later],
+    )
+    await store_messages(tx, [event.to_json() for event in later])

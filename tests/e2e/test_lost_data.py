@@ -1,0 +1,109 @@
+"""Separate services, with their real intervals, when the broker loses its data or a database goes back in time."""
+
+import asyncio
+import time
+
+import pytest
+
+from deploy.demo.association import HEARING_DAYS, REASONS
+from deploy.trial.broker import RabbitNode
+from tests.support.deployment.time_travel import Operator, go_back, save_copy
+from tests.support.deployment.topologies import separate
+from tests.support.eventually import eventually
+from tests.support.postgres import read_value
+from tests.support.scenario import association, ensure_convention
+
+pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(1200)]
+
+PROMISED_SECONDS = 600
+ALL_ARE_SENT = """
+    SELECT NOT EXISTS (SELECT FROM outgoing_events WHERE NOT is_listed) AND NOT EXISTS (SELECT FROM outgoing_replays)
+"""
+
+
+@pytest.fixture
+def node():
+    with RabbitNode() as node:
+        yield node
+
+
+async def wait_for_members(
+    suite, count, services=("cases", "amendments", "notifications"), within=60
+):
+    async def have_count():
+        query = "SELECT count(*) FROM roster_periods WHERE left_version IS NULL"
+        return {await read_value(suite.databases[name], query) for name in services} == {count}
+
+    await eventually(have_count, within=within)
+
+
+async def test_an_expulsion_takes_effect_although_the_broker_has_lost_it_and_its_list(
+    postgres, node
+):
+    operator = Operator(postgres, node.url)
+    async with separate(postgres, node) as suite, association(suite, 3) as office:
+        await ensure_convention(suite)
+        await office.advance_days(1)
+        case = await office.case(0)
+        await office.investigate(case, intended="cancellation")
+        await office.advance_days(HEARING_DAYS)
+        await office.assign(2, case, "decider")
+
+        stopped = [suite.processes[name] for name in ("membership", "notifications")]
+        await asyncio.gather(*(process.stop() for process in stopped))
+        await office.do(office.officer(2), case, "decision", text=REASONS, measure="cancellation")
+        await eventually(lambda: read_value(suite.databases["cases"], ALL_ARE_SENT), within=120)
+        await operator.assert_agreement()  # a backlog is no loss
+
+        for command in ("stop_app", "reset", "start_app"):
+            await asyncio.to_thread(node.control, "rabbitmqctl", command)
+        assert "membership lacks events of cases" in await operator.check_events()
+
+        assert (await operator.run("topology")).exit_code == 0
+        began = time.monotonic()
+        await asyncio.gather(*(process.start() for process in stopped))
+        await wait_for_members(suite, 2, within=PROMISED_SECONDS)
+
+        async def agree():
+            return (await operator.check_events()).startswith("✓")
+
+        await eventually(agree, within=30)
+        print(f"healed after {time.monotonic() - began:.0f} s")
+        assert time.monotonic() - began < PROMISED_SECONDS
+
+        endings = "SELECT count(*) FROM register_changes WHERE type = 'membership.member.ended.v1'"
+        assert await read_value(suite.databases["membership"], endings) == 1
+
+
+async def test_recovery_after_a_failover_that_has_lost_three_withdrawals(postgres, node):
+    operator = Operator(postgres, node.url)
+    async with separate(postgres, node) as suite, association(suite, 5) as office:
+
+        async def withdraw(place):
+            await office.unit(place).post(f"/v1/members/{office.units[place]}/withdrawal", {})
+
+        await suite.stop("membership")
+        save_copy(postgres, "membership")
+        await suite.processes["membership"].start()
+
+        await suite.stop("amendments")  # its lost events wait in the queue
+        for place in range(3):
+            await withdraw(place)
+        await wait_for_members(suite, 2, ["cases", "notifications"])
+
+        go_back(postgres, "membership")
+        await withdraw(0)
+        await withdraw(4)
+        assert "cases holds events that membership no longer has" in await operator.check_events()
+
+        await asyncio.gather(*map(suite.stop, suite.processes))
+        recovered = await operator.run("recover --yes")
+        assert recovered.exit_code == 0, recovered.output
+        assert "into the inbox of amendments" in recovered.output
+        assert "nothing to repair" in (await operator.run("recover")).output
+
+        await asyncio.gather(*(process.start() for process in suite.processes.values()))
+        await wait_for_members(suite, 3)
+        await withdraw(1)
+        await wait_for_members(suite, 2)
+        await operator.assert_agreement()

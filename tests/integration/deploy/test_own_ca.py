@@ -1,0 +1,69 @@
+"""``GONGYUE_CA_FILE`` applies to PostgreSQL, RabbitMQ and its management API, unless a URL names its own CA."""
+
+import asyncio
+import socket
+from contextlib import suppress
+
+import pytest
+
+from deploy.docker.broker_users import management_api
+from shared.db.connections import connect
+from shared.messaging.rabbit import read_queues
+from tests.support.deployment.certificates import authority, pem
+
+
+def receives_request(listener, tls, is_postgres):
+    """Accept one client, and return whether it trusts the certificate enough to send something."""
+    with listener.accept()[0] as plain, suppress(OSError):
+        if is_postgres:
+            plain.recv(8)
+            plain.send(b"S")
+        with tls.wrap_socket(plain, server_side=True) as secure:
+            return bool(secure.recv(1))
+    return False
+
+
+async def call(url):
+    if url.startswith("postgresql"):
+        await connect(url)
+    elif url.startswith("amqps"):
+        await read_queues(url, [])
+    else:
+        async with management_api(url) as http:
+            await http.get("/")
+
+
+@pytest.mark.parametrize(
+    ("url", "setting", "connects"),
+    [
+        ("postgresql://a@HOST/b?sslmode=verify-full", "right", True),
+        ("postgresql://a@HOST/b?ssl=verify-ca", "right", True),
+        ("postgresql://a@HOST/b?sslmode=verify-full", "other", False),
+        ("postgresql://a@HOST/b?sslmode=verify-full&sslrootcert=right", "other", True),
+        ("postgresql://a@HOST/b?sslmode=require", "other", True),
+        ("amqps://HOST/", "right", True),
+        ("amqps://HOST/", "empty", False),
+        ("amqps://HOST/?cafile=right", "other", True),
+        ("amqps://HOST/?no_verify_ssl=1", "other", True),
+        ("https://HOST", "right", True),
+        ("https://HOST", "empty", False),
+    ],
+)
+async def test_which_authority_is_trusted(url, setting, connects, tmp_path, monkeypatch):
+    issuer = authority(tmp_path)
+    (tmp_path / "right").write_text(pem(issuer.certificate))
+    (tmp_path / "other").write_text(pem(authority(tmp_path).certificate))
+    (tmp_path / "empty").touch()
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.setenv("GONGYUE_CA_FILE", setting)
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        listener.settimeout(30)
+        server = asyncio.to_thread(
+            receives_request, listener, issuer.server_context("localhost"), "postgresql" in url
+        )
+        client = call(url.replace("HOST", f"localhost:{listener.getsockname()[1]}"))
+        has_connected, error = await asyncio.gather(server, client, return_exceptions=True)
+
+    assert has_connected is connects, error

@@ -1,0 +1,229 @@
+"""``gongyue check`` and ``gongyue recover`` on four databases, after one has gone back in time."""
+
+import asyncio
+from contextlib import asynccontextmanager
+
+import pytest
+
+from deploy.backups.archive import backup, restore
+from deploy.clock import ClockedService, TestClock
+from deploy.demo.caller import path_of
+from deploy.trial.suite import build_services
+from services.portal.views.office.gauges import problems_in
+from shared.contracts.catalog import published_examples
+from shared.contracts.membership_deletions import DataDeleted
+from shared.db.erasing import redact_events
+from shared.db.retention import delete_old_rows
+from shared.db.roster_changes import rebuild_roster
+from shared.settings import SERVICE_NAMES
+from tests.architecture.source_code import ROOT
+from tests.support.deployment.time_travel import Operator, go_back, save_copy
+from tests.support.deployment.topologies import clone_databases
+from tests.support.postgres import raw_connection, read_value
+from tests.support.requests.officer import an_officer
+from tests.support.requests.world import Who, a_circular, a_mandate, running_world
+from tests.support.suite import SUITE
+
+pytestmark = pytest.mark.slow
+
+CONSUMERS = ("cases", "amendments", "notifications")
+
+
+@pytest.fixture
+def operator(postgres):
+    clone_databases(postgres)
+    return Operator(postgres)
+
+
+@asynccontextmanager
+async def running(postgres):
+    async with running_world(build_services(postgres.server, SUITE, None)) as world:
+        yield world
+        await settle(world)
+
+
+async def settle(world):
+    clock = TestClock(
+        [ClockedService(app.state.service, app.state.database) for app in world.apps.values()]
+    )
+    await clock.settle()
+    await clock.settle()  # a handler may have published more
+
+
+async def three_members(postgres):
+    async with running(postgres) as world:
+        return {name: await world.create_member(name) for name in "abc"}
+
+
+async def withdraw(world, members, name):
+    await world.caller(name, member=members[name]).post(
+        f"/v1/members/{members[name]}/withdrawal", {}
+    )
+    await settle(world)
+
+
+async def assert_rosters(world, *members):
+    await settle(world)
+    for name in CONSUMERS:
+        query = "SELECT array_agg(member_id) FROM roster_periods WHERE left_version IS NULL"
+        assert set(await read_value(world.database(name), query) or ()) == set(members), name
+
+
+async def status_problems(world):
+    gauges = {name: await app.state.metrics.gauges() for name, app in world.apps.items()}
+    return " ".join(str(problem.title) for problem in problems_in(gauges))
+
+
+async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(postgres, operator):
+    members = await three_members(postgres)
+    save_copy(postgres, "membership")
+    async with running(postgres) as world:
+        await withdraw(world, members, "a")
+        await withdraw(world, members, "b")
+        await world.caller("c", member=members["c"]).post(
+            f"/v1/members/{members['c']}/representatives", a_mandate("d"), expect=201
+        )
+        await settle(world)
+        circular = await world.circular("issue")
+        await operator.assert_agreement()
+
+    go_back(postgres, "membership")
+    async with running(postgres) as world:
+        await withdraw(world, members, "a")  # its sequence number is taken
+        await withdraw(world, members, "c")  # its register version is taken
+        found = await operator.check_events()
+        assert "amendments holds events that membership no longer has" in found
+        assert "amendments lacks events of membership" in found
+        assert "the roster of cases differs" in found
+        assert "differs from the register" in await status_problems(world)
+        assert "is running" in (await operator.run("recover --yes")).output
+
+    declined = await operator.run("recover", answer="n\n")
+    assert declined.exit_code == 1
+    assert declined.output.count("membership.member.ended.v1") == 2
+    assert "cites the lost register version" in declined.output
+    assert "incomplete" in declined.output
+    assert "示例" not in declined.output
+    assert await operator.check_events() == found
+
+    repaired = await operator.run("recover --log-series 3", answer="y\n")
+    assert repaired.exit_code == 0, repaired.output
+    again = await operator.run("recover --log-series 3")
+    assert "in series 3.\nThere is nothing to repair" in again.output
+
+    async with running(postgres) as world:
+        await assert_rosters(world, members["b"])
+        await world.as_(Who.SECRETARY).get(f"{path_of(circular)}/acknowledgements")
+        await world.circular("issue")  # although an earlier one cites a higher version
+        inbox = await world.caller("b", member=members["b"]).get("/v1/inbox")
+        assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]
+        await withdraw(world, members, "b")
+        await assert_rosters(world)
+        await operator.assert_agreement()
+        assert "differs from the register" not in await status_problems(world)
+
+
+@pytest.mark.deploy
+async def test_a_consumer_that_was_restored_alone_gets_its_events_again(postgres, operator):
+    members = await three_members(postgres)
+    save_copy(postgres, "cases")
+    async with running(postgres) as world:
+        await withdraw(world, members, "a")
+
+    go_back(postgres, "cases")
+    assert "cases lacks events of membership" in await operator.check_events()
+
+    without_cases = Operator(postgres)
+    without_cases.settings["GONGYUE_SERVICES"] = '["membership", "amendments", "notifications"]'
+    await without_cases.assert_agreement()
+
+    assert (await operator.run("recover --yes")).exit_code == 0
+    async with running(postgres) as world:
+        await assert_rosters(world, members["b"], members["c"])
+        await operator.assert_agreement()
+
+
+@pytest.mark.deploy
+async def test_a_lost_appointment_can_be_entered_again(postgres, operator):
+    save_copy(postgres, "membership")
+    async with running(postgres) as world:
+        await an_officer(world, "wang")
+
+    go_back(postgres, "membership")
+    assert (await operator.run("recover --yes")).exit_code == 0
+
+    async with running(postgres) as world:
+        await an_officer(world, "wang")
+        await settle(world)
+        query = "SELECT string_agg(id || version, ' ' ORDER BY id) FROM officers"
+        (officers,) = {await read_value(world.database(name), query) for name in world.apps}
+        assert officers
+
+
+@pytest.mark.deploy
+async def test_load_a_rebuild_retention_and_a_restore_cause_no_alarm(postgres, operator, tmp_path):
+    async with running(postgres) as world:
+        load = asyncio.create_task(world.populate())
+        while not load.done():
+            await operator.assert_agreement()
+        await load
+        await settle(world)
+
+        async with world.database("cases").begin() as tx:
+            await rebuild_roster(tx)
+        await operator.assert_agreement()
+
+    services = build_services(postgres.server, SUITE, tmp_path)
+    await backup(tmp_path / "backup.zip", services)
+    postgres.server.drop_databases(list(world.apps))
+    await asyncio.to_thread(restore, tmp_path / "backup.zip", services, postgres.server.url())
+    await operator.assert_agreement()
+
+    async with running(postgres) as world:
+        await settle(world)
+        for table, column in (
+            ("outgoing_events", "published_at"),
+            ("incoming_events", "handled_at"),
+        ):
+            for name in world.apps:
+                async with world.database(name).begin() as tx:
+                    await tx.run(f"UPDATE {table} SET {column} = {column} - interval '401 days'")
+                    await delete_old_rows(tx)
+            await operator.assert_agreement()
+
+
+@pytest.mark.deploy
+@pytest.mark.parametrize(
+    "file", sorted(ROOT.glob("tests/released/*.zip")), ids=lambda file: file.stem
+)
+async def test_the_data_of_each_release_causes_no_alarm(postgres, file):
+    postgres.server.drop_databases(SERVICE_NAMES)
+    services = build_services(postgres.server, SUITE, None)
+    await asyncio.to_thread(restore, file, services, postgres.server.url(), other_keys=True)
+
+    for service in services:  # as after an upgrade, which publishes nothing again
+        async with raw_connection(postgres.server.url(service.name)) as db:
+            await db.execute("UPDATE outgoing_events SET published_at = recorded_at")
+    await Operator(postgres).assert_agreement()
+
+
+@pytest.mark.deploy
+async def test_events_that_were_set_aside_are_still_erased_and_expire(postgres, operator):
+    save_copy(postgres, "membership")
+    members = await three_members(postgres)
+    go_back(postgres, "membership")
+    assert (await operator.run("recover --yes")).exit_code == 0
+
+    example = published_examples()[DataDeleted.type]["data"]
+    deletion = DataDeleted(**example | {"former_contacts": list(members.values())})
+    lost = "SELECT count(*) FROM incoming_events WHERE source = 'lost'"
+    with_address = f"{lost} AND type LIKE 'membership.contacts.%' AND body LIKE '%liaison@%'"
+
+    async with running(postgres) as world, world.database("notifications").begin() as tx:
+        assert await tx.value(with_address)
+        await redact_events(tx, deletion)
+        assert not await tx.value(with_address)
+
+        await tx.run("UPDATE incoming_events SET handled_at = handled_at - interval '401 days'")
+        await delete_old_rows(tx)
+        assert not await tx.value(lost)
