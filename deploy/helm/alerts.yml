@@ -116,7 +116,7 @@ groups:
           summary: "{{ $labels.service }} lacks events that RabbitMQ has lost, and has requested them in vain. Run gongyue check."
           runbook: docs/operations/runbook.md#gongyueeventsmissing
       - alert: GongyueRosterDiffers
-        expr: max by (service) (roster_differs) > 0 or max by (service) (roster_version) != on () group_left () max(register_version)
+        expr: max by (service) (roster_differs) > 0 or max by (service) (roster_version) != scalar(max(register_version)) and on () register_version
         for: 10m
         labels: {severity: critical}
         annotations:

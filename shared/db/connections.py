@@ -1,7 +1,6 @@
 """Opens every connection to PostgreSQL, so that all of them find the primary and notice a dead machine."""
 
 import socket
-from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
@@ -51,12 +50,15 @@ def create_engine(
     url: str, driver_options: dict[str, Any] | None = None, **options: Any
 ) -> AsyncEngine:
     """Create a SQLAlchemy engine that opens its connections with ``connect``."""
-    parsed = parse_url(url)
-    of_dialect = {k: v for k, v in parsed.query.items() if k == "prepared_statement_cache_size"}
+    engine_url = parse_url(url).set(drivername="postgresql+asyncpg")
+    if len(servers_of(engine_url)) > 1:  # SQLAlchemy refuses some forms of the list
+        engine_url = engine_url.difference_update_query(["host", "port"])
+
+    async def open_connection(**_from_engine_url: Any) -> asyncpg.Connection:
+        return await connect(url, **(driver_options or {}))
+
     return create_async_engine(
-        URL.create("postgresql+asyncpg", query=of_dialect),
-        connect_args={"async_creator_fn": partial(connect, url, **(driver_options or {}))},
-        **options,
+        engine_url, connect_args={"async_creator_fn": open_connection}, **options
     )
 
 

@@ -9,6 +9,7 @@ import os
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
+from typing import Any
 
 from prometheus_client import (
     CollectorRegistry,
@@ -21,7 +22,7 @@ from prometheus_client import (
 from prometheus_client.metrics_core import GaugeMetricFamily
 from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
-from sqlalchemy import Executable
+from sqlalchemy import Executable, Select, TextClause, column, select
 
 from shared.db.database import Database
 from shared.db.heartbeats import HEARTBEAT_AGE
@@ -33,7 +34,7 @@ MULTIPROCESS_DIR_VARIABLE = "PROMETHEUS_MULTIPROC_DIR"
 """The environment variable with the directory for the workers' metric files. prometheus_client reads it on import."""
 
 
-Gauges = Mapping[str, tuple[str, Executable]]
+Gauges = Mapping[str, tuple[str, Select[Any] | TextClause]]
 """A service's additional gauges: each name maps to its help text and the SQL query for its value."""
 
 FAILING_ATTEMPTS = 3
@@ -65,6 +66,7 @@ class Metrics:
         self._service = service
         self._database = database
         self._own = own or {}
+        self._own_values = _in_one_query(self._own)
         self._meanings = _GAUGE_HELP | {name: meaning for name, (meaning, _) in self._own.items()}
         self._counters = CollectorRegistry()
         self._requests = Histogram(
@@ -123,8 +125,8 @@ class Metrics:
                 """)  # noqa: S608 - constants
             values = dict(row._mapping)
             values["clock_ahead_seconds"] = float(values["clock_ahead_seconds"]) - time.time()
-            for name, (_, statement) in self._own.items():
-                values[name] = await db.value(statement)
+            if self._own:
+                values |= (await db.one(self._own_values))._asdict()
         return {name: float(value) for name, value in values.items()}
 
     async def exposition(self) -> bytes:
@@ -144,6 +146,15 @@ class Metrics:
         if files := _files_of_workers():
             return _text([*MultiProcessCollector.merge(files), *gauges])  # type: ignore[no-untyped-call]
         return _text([*self._counters.collect(), *gauges])
+
+
+def _in_one_query(gauges: Gauges) -> Executable:
+    """Combine the gauges' queries into one row, which saves a round trip for each."""
+    values = []
+    for name, (_, query) in gauges.items():
+        selected = query.columns(column(name)) if isinstance(query, TextClause) else query
+        values.append(selected.scalar_subquery().label(name))
+    return select(*values)
 
 
 def enable_multiprocess_metrics(folder: str) -> None:

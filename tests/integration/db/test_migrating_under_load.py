@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from services.amendments.service import amendments
-from shared.db.migration_runner import upgrade
+from shared.db.migration_runner import MigrationTarget
 from tests.support.postgres import raw_connection
 from tests.support.suite import SUITE
 
@@ -37,7 +37,9 @@ async def test_migration_is_repeated_after_a_deadlock_with_a_request(postgres):
             await request.execute("SELECT FROM second")
             revisions = amendments(suite=SUITE).migrations
             migrating = asyncio.create_task(
-                asyncio.to_thread(upgrade, url, revisions, "0001", fill=change_both_tables)
+                asyncio.to_thread(
+                    MigrationTarget(url, revisions, fill=change_both_tables).upgrade, "0001"
+                )
             )
             assert await asyncio.to_thread(has_first.wait, 60)
             await request.execute("SELECT FROM first")

@@ -7,7 +7,6 @@ import pytest
 
 from deploy.backups.archive import backup, restore
 from deploy.clock import ClockedService, TestClock
-from deploy.demo.caller import path_of
 from deploy.trial.suite import build_services
 from services.portal.views.office.gauges import problems_in
 from shared.contracts.catalog import published_examples
@@ -84,7 +83,8 @@ async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(pos
             f"/v1/members/{members['c']}/representatives", a_mandate("d"), expect=201
         )
         await settle(world)
-        circular = await world.circular("issue")
+        await world.circular("issue")
+        notice = (await world.caller("c", member=members["c"]).get("/v1/inbox"))["items"][0]
         await operator.assert_agreement()
 
     go_back(postgres, "membership")
@@ -113,7 +113,7 @@ async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(pos
 
     async with running(postgres) as world:
         await assert_rosters(world, members["b"])
-        await world.as_(Who.SECRETARY).get(f"{path_of(circular)}/acknowledgements")
+        await world.as_(Who.SECRETARY).get(f"/v1/notices/{notice['id']}/addressees")
         await world.circular("issue")  # although an earlier one cites a higher version
         inbox = await world.caller("b", member=members["b"]).get("/v1/inbox")
         assert inbox["items"][0]["title"]["zh"] == a_circular()["title"]["zh"]

@@ -50,3 +50,19 @@ tests:
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="GongyueEventsRefused"}', value: 1}
+
+  - name: lost events and differing rosters are reported, but not a roster that catches up
+    interval: 1m
+    input_series:
+      - {series: 'register_version{service="membership"}', values: 7x12}
+      - {series: 'roster_version{service="cases"}', values: 9x12}
+      - {series: 'roster_version{service="amendments"}', values: 5 6 7x10}
+      - {series: 'roster_differs{service="notifications"}', values: 1x12}
+      - {series: 'incoming_missing_seconds{service="membership"}', values: 0+60x12}
+    promql_expr_test:
+      - expr: count by (alertname, service) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="GongyueRosterDiffers", service="cases"}', value: 1}
+          - {labels: '{alertname="GongyueRosterDiffers", service="notifications"}', value: 1}
+          - {labels: '{alertname="GongyueEventsMissing", service="membership"}', value: 1}

@@ -47,7 +47,7 @@ async def test_migrations_can_be_reverted_and_run_again(service: Service) -> Non
 
 async def start_upgrade(url: str, service: Service) -> asyncio.subprocess.Process:
     """Run the migrations in a separate process, because alembic cannot run twice at a time in one process."""
-    code = "import sys, pathlib, shared.db.migrations as m; m.upgrade(sys.argv[1], pathlib.Path(sys.argv[2]))"
+    code = "import sys, pathlib, shared.db.migration_runner as m; m.upgrade(sys.argv[1], pathlib.Path(sys.argv[2]))"
     return await asyncio.create_subprocess_exec(
         sys.executable, "-c", code, url, str(service.migrations), cwd=Path(__file__).parents[3]
     )

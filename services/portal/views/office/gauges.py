@@ -105,6 +105,14 @@ CHECKS = {
     ),
 }
 
+ROSTER_GAUGES = (
+    "register_version",
+    "register_unchanged_seconds",
+    "roster_version",
+    "roster_differs",
+)
+"""The gauges that are compared across services, and have one piece of advice together."""
+
 QUEUES = {
     "incoming_waiting": _l("Events waiting to be processed"),
     "outgoing_waiting": _l("Events waiting to be published"),

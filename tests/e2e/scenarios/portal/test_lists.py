@@ -10,7 +10,7 @@ from lxml import html
 from deploy.backups.archive import OPERATOR
 from deploy.trial.suite import SERVICES
 from services.portal.sign_in import TOKEN
-from services.portal.views.office.gauges import CHECKS, QUEUES
+from services.portal.views.office.gauges import CHECKS, QUEUES, ROSTER_GAUGES
 from shared.db.acts import BACKUPS_RESOURCE, record_act
 from shared.db.database import Database
 from shared.kernel.actor import Role
@@ -130,4 +130,4 @@ async def test_each_gauge_that_can_show_a_problem_has_advice(suite: Suite) -> No
     operator = PortalClient(suite, "operator", Role.OPERATOR)
     for service in SERVICES:
         gauges = (await operator.api.get(f"/operations/{service}/gauges"))["gauges"]
-        assert gauges.keys() - {*CHECKS, *QUEUES, "backups_made"} == set()
+        assert gauges.keys() - {*CHECKS, *QUEUES, *ROSTER_GAUGES, "backups_made"} == set()
