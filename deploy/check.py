@@ -300,16 +300,26 @@ async def _workers(services: Sequence[Service]) -> str:
 
 
 async def _events(services: Sequence[Service]) -> str:
-    """Check that the databases agree, and that no incoming event is rejected, dead or unreadable.
-
-    Such events are not retried automatically, so an operator must retry or discard them.
-    """
+    """Check that no incoming event is stuck, and that the databases agree."""
+    problems = []
+    if stuck := await _stuck_events(services):
+        problems.append(
+            f"{', '.join(stuck)}. Sign in as an operator, and retry or discard each on the page"
+            " /en/operator, or at /operations/<service>"
+        )
     if differences := await lasting_differences(services):
-        raise CheckFailed(
-            f"{'; '.join(differences)}. Events that RabbitMQ has lost are sent again within ten minutes."
-            " Otherwise stop the services and run gongyue recover: see docs/operations/runbook.md"
+        problems.append(
+            f"The databases disagree: {'; '.join(differences)}. Events that RabbitMQ has lost are sent again"
+            " within ten minutes. Otherwise stop the services and run gongyue recover: see docs/operations/runbook.md"
         )
 
+    if problems:
+        raise CheckFailed(". ".join(problems))
+    return "none was refused or has failed"
+
+
+async def _stuck_events(services: Sequence[Service]) -> list[str]:
+    """Describe the rejected, dead and unreadable events. They are not retried automatically."""
     found = []
     for service in [service for service in services if await _is_running(service)]:
         async with _open_database(service) as database:
@@ -319,12 +329,7 @@ async def _events(services: Sequence[Service]) -> str:
             for name, what in _STUCK.items()
             if (n := gauges[name])
         ]
-    if found:
-        raise CheckFailed(
-            f"{', '.join(found)}. Sign in as an operator, and retry or discard each on the page"
-            " /en/operator, or at /operations/<service>"
-        )
-    return "none was refused or has failed"
+    return found
 
 
 async def _overdue_tasks(service: Service) -> list[str]:

@@ -10,6 +10,8 @@ from tests.e2e.cluster.servers import FOLDER, JOIN, TAKE_OVER
 pytestmark = [pytest.mark.deploy, pytest.mark.rabbit, pytest.mark.timeout(900)]
 
 PROMISED_SECONDS = 60
+SECONDS_ON_RABBITMQ_3 = 180
+"""With Debian's RabbitMQ 3, recovery takes about two minutes. The promise is for the pinned release line."""
 
 # Membership keeps the manual's form. Cases lists the servers before the path, and the others have one moving address.
 SETTINGS = """
@@ -81,6 +83,7 @@ def test_the_services_follow_the_promoted_replica(cluster):
 
 
 def test_the_services_go_on_without_a_node_of_the_broker(cluster):
+    is_version_3 = cluster.on("mq1", "rabbitmqctl version").startswith("3.")
     leaders = cluster.on("mq1", "rabbitmqctl --quiet list_queues name leader")
     (line,) = (
         line for line in leaders.splitlines() if line.startswith("notifications.events.v1\t")
@@ -88,6 +91,6 @@ def test_the_services_go_on_without_a_node_of_the_broker(cluster):
     leader = line.rpartition("@")[2]
     cluster.silence(leader, clients=sorted({"balancer", "mq1", "mq2", "mq3"} - {leader}))
 
-    wait_until_working(cluster, PROMISED_SECONDS)
+    wait_until_working(cluster, SECONDS_ON_RABBITMQ_3 if is_version_3 else PROMISED_SECONDS)
 
     assert "✓ events" in gongyue(cluster, "check")

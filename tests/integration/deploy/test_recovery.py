@@ -104,7 +104,7 @@ async def test_lost_withdrawals_are_found_set_aside_and_can_be_entered_again(pos
     assert "cites the lost register version" in declined.output
     assert "incomplete" in declined.output
     assert "示例" not in declined.output
-    assert await operator.check_events() == found
+    assert found.endswith((await operator.check_events()).removeprefix("✗ events: "))
 
     repaired = await operator.run("recover --log-series 3", answer="y\n")
     assert repaired.exit_code == 0, repaired.output

@@ -141,7 +141,8 @@ def test_alembic_writes_no_empty_or_misnumbered_revision(checkout):
 def test_make_dev_reloads_and_keeps_the_data_and_the_sign_in(checkout):
     port = free_port()
     url = f"http://127.0.0.1:{port}"
-    browser = httpx.Client(base_url=url, follow_redirects=True, timeout=60)
+    transport = httpx.HTTPTransport(retries=5)  # uvicorn reports its start before it listens
+    browser = httpx.Client(base_url=url, transport=transport, follow_redirects=True, timeout=60)
 
     with checkout.serving(f"make dev port={port}") as server, browser:
         wait_for(server, "Gongyue is running")
