@@ -23,7 +23,7 @@ from services.notifications.delivery.schemas.endpoints import (
     TestEventOut,
 )
 from services.notifications.delivery.schemas.event_types import EventTypeOut
-from services.notifications.delivery.store import delivery_log, recovery
+from services.notifications.delivery.store import delivery_log, event_feed, recovery
 from services.notifications.delivery.usecases import deliveries, endpoints
 from services.notifications.delivery.usecases.endpoints import IssuedSecret, enable_address
 from services.notifications.endpoints import store as endpoints_store
@@ -88,6 +88,7 @@ class EndpointsContext(NotificationsContext):
 CurrentEndpointsContext = Annotated[EndpointsContext, Depends(EndpointsContext.of_request)]
 
 OWNERS = Access(scope=Scope.CIRCULARS)
+EVENT_READERS = Access(scope=Scope.CIRCULARS, after_exit=True, earlier=True)
 
 
 EndpointId = Annotated[str, id_path("whe")]
@@ -347,7 +348,9 @@ async def redeliver(delivery_id: DeliveryId, ctx: CurrentEndpointsContext) -> De
 
 
 @deliveries_router.get(
-    "/events", dependencies=[Depends(OWNERS)], summary="List your unit's events (webhook polling)"
+    "/events",
+    dependencies=[Depends(EVENT_READERS)],
+    summary="List your unit's events (webhook polling)",
 )
 async def list_events(
     ctx: CurrentEndpointsContext,
@@ -360,13 +363,15 @@ async def list_events(
     """Return the webhook payloads of all events that concern your unit, oldest first. Poll this instead of receiving
     webhooks.
 
-    A system client gets all events. A person gets only the events whose `url` their mandate allows them to read.
+    A system client gets all events. A person gets only the events whose `url` their mandate allows them to read. A former
+    member gets the events that were addressed to it, including the end of its membership, for as long as it can read
+    its inbox.
 
     Events are retained as long as the delivery log, whose retention period the operator sets (90 days by default). To
     get later events, pass `next` as `after`. `next` does not change while there are no new events.
     """
     rows = await ctx.db.rows(
-        recovery.EVENTS,
+        event_feed.readable_events(earlier=ctx.actor.is_former),
         member_id=ctx.own_member,
         subject=ctx.own_subject,
         after=after,

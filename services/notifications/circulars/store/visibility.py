@@ -40,6 +40,7 @@ from services.notifications.notices.domain.notice import (
 )
 from services.notifications.notices.store.audiences import (
     CIRCULAR_ADDRESSEE_COUNT,
+    END_OF_MANDATE,
     WATERMARK,
     circular_applies_to,
     is_obliged,
@@ -48,9 +49,8 @@ from services.notifications.notices.store.audiences import (
 from services.notifications.notices.store.muting import is_not_muted
 from services.notifications.notices.store.searching import matches_search
 from services.notifications.notices.tables import notice_readings, notices
-from shared.db.base import IdText, SubjectText
+from shared.db.base import IdText
 from shared.db.pagination import paginated
-from shared.db.roster import roster_mandates, roster_periods
 from shared.db.rows import from_row
 from shared.db.sql_time import TODAY
 from shared.db.transaction import Reader
@@ -164,15 +164,6 @@ IS_UNANSWERED = and_(
     is_obliged(bindparam("member_id", type_=IdText)),
 )
 _IS_WANTED = is_not_muted(MuteChannel.INBOX, bindparam("member_id", type_=IdText))
-_END_OF_MANDATE = (
-    select(func.max(roster_periods.c.left_version))
-    .join(roster_mandates, roster_mandates.c.period_id == roster_periods.c.period_id)
-    .where(
-        roster_mandates.c.subject == bindparam("subject", type_=SubjectText),
-        roster_mandates.c.member_id == bindparam("member_id", type_=IdText),
-    )
-    .scalar_subquery()
-)
 INBOX_FILTERS = {
     "wanted": _IS_WANTED,
     "unread": _IS_UNREAD,
@@ -181,7 +172,7 @@ INBOX_FILTERS = {
     "category": notices.c.category == bindparam("category", type_=notices.c.category.type),
     "about_id": notices.c.about_id == bindparam("about_id"),
     "covered": is_covered(earlier=False),
-    "earlier": and_(notices.c.register_version < _END_OF_MANDATE, is_covered(earlier=True)),
+    "earlier": and_(notices.c.register_version < END_OF_MANDATE, is_covered(earlier=True)),
     "q": matches_search(notices),
 }
 OFFICER_FILTERS = INBOX_FILTERS | {

@@ -4,13 +4,12 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from sqlalchemy import bindparam, case, or_, select, text, true
+from sqlalchemy import bindparam, or_, select, text
 
 from services.notifications.delivery.store.deliveries import LEASE
 from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
-from services.notifications.endpoints.store import is_covered, reads_everything
 from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.notices.domain.message import VERIFICATION_REQUESTED
 from services.notifications.notices.store.audiences import was_addressed
@@ -35,21 +34,6 @@ MESSAGES_OF_MEMBER = (
     .order_by(webhook_messages.c.id)
 )
 """Query for the messages to ``member_id`` with ids between ``after`` and ``before``, oldest first."""
-
-_IS_READABLE = case(
-    (webhook_messages.c.notice_id.is_not(None), is_covered(earlier=False)),
-    # These events link to the list of representatives, which requires the scope ``all``.
-    (
-        webhook_messages.c.type.startswith("membership.representative."),
-        reads_everything(earlier=False),
-    ),
-    else_=true(),
-)
-EVENTS = MESSAGES_OF_MEMBER.where(_IS_READABLE).limit(bindparam("limit"))
-"""Query for a page of a member's messages, without those whose link ``subject`` is not allowed to open.
-
-A system client gets all messages.
-"""
 
 _REQUEUE = """
     UPDATE webhook_deliveries AS d

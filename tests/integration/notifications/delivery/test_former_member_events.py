@@ -1,0 +1,69 @@
+"""The event feed of a unit whose membership has ended."""
+
+from datetime import timedelta
+
+from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
+from shared.contracts.membership import MandateKind
+from shared.kernel.actor import Scope, Subject
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.owners import CIRCULAR
+from tests.support.suite import ISSUER
+
+ENDED = "membership.member.ended.v1"
+
+
+async def connect_system(office: Office, *units: str):
+    for unit in units:
+        office.register.appoint(
+            unit, Subject(ISSUER, "system"), Scope.CIRCULARS, kind=MandateKind.MACHINE
+        )
+    await office.receive_changes()
+    return office.app.as_("system")
+
+
+async def publish_last_change(office: Office) -> None:
+    async with office.database.begin() as tx:
+        await create_member_webhooks(tx, office.register.changes[-1:])
+    await office.receive_changes()
+
+
+async def polled_types(system) -> list[str]:
+    return [event["body"]["type"] for event in (await system.get("/v1/events"))["items"]]
+
+
+async def test_a_former_member_polls_its_own_events_as_long_as_it_reads_its_inbox(
+    office: Office,
+) -> None:
+    unit = await office.add_member()
+    await office.add_member()
+    system = await connect_system(office, unit)
+    await office.issue()
+
+    office.register.end(unit)
+    await publish_last_change(office)
+    await office.issue()
+    assert await polled_types(system) == [CIRCULAR, ENDED]
+
+    office.register.accede(unit)  # the system has no mandate in the new membership
+    await publish_last_change(office)
+    await office.issue()
+    assert await polled_types(system) == [CIRCULAR, ENDED]
+
+    await office.set_clock(office.register.now + timedelta(days=3650))
+    for path in ("/v1/inbox", "/v1/events"):
+        await system.request("GET", path, expect=404)
+
+
+async def test_a_system_of_a_member_and_a_former_member_need_not_name_the_member(
+    office: Office,
+) -> None:
+    leaves = await office.add_member()
+    stays = await office.add_member()
+    system = await connect_system(office, leaves, stays)
+
+    office.register.end(leaves)
+    await publish_last_change(office)
+    await office.issue()
+
+    assert await polled_types(system) == [CIRCULAR]
+    assert await polled_types(office.app.as_("system", member=leaves)) == [ENDED]
