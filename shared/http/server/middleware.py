@@ -12,10 +12,10 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import PlainTextResponse
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from shared.http.access import MEMBER_HEADER
 from shared.http.access_log import AccessLogEntry
 from shared.http.etags import CACHE_PUBLIC, mark_gzip_etag
 from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
+from shared.http.server.cors import ALLOWED_HEADERS, ALLOWED_METHODS, EXPOSED_HEADERS
 from shared.http.server.metrics import Metrics
 from shared.http.server.origins import warn_of_malformed_origins
 from shared.http.spreadsheet import XLSX
@@ -49,21 +49,9 @@ _SECURITY_HEADERS = (
     (b"x-frame-options", b"DENY"),
     # Any origin may read public responses. Browsers send a token only after `_preflight_response` has allowed it.
     (b"access-control-allow-origin", b"*"),
-    (
-        b"access-control-expose-headers",
-        b"ETag, Location, Idempotency-Replayed, Idempotency-Repeated, Retry-After, Gongyue-Ignored",
-    ),
+    (b"access-control-expose-headers", ", ".join(EXPOSED_HEADERS).encode()),
 )
 _ORIGIN_REFUSED = "Disallowed CORS origin. The operator allows origins in GONGYUE_ALLOWED_ORIGINS."
-_ALLOWED_METHODS = ("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")
-_ALLOWED_HEADERS = (
-    "Authorization",
-    "Content-Type",
-    "Idempotency-Key",
-    "If-Match",
-    "If-None-Match",
-    MEMBER_HEADER,
-)
 
 
 class RecordingMiddleware:
@@ -85,8 +73,8 @@ class RecordingMiddleware:
         self._cors = CORSMiddleware(
             app,
             allow_origins=allowed_origins,
-            allow_methods=_ALLOWED_METHODS,
-            allow_headers=_ALLOWED_HEADERS,
+            allow_methods=ALLOWED_METHODS,
+            allow_headers=ALLOWED_HEADERS,
         )
         self._metrics = metrics
         self._app_for_problems = app_for_problems

@@ -8,9 +8,12 @@ from services.membership.service import membership
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
 from shared.settings import SuiteSettings
+from tests.support.checks.declared_responses import declaration_mismatch
+from tests.support.requests.registry import REQUESTS
 from tests.support.requests.world import World
 
 PORTAL = "https://portal.example"
+TRACING = ("traceparent", "tracestate", "baggage", "x-request-id", "x-requested-with")
 
 
 def preflight(origin: str, method: str, *headers: str) -> dict[str, str]:
@@ -28,7 +31,9 @@ def preflight(origin: str, method: str, *headers: str) -> dict[str, str]:
 async def test_only_allowed_origins_can_send_tokens(origin: str, status: int) -> None:
     suite = SuiteSettings(allowed_origins=f"https://other.example, {PORTAL.upper()}/")
     app = create_app(membership(suite=suite), MemoryBus(), parts={Part.API})
-    asked = preflight(origin, "PUT", "authorization", "gongyue-member", "if-match", "if-none-match")
+    asked = preflight(
+        origin, "PUT", "authorization", "gongyue-member", "if-match", "if-none-match", *TRACING
+    )
     async with httpx.AsyncClient(
         transport=httpx.ASGITransport(app=app), base_url="http://suite.test"
     ) as http:
@@ -56,3 +61,18 @@ async def test_every_origin_can_read_public_resources(world: World) -> None:
     assert "ETag" in answer.headers["access-control-expose-headers"]
     refused = await world.http.options("/v1/members", headers=preflight(PORTAL, "GET", "x"))
     assert refused.status_code == 400
+
+
+@pytest.mark.asyncio(loop_scope="session")
+async def test_a_page_on_another_origin_can_read_the_name_of_a_download(world: World) -> None:
+    download = await REQUESTS["cases", "download_document"](world)
+    response = await world.send(download, headers={"Origin": PORTAL})
+    exposed = response.headers["access-control-expose-headers"].lower().split(", ")
+    assert {"content-disposition", "x-request-id"} <= set(exposed) & set(response.headers)
+
+
+def test_a_header_that_is_not_exposed_fails_the_test_that_receives_it(received_responses) -> None:
+    response = httpx.Response(200, headers={"X-Content-Type-Options": "nosniff", "Sunset": "soon"})
+    with httpx.Client(transport=httpx.MockTransport(lambda _request: response)) as client:
+        client.get("http://suite.test/v1/members")
+    assert "['sunset'] to EXPOSED_HEADERS" in declaration_mismatch(received_responses.pop())

@@ -1,7 +1,7 @@
 """Check the API responses of every test against the OpenAPI documents.
 
-Error codes and the ``ETag`` and ``Location`` headers must be declared. ``tests/conftest.py`` applies the check to all
-httpx clients, including those inside the portal.
+Error codes and the ``ETag`` and ``Location`` headers must be declared, and CORS must expose every header for callers.
+``tests/conftest.py`` applies the check to all httpx clients, including those inside the portal.
 """
 
 import re
@@ -30,6 +30,7 @@ from shared.http.problems import (
     StillRunning,
     Unavailable,
 )
+from shared.http.server.cors import EXPOSED_HEADERS
 from shared.kernel.errors import TooOften
 from tests.support.checks.openapi_checks import openapi_documents
 
@@ -56,10 +57,42 @@ COMMON_ERROR_CODES = {
 
 HEADERS = ("ETag", "Location")
 
+ALWAYS_EXPOSED = {
+    "cache-control",
+    "content-language",
+    "content-length",
+    "content-type",
+    "expires",
+    "last-modified",
+    "pragma",
+}
+NOT_FOR_CALLERS = {
+    "access-control-allow-origin",
+    "access-control-expose-headers",
+    "age",
+    "alt-svc",
+    "connection",
+    "content-encoding",
+    "content-security-policy",
+    "date",
+    "keep-alive",
+    "referrer-policy",
+    "server",
+    "strict-transport-security",
+    "transfer-encoding",
+    "vary",
+    "via",
+    "x-content-type-options",
+    "x-frame-options",
+}
+"""Response headers that only browsers, proxies and caches read."""
+
+KNOWN_HEADERS = ALWAYS_EXPOSED | NOT_FOR_CALLERS | {name.lower() for name in EXPOSED_HEADERS}
+
 
 class Received(NamedTuple):
     """Summary of an API response: an error with its ``code``, or a successful write with the ``HEADERS`` that it
-    carried.
+    carried. ``unexposed`` holds the headers that a page on another origin cannot read.
     """
 
     service: str | None
@@ -68,6 +101,7 @@ class Received(NamedTuple):
     status: int
     code: str | None = None
     headers: frozenset[str] = frozenset()
+    unexposed: frozenset[str] = frozenset()
 
 
 @contextmanager
@@ -112,6 +146,8 @@ def _only_service(client) -> str | None:
 def _summary(response: httpx.Response, service: str | None) -> Iterator[Received]:
     request = response.request
     received = Received(service, request.method, request.url.path, response.status_code)
+    if unexposed := frozenset(response.headers) - KNOWN_HEADERS:
+        yield received._replace(unexposed=unexposed)
     if response.headers.get("content-type") == MEDIA_TYPE and request.method != "HEAD":
         with suppress(httpx.ResponseNotRead):  # streamed response
             yield received._replace(code=response.json()["code"])
@@ -122,6 +158,8 @@ def _summary(response: httpx.Response, service: str | None) -> Iterator[Received
 def declaration_mismatch(received: Received) -> str | None:
     """Return a message that says how a response differs from its OpenAPI declaration, or None if it matches."""
     operation = _operation_for(received)
+    if operation is not None and received.unexposed:
+        return f"add {sorted(received.unexposed)} to EXPOSED_HEADERS, or to NOT_FOR_CALLERS"
     if operation is None or received.code in COMMON_ERROR_CODES:
         return None
     name, declared = operation["operationId"], operation["responses"].get(str(received.status))
