@@ -15,7 +15,7 @@ from shared.db.acts import record_act
 from shared.db.pending import PendingRequest
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import ApprovalRequest, Transaction
-from shared.http.bodies import BodyRule
+from shared.http.bodies import BodyRule, LimitedRequest
 from shared.http.problems import problem
 from shared.http.state import state_of
 from shared.http.views import SubjectOut, View, response_example
@@ -132,7 +132,7 @@ A route that has already been released must not gain a new success status, so su
 
 
 async def store_for_approval(
-    request: Request, route: Any, rule: BodyRule, approval_request: ApprovalRequest
+    request: LimitedRequest, route: Any, rule: BodyRule, approval_request: ApprovalRequest
 ) -> Response:
     """Roll back the request that has just run, and store it for approval by a second officer.
 
@@ -140,7 +140,7 @@ async def store_for_approval(
     request is run.
     """
     tx, actor = state_of(request).transaction, state_of(request).actor
-    stored = await _as_pending(request, route.name, rule)
+    stored = await as_pending(request, route.name, rule)
     before = await pending.find_by_digest(tx, stored.digest, lock=False)
     await tx.rollback()
     act = await pending.find_by_digest(tx, stored.digest, lock=True)
@@ -161,7 +161,8 @@ async def store_for_approval(
     return response
 
 
-async def _as_pending(request: Request, operation: str, rule: BodyRule) -> PendingRequest:
+async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) -> PendingRequest:
+    """Return the request as it is stored until its approval. A form is stored as an upload of the plain file."""
     if upload := state_of(request).upload:
         upload.file.seek(0)
         body = content = upload.file.read()
@@ -169,15 +170,18 @@ async def _as_pending(request: Request, operation: str, rule: BodyRule) -> Pendi
         body = content = await request.body()
     if body and rule.is_json:  # key order must not affect the digest
         content = json.dumps(await request.json(), sort_keys=True, default=str).encode()
+
+    headers = {name: request.headers[name] for name in _STORED_HEADERS if name in request.headers}
+    if request.form_upload:
+        headers["content-type"] = request.content_type
+
     path, query = request.url.path, request.url.query
     return PendingRequest(
         digest=hashlib.sha256(f"{operation} {path}?{query}\n".encode() + content).hexdigest(),
         operation=operation,
         path=path,
         query=query,
-        headers={
-            name: request.headers[name] for name in _STORED_HEADERS if name in request.headers
-        },
+        headers=headers,
         body=body,
     )
 

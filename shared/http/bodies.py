@@ -16,6 +16,8 @@ from fastapi.exceptions import RequestValidationError
 from starlette.types import Receive, Scope
 
 from shared.db.files import Upload
+from shared.http.files import BYTES
+from shared.http.form_uploads import FORM_DATA, FORM_OVERHEAD_BYTES, FormUpload
 from shared.http.large_bodies import cut_invalid_lists
 from shared.http.problems import BodyTooLarge, BodyTooSlow, MediaTypeUnsupported
 from shared.http.state import state_of
@@ -43,12 +45,15 @@ class BodyRule:
     - ``media_types``: the accepted media types. Empty accepts any.
     - ``spooled``: whether the body is written to a temporary file, which the handler gets as ``CurrentUpload``.
     - ``items``: the maximum length of a JSON array.
+    - ``raw``: whether the handler gets a form as it was sent. Otherwise, a route that does not take JSON gets the one
+      file in a ``multipart/form-data`` body, and ``limit`` and ``media_types`` apply to that file.
     """
 
     limit: int = BODY_BYTES
     media_types: Sequence[str] = (JSON,)
     spooled: bool = False
     items: int = MAX_ITEMS
+    raw: bool = False
 
     @property
     def is_json(self) -> bool:
@@ -66,6 +71,7 @@ class LimitedRequest(Request):
     """A request that limits the size and transfer time of its body, and parses JSON strictly with ``parse_json``.
 
     A leading byte order mark, which Windows programs add, is stripped. ``model`` is the type of the JSON body, or None.
+    If a file is uploaded as a form, ``body`` and ``spool`` return only the file.
     """
 
     def __init__(self, scope: Scope, receive: Receive, rule: BodyRule, model: Any = None) -> None:
@@ -74,7 +80,21 @@ class LimitedRequest(Request):
         self._limit, self._items = rule.limit, rule.items
         self._bytes: bytes | None = None
         self._values: list[Any] = []  # a list, because the parsed body can be None
+        self._media_types = rule.media_types
         self.ignored = ""
+
+        self.form_upload: FormUpload | None = None
+        content_type = self.headers.get("content-type", "")
+        if media_type_in(content_type) == FORM_DATA and not (rule.is_json or rule.raw):
+            _reject_content_encoding(self, rule)
+            self.form_upload = FormUpload(content_type, rule.limit)
+
+    @property
+    def content_type(self) -> str:
+        """The ``Content-Type`` of the body that the handler gets. For a form, it is known once the body is read."""
+        if self.form_upload is None:
+            return self.headers.get("content-type", "")
+        return self.form_upload.media_type if self._media_types else BYTES
 
     async def body(self) -> bytes:
         if self._bytes is None:
@@ -116,29 +136,34 @@ class LimitedRequest(Request):
         return Upload(file, size, digest.hexdigest())
 
     def with_ignored_fields(self, response: Response) -> Response:
-        """Set the ``Gongyue-Ignored`` response header if JSON fields were sent to a route that takes no body."""
+        """Set the ``Gongyue-Ignored`` response header if the route does not read the JSON or form fields that were sent."""
         if self.ignored:
             response.headers[IGNORED_FIELDS_HEADER] = self.ignored
         return response
 
     async def _chunks(self) -> AsyncIterator[bytes]:
-        """Yield the body in chunks as it arrives. Raises BodyTooLarge or BodyTooSlow."""
+        """Yield the body, or the file of a form, in chunks as it arrives. Raises BodyTooLarge or BodyTooSlow."""
+        body_limit = self._limit + (FORM_OVERHEAD_BYTES if self.form_upload else 0)
         content_length = self.headers.get("content-length", "0")
-        if not content_length.isdigit() or int(content_length[:20]) > self._limit:
+        if not content_length.isdigit() or int(content_length[:20]) > body_limit:
             raise BodyTooLarge(self._limit)
         size, started_at = 0, asyncio.get_running_loop().time()
         try:
             async with asyncio.timeout(INITIAL_TIMEOUT_SECONDS) as deadline:
                 async for chunk in self.stream():
                     size += len(chunk)
-                    if size > self._limit:
+                    if size > body_limit:
                         raise BodyTooLarge(self._limit)
                     deadline.reschedule(
                         started_at + INITIAL_TIMEOUT_SECONDS + size / MIN_BYTES_PER_SECOND
                     )
-                    yield chunk
+                    yield await self.form_upload.feed(chunk) if self.form_upload else chunk
         except TimeoutError:
             raise BodyTooSlow from None
+
+        if self.form_upload:
+            self.form_upload.finish()
+            self.ignored = _as_header(self.form_upload.field_names)
 
 
 @asynccontextmanager
@@ -174,16 +199,21 @@ async def current_upload(request: Request) -> Upload:
 CurrentUpload = Annotated[Upload, Depends(current_upload)]
 
 
-def check_media_type(request: Request, rule: BodyRule) -> None:
+def check_media_type(request: LimitedRequest, rule: BodyRule) -> None:
     """Raise MediaTypeUnsupported if the body's ``Content-Type`` or ``Content-Encoding`` is not accepted."""
-    accepted = list(rule.media_types) or ["*/*"]
-    if "content-encoding" in request.headers:
-        raise MediaTypeUnsupported(media_types=accepted)
-    header = request.headers.get("content-type", "")
+    _reject_content_encoding(request, rule)
+
+    accepted = list(rule.media_types)
+    header = request.content_type
     if rule.media_types and media_type_in(header) not in rule.media_types:
         raise MediaTypeUnsupported(media_types=accepted)
     if rule.is_json and not allows_utf8(header):
         raise MediaTypeUnsupported(media_types=accepted)
+
+
+def _reject_content_encoding(request: Request, rule: BodyRule) -> None:
+    if "content-encoding" in request.headers:
+        raise MediaTypeUnsupported(media_types=list(rule.media_types) or ["*/*"])
 
 
 def ignored_fields(given: object) -> str:
@@ -196,4 +226,8 @@ def ignored_fields(given: object) -> str:
     if times := [name for name in names if name == "as_of" or name.endswith(("_on", "_at"))]:
         errors = [{"type": "extra_forbidden", "loc": ("body", name)} for name in times]
         raise RequestValidationError(errors, body=given)
+    return _as_header(names)
+
+
+def _as_header(names: Sequence[str]) -> str:
     return ", ".join(quote(name, safe="")[:64] for name in names[:20])

@@ -72,6 +72,30 @@ _MESSAGES: Final[Mapping[str, Text]] = {
     "not_json": Text("不是有效的 JSON", "The body is not valid JSON"),
     "too_deep": Text("嵌套过深", "The body is nested too deeply"),
     "duplicate_name": Text("名称重复", "This key appears more than once"),
+    "no_file": Text(
+        "表单中没有文件，请附上一个带文件名的文件",
+        "The form has no file. Send exactly one, with a file name",
+    ),
+    "several_files": Text(
+        "表单中有多个文件，每次请求只能上传一个",
+        "The form has several files. Send one in each request",
+    ),
+    "malformed_form": Text(
+        "multipart/form-data 表单不完整或格式有误",
+        "The multipart/form-data body is incomplete or malformed",
+    ),
+    "boundary_missing": Text(
+        "Content-Type 缺少 boundary，发送 FormData 时请勿自行设置此请求头",
+        "Content-Type has no boundary. Do not set this header yourself when you send FormData",
+    ),
+    "encoded_part": Text(
+        "表单内容不得使用 Content-Transfer-Encoding 编码",
+        "Send the parts of the form without a Content-Transfer-Encoding",
+    ),
+    "parameter_in_form": Text(
+        "此参数须放在网址的查询字符串中，不能作为表单字段",
+        "Send this parameter in the query string, not as a form field",
+    ),
 }
 
 

@@ -15,7 +15,14 @@ FILE: dict[str, Any] = {
     "schema": {"type": "string", "format": "binary"},
     "example": "(the bytes of a file of any kind)",
 }
-FILE_BODY: dict[str, Any] = {"requestBody": {"required": True, "content": {BYTES: FILE}}}
+FILE_BODY_DESCRIPTION = "The file itself, or `multipart/form-data` with exactly one file. In both cases, send parameters in the query string."
+FILE_BODY: dict[str, Any] = {
+    "requestBody": {
+        "description": FILE_BODY_DESCRIPTION,
+        "required": True,
+        "content": {BYTES: FILE},
+    }
+}
 FILE_RESPONSE: dict[int | str, Any] = {200: {"content": {BYTES: FILE}}}
 """The OpenAPI descriptions of a binary request body and of a binary response."""
 

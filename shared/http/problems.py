@@ -141,9 +141,11 @@ class NotAcceptable(Refusal):
 
 
 class BodyUnreadable(Refusal):
-    """The request body is not valid UTF-8 or JSON, contains a duplicate key, or is nested too deeply."""
+    """The request body is not valid UTF-8 or JSON, contains a duplicate key, is nested too deeply, or is a malformed
+    form.
+    """
 
-    zh = "请求体不是有效的 UTF-8 或 JSON，或含有重复的名称，或嵌套过深。"
+    zh = "请求体不是有效的 UTF-8 或 JSON，或含有重复的名称，或嵌套过深，或表单格式有误。"
     title = Text("请求体无法读取", "The request body cannot be parsed")
 
 

@@ -37,6 +37,7 @@ from shared.db.rulebooks import rulebook_in_force
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import LARGE_BODY_BYTES, BodyRule
 from shared.http.declarations import declares
+from shared.http.files import FILE_BODY_DESCRIPTION
 from shared.http.list_warnings import ListWarningOut
 from shared.http.paging import CurrentPager, Page
 from shared.http.problems import InvalidRequest
@@ -119,6 +120,7 @@ FILE_BYTES = 20 * 1024 * 1024
     summary="Import a member list",
     openapi_extra={
         "requestBody": {
+            "description": FILE_BODY_DESCRIPTION,
             "required": True,
             "content": {
                 CSV: {

@@ -429,7 +429,7 @@ async def enable_receiver(endpoint_id: EndpointId, ctx: CurrentEndpointsContext)
     "/receivers/bounces",
     dependencies=[
         Depends(role(Role.OPERATOR)),
-        Depends(BodyRule(MAX_BOUNCE_BYTES, media_types=())),
+        Depends(BodyRule(MAX_BOUNCE_BYTES, media_types=(), raw=True)),
     ],
     status_code=204,
     summary="Report a bounced e-mail",

@@ -258,7 +258,7 @@ async def end_officer_email(ctx: CurrentContext) -> None:
 
 @router.post(
     "/unsubscriptions/{token}",
-    dependencies=[Depends(PUBLIC_ACCESS), Depends(BodyRule(1024, media_types=()))],
+    dependencies=[Depends(PUBLIC_ACCESS), Depends(BodyRule(1024, media_types=(), raw=True))],
     status_code=204,
     summary="Unsubscribe with the link in an e-mail",
 )

@@ -1,0 +1,170 @@
+"""Extracts the file from a ``multipart/form-data`` upload while it arrives.
+
+Starlette's ``request.form()`` is not used, because it does not limit the size of a file, and stores a copy of its own.
+"""
+
+import asyncio
+import re
+from dataclasses import dataclass
+
+from python_multipart import MultipartParser
+from python_multipart.exceptions import FormParserError
+from python_multipart.multipart import parse_options_header
+
+from shared.http.files import BYTES
+from shared.http.problems import BodyTooLarge, BodyUnreadable, InvalidRequest
+from shared.kernel.headers import media_type_in
+
+FORM_DATA = "multipart/form-data"
+FORM_OVERHEAD_BYTES = 64 * 1024
+"""The limit on everything in a form but the file: boundaries, headers and text fields."""
+
+_PIECE_BYTES = 32 * 1024
+_START_BYTES = 1024
+_START_OF_FORM = re.compile(rb"--[^\r\n]{1,70}\r\ncontent-disposition: form-data", re.IGNORECASE)
+_UNENCODED = (b"binary", b"8bit", b"7bit")
+
+
+@dataclass
+class _FormPart:
+    """The headers of one part of a form. ``filename`` is None for a text field."""
+
+    name: str = ""
+    filename: bytes | None = None
+    media_type: str = BYTES
+
+
+class FormUpload:
+    """A streaming reader of a form with exactly one file, of at most ``limit`` bytes.
+
+    Some clients label a plain file as a form, without a boundary. Such a body is passed on unchanged.
+    """
+
+    def __init__(self, content_type: str, limit: int) -> None:
+        self.field_names: list[str] = []
+        self._limit = limit
+        self._start = b""
+        self._body_size = 0
+        self._file_size = 0
+        self._is_complete = False
+
+        self._header_name = bytearray()
+        self._header_value = bytearray()
+        self._part = _FormPart()
+        self._file: _FormPart | None = None
+        self._content = bytearray()
+
+        try:
+            boundary = parse_options_header(content_type)[1].get(b"boundary")
+            self._parser = self._create_parser(boundary) if boundary else None
+        except FormParserError:
+            raise _unreadable("malformed_form") from None
+
+    @property
+    def media_type(self) -> str:
+        """The media type that the client gave the file."""
+        return self._file.media_type if self._file else FORM_DATA
+
+    async def feed(self, chunk: bytes) -> bytes:
+        """Read the next chunk of the body, and return the bytes in it that belong to the file."""
+        for start in range(0, len(chunk), _PIECE_BYTES):
+            self._read(chunk[start : start + _PIECE_BYTES])
+            await asyncio.sleep(0)  # let other requests run
+
+        content = bytes(self._content)
+        self._content.clear()
+        return content
+
+    def finish(self) -> None:
+        """Raise an error unless the form was complete and had a file."""
+        if self._parser is None:
+            if _START_OF_FORM.match(self._start):
+                raise _unreadable("boundary_missing")
+        elif not self._is_complete:
+            raise _unreadable("malformed_form")
+        elif self._file is None:
+            raise _invalid("no_file")
+
+    def _read(self, piece: bytes) -> None:
+        self._body_size += len(piece)
+        if self._parser is None:
+            self._start += piece[: _START_BYTES - len(self._start)]
+            self._add_content(piece)
+            return
+
+        try:
+            self._parser.write(piece)
+        except FormParserError:
+            raise _unreadable("malformed_form") from None
+        if self._body_size - self._file_size > FORM_OVERHEAD_BYTES:
+            raise BodyTooLarge(FORM_OVERHEAD_BYTES)
+
+    def _add_content(self, content: bytes) -> None:
+        self._file_size += len(content)
+        if self._file_size > self._limit:
+            raise BodyTooLarge(self._limit)
+        self._content += content
+
+    def _take_part_as_file(self) -> None:
+        if self._file is not None and self._file is not self._part:
+            raise _invalid("several_files")
+        self._file = self._part
+
+    def _create_parser(self, boundary: bytes) -> MultipartParser:
+        return MultipartParser(
+            boundary,
+            callbacks={
+                "on_header_field": self._on_header_field,
+                "on_header_value": self._on_header_value,
+                "on_header_end": self._on_header_end,
+                "on_part_data": self._on_part_data,
+                "on_part_end": self._on_part_end,
+                "on_end": self._on_end,
+            },
+        )
+
+    def _on_header_field(self, data: bytes, start: int, end: int) -> None:
+        self._header_name += data[start:end]
+
+    def _on_header_value(self, data: bytes, start: int, end: int) -> None:
+        self._header_value += data[start:end]
+
+    def _on_header_end(self) -> None:
+        name = bytes(self._header_name).lower()
+        value = bytes(self._header_value).strip()
+        self._header_name.clear()
+        self._header_value.clear()
+
+        if name == b"content-disposition":
+            # The parser skips `filename*`, which some clients send instead of `filename` for a Chinese name.
+            _, options = parse_options_header(value.replace(b"filename*=", b"filename="))
+            self._part.name = options.get(b"name", b"").decode(errors="replace")
+            self._part.filename = options.get(b"filename")
+        elif name == b"content-type":
+            self._part.media_type = media_type_in(value.decode("latin-1"))
+        elif name == b"content-transfer-encoding" and value.lower() not in _UNENCODED:
+            raise _unreadable("encoded_part")
+
+    def _on_part_data(self, data: bytes, start: int, end: int) -> None:
+        if self._part.filename is not None and start < end:
+            self._take_part_as_file()
+            self._add_content(data[start:end])
+
+    def _on_part_end(self) -> None:
+        # A file input that was left blank has an empty file name and no content. It does not count.
+        if self._part.filename:
+            self._take_part_as_file()
+        elif self._part.filename is None:
+            self.field_names.append(self._part.name)
+        self._part = _FormPart()
+
+    def _on_end(self) -> None:
+        self._is_complete = True
+
+
+def _unreadable(code: str) -> BodyUnreadable:
+    return BodyUnreadable(errors=[{"pointer": "", "code": code}])
+
+
+def _invalid(code: str) -> InvalidRequest:
+    return InvalidRequest(errors=[{"pointer": "", "code": code}])
