@@ -251,6 +251,14 @@ class Access:
         return ", or ".join(who)
 
 
+@dataclass(frozen=True, slots=True)
+class Callers:
+    """Who may call an operation whose use case accepts fewer callers than its access rule, for the API reference."""
+
+    description: str
+    are_staff: bool
+
+
 PUBLIC_ACCESS = Access(public=True)
 SIGNED_IN = Access(signed_in=True)
 

@@ -5,9 +5,9 @@ from collections import Counter
 import pytest
 from jsonschema import Draft202012Validator
 
+from services.notifications.endpoints.domain.endpoint import filters_matching
 from shared.http.docs.audiences import (
     SIGNED_IN_AUDIENCES,
-    STAFF_ACTIONS_IN_MATTERS,
     Audience,
     for_audience,
 )
@@ -41,14 +41,68 @@ def test_each_operation_is_in_a_view_and_each_view_has_the_public_ones(views):
     assert {id for view in views.values() for id in operations(view)} == operations().keys()
 
 
-def test_the_members_view_has_no_action_in_a_matter_that_only_staff_can_take(views):
+def callers_of(operation_id):
+    description = operations()[operation_id]["description"]
+    return description.partition("**Who may call it:** ")[2].partition(".\n")[0]
+
+
+def test_an_action_that_only_staff_can_take_is_not_offered_to_members(views):
     for_staff = {
         id
         for id, row in CASE_AUTHORITY.items()
         if all(who in TOKEN_ROLES for who, status in row.items() if status < 400)
     }
+    for_staff.remove("review_line")  # a respondent can report on the lines that it can read
+
+    assert [id for id in for_staff if "representative" in callers_of(id)] == []
     assert for_staff & operations(views["members"]).keys() == set()
-    assert for_staff >= STAFF_ACTIONS_IN_MATTERS
+
+
+def test_an_action_in_a_matter_names_every_caller_that_succeeds(views):
+    for id, operation in operations().items():
+        if "x-callers" not in operation:
+            continue
+        admitted = {who for who, status in CASE_AUTHORITY[id].items() if status < 400}
+        for who in admitted:
+            assert (f"`{who}`" if who in TOKEN_ROLES else "representative") in callers_of(id), id
+            assert id in operations(views["staff" if who in TOKEN_ROLES else "members"])
+
+
+@pytest.mark.parametrize(
+    ("operation", "callers"),
+    [
+        (
+            "decide_case",
+            "the case's decider (a `case_officer`, or an external person appointed for the case)",
+        ),
+        ("open_violation_case", "an officer with the role `case_officer`"),
+        ("answer_allegations", "a representative of the accused member with the scope cases"),
+    ],
+)
+def test_an_action_in_a_matter_names_only_those_who_can_take_it(operation, callers):
+    assert callers_of(operation) == callers
+
+
+def test_an_optional_token_comes_first_because_postman_imports_only_the_first_alternative():
+    alternatives = [operation["security"] for operation in operations().values()]
+    optional = [security for security in alternatives if len(security) > 1]
+
+    assert optional
+    assert all(security == [{"token": []}, {}] for security in optional)
+
+
+@pytest.mark.parametrize("type", ["cases.matter.updated.v1", "cases.matter.result_published.v1"])
+def test_a_sanction_webhook_says_so_and_passes_the_example_filter(type):
+    document = merged_document()
+    (example,) = schemas_of(document)["RegisterEndpoint"]["examples"]
+
+    assert "sanction notice" in document["webhooks"][type]["post"]["summary"].lower()
+    assert set(example["event_types"]) & set(filters_matching(type))
+
+
+def test_each_view_opens_with_its_own_introduction(views):
+    openings = {view["info"]["description"].partition("\n\n")[0] for view in views.values()}
+    assert len(openings) == len(views)
 
 
 def test_a_dispute_s_operations_show_a_dispute():

@@ -15,6 +15,12 @@ from tests.support.pages.browser import chromium
 pytestmark = pytest.mark.slow
 
 TOKEN = "a-token-that-must-not-be-stored"
+ANSWERS = {
+    "client credentials": "Client credentials",
+    "revoke api key": "Revoke an API key",
+    "sign in": "Sign-in",
+    "sanction notice": "Sanction notice",
+}
 
 
 async def test_the_console_calls_its_own_origin_and_nothing_else():
@@ -53,6 +59,9 @@ async def test_the_console_calls_its_own_origin_and_nothing_else():
         )
         await page.get_by_label("Enter search query").fill("push events")  # only in its keywords
         await expect(page.get_by_role("option").first).to_contain_text("Register (create)")
+        for query, answer in ANSWERS.items():
+            await page.get_by_label("Enter search query").fill(query)
+            await expect(page.get_by_role("option").first).to_contain_text(answer)
         stored = await page.context.storage_state(indexed_db=True)
         assert TOKEN not in json.dumps([stored, await page.evaluate("({...sessionStorage})")])
         links = await page.locator("a[href^=http]:visible").evaluate_all(

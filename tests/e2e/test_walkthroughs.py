@@ -24,5 +24,7 @@ def test_each_walkthrough_ends_as_its_comment_says(tmp_path, tmp_path_factory):
         remove_postgres_files(tmp_path / ".gongyue")
     results = [part.split()[-1] for part in printed.split("---\n")[1:]]
     assert results == [script.rpartition("# ")[2] for script in walkthroughs]
-    assert len(results) == 5
+    assert len(results) == 10
+    assert '"cancellation",false]' in printed  # the sanction notice needs no acknowledgement
+    assert (tmp_path / "decision.txt").read_bytes() == next(tmp_path.glob("doc_*")).read_bytes()
     assert "\nnull\n" not in printed

@@ -3,8 +3,9 @@
 from collections.abc import Callable
 from enum import StrEnum
 
-from shared.http.access import Access
+from shared.http.access import Access, Callers
 from shared.http.dependencies import READ_METHODS
+from shared.http.docs.descriptions import introduction
 from shared.http.docs.json_schema import Schema, objects_in, referenced_schemas
 from shared.http.docs.tags import tag_fields
 from shared.kernel.actor import Role, Scope
@@ -51,22 +52,14 @@ SIGNED_IN_AUDIENCES = {
 }
 """The audiences of the operations that every signed-in caller may call, which their access rule cannot tell."""
 
-STAFF_ACTIONS_IN_MATTERS = frozenset(
-    """
-    take_mediation record_session end_dispute open_case_from_report join_report refuse_report ask_reporter
-    open_violation_case assign_case_officer serve_allegations record_case_letter record_hearing add_note make_findings
-    return_case decide_case discontinue_case join_cases publish_result correct_result reopen_case reconsider_case
-    review_line reject_challenge confirm_entries extend_case refuse_time open_inspection close_inspection list_unanswered
-    record_inspection_letter return_assessment review_assessment erase_document""".split()  # noqa: SIM905 - shorter
-)
-"""Operations whose access rule admits the parties, and which the matter's lifecycle then refuses to them."""
 
-
-def audiences_of(rule: Access, method: str, operation_id: str) -> list[str]:
+def audiences_of(
+    rule: Access, method: str, operation_id: str, callers: Callers | None
+) -> list[str]:
     """Return the audiences of an operation, for ``x-audiences``."""
     if rule.public:
         found = {*Audience}
-    elif operation_id in STAFF_ACTIONS_IN_MATTERS:
+    elif callers and callers.are_staff:
         found = {Audience.STAFF}
     elif rule.signed_in:
         found = SIGNED_IN_AUDIENCES.get(operation_id, {*Audience} - {Audience.PUBLIC})
@@ -82,9 +75,10 @@ def audiences_of(rule: Access, method: str, operation_id: str) -> list[str]:
 
 
 def for_audience(document: Schema, audience: Audience) -> Schema:
-    """Return the part of the merged document that concerns ``audience``."""
+    """Return the part of the merged document that concerns ``audience``, with its own introduction."""
+    description = f"{introduction(audience)}\n{document['info']['description']}"
     return part_of(
-        document,
+        document | {"info": document["info"] | {"description": description}},
         TITLES[audience],
         lambda operation: audience in operation.get("x-audiences", Audience),
         has_webhooks=audience in RECEIVE_WEBHOOKS,

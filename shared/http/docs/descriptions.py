@@ -22,6 +22,11 @@ _PLAINER = {
 """Replacements for the words of ``x-access``, which is released and cannot change."""
 
 
+def introduction(name: str) -> str:
+    """Return the Markdown that opens an audience's view, or for ``common``, the part that all views have."""
+    return (resources.files(__package__) / "introductions" / f"{name}.md").read_text("utf-8")
+
+
 @cache
 def field_glossary() -> dict[str, dict[str, str]]:
     """Return the descriptions in ``fields.toml``, by schema and field."""
@@ -72,10 +77,11 @@ def describe_operations(documents: Mapping[str, Schema]) -> None:
         operation["x-service"] = service
         if "summary" in operation and summaries[operation["summary"]] > 1:
             operation["summary"] += f" ({service} service)"
-        if callers := operation.get("x-access"):
+        if access := operation.get("x-access"):
+            callers = operation.get("x-callers") or _plain(access)
             keywords = " ".join(keywords_of(operation.get("summary", "")))
             operation["description"] = (
-                f"{operation.get('description', '')}\n\n**Who may call it:** {_plain(callers)}."
+                f"{operation.get('description', '')}\n\n**Who may call it:** {callers}."
                 f"\n\n<!-- Keywords: {keywords} -->"
             )
 

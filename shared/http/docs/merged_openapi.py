@@ -7,7 +7,7 @@ support.
 
 from collections.abc import Mapping
 
-from shared.http.docs.descriptions import describe_fields, describe_operations
+from shared.http.docs.descriptions import describe_fields, describe_operations, introduction
 from shared.http.docs.examples import add_examples, add_examples_by_path
 from shared.http.docs.json_schema import (
     NULL,
@@ -24,25 +24,6 @@ from shared.http.docs.tags import tag_fields
 from shared.http.problems import MEDIA_TYPE
 
 JSON = "application/json"
-DESCRIPTION = """A search covers only the chosen view, and finds the operations that have all of its words.
-
-## Sign in: login and access tokens
-
-The [quick start](/docs) shows how to get an access token and generate a client, and the \
-[walkthroughs](/docs/walkthroughs) follow a dispute, a case, a vote and a circular.
-
-## Apply to join, or file (submit) a complaint about a member
-
-These need an account, so they are in the view for [members and applicants](/docs/reference/members).
-
-## Health check: is the service up?
-
-`GET /livez` answers 200 while the server runs, and `GET /readyz` while all services are ready. Neither needs a token.
-
-## Compatibility
-
-Later releases may add fields, enum values and error codes. Response schemas therefore allow unknown fields, and list the current enum values in \
-`x-extensible-enum`. For Go, run openapi-generator with `-p disallowAdditionalPropertiesIfNotPresent=false`."""
 LICENSE = {"name": "Apache-2.0", "identifier": "Apache-2.0"}
 
 
@@ -69,8 +50,9 @@ def merge_documents(documents: Mapping[str, Schema], title: str) -> Schema:
         used[name] = transform_objects(
             schema, _make_extensible if name in of_responses else without_default
         )
+    info = {"title": title, "description": introduction("common"), "license": LICENSE}
     return parts[0] | {
-        "info": parts[0]["info"] | {"title": title, "description": DESCRIPTION, "license": LICENSE},
+        "info": parts[0]["info"] | info,
         **tag_fields(paths),
         "paths": paths,
         "webhooks": transform_objects(webhooks, _make_extensible),

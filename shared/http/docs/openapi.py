@@ -169,10 +169,20 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
             errors |= {KeyMalformed, KeyUsedDifferently, StillRunning}
             operation.setdefault("parameters", []).append(_OPTIONAL_KEY)
         _describe_errors(operation, errors)
-        operation["x-audiences"] = audiences_of(route.allowed, method, operation["operationId"])
-        operation["security"] = [{}] if route.allowed.public else []
-        if not ignores_token:  # a public route may return more to authenticated callers
-            operation["security"].append({"token": []})
+        _describe_callers(operation, route, app)
+
+        # A public route may return more to authenticated callers. Postman imports only the first alternative.
+        operation["security"] = [] if ignores_token else [{"token": []}]
+        if route.allowed.public:
+            operation["security"].append({})
+
+
+def _describe_callers(operation: dict[str, Any], route: ServiceRoute, app: FastAPI) -> None:
+    operation_id = operation["operationId"]
+    callers = app.state.service.api().callers(route.path_format, operation_id)
+    if callers:
+        operation["x-callers"] = callers.description
+    operation["x-audiences"] = audiences_of(route.allowed, route.method, operation_id, callers)
 
 
 def _approval_errors(route: ServiceRoute, of_approved: Errors) -> Errors:

@@ -140,6 +140,8 @@ async def report_sign_in(ctx: CurrentContext) -> None:
     """Marks your valid mandates as used, so that registrars see in `/v1/member-access` that your members have signed
     in. A frontend calls this when `/v1/me` has a mandate whose `is_used` is false.
 
+    This operation does not sign you in. For that, see [how to get an access token](/docs#token).
+
     Only the first use is recorded, because later times could reveal who wrote an anonymous complaint.
     """
     if not ctx.actor.roles:
