@@ -125,7 +125,7 @@ class Forwarder:
         return page
 
     def _post(self, webhook_id: str, event: Any) -> None:
-        body = json.dumps(event, ensure_ascii=False, separators=(",", ":"))
+        body = json.dumps(event, separators=(",", ":"))
         now = datetime.now(UTC)  # noqa: TID251 - receivers compare it with their own clock
         headers = {
             "Content-Type": "application/json",

@@ -9,6 +9,7 @@ from typing import Any
 
 from services.notifications.circulars.usecases.blocking import write_to_those_who_left
 from services.notifications.circulars.usecases.missed import report_missed_members
+from services.notifications.delivery.usecases.disconnected_systems import schedule_webhook_check
 from services.notifications.delivery.usecases.issuing import give_notice_of_announcement
 from services.notifications.delivery.usecases.member_webhooks import create_member_webhooks
 from services.notifications.endpoints import store as endpoints
@@ -75,6 +76,7 @@ from shared.contracts.membership_officers import (
     OfficerChanged,
     OfficerCodeReported,
 )
+from shared.contracts.membership_systems import SystemDisconnected
 from shared.contracts.notifications import (
     CircularBlocked,
     CircularCorrected,
@@ -294,6 +296,7 @@ def handlers(
         OfficerChanged: [notify_of_officer_change(issuer), each(follow_officer)],
         RulebookInForce: [each(save_rulebook_copy)],
         DaysEntered: [each(follow_days)],
+        SystemDisconnected: [each(schedule_webhook_check)],
         **{CATALOG[type].event: [notify] for type in TEMPLATES},
         MandatesDisclaimed: [each(save_disclaimer), notify],
         OfficerCodeReported: [notify, notify_of_2fa_change(issuer, own_words)],

@@ -1,7 +1,8 @@
 """The page where a representative connects the unit's own systems, such as its office software, to the API.
 
 A system has client credentials from this provider and a mandate (an authorization) in the member register. The mandate
-alone determines what the credentials allow, so ending the mandate is enough to revoke access.
+alone determines what the credentials allow, so ending the mandate is enough to revoke access. Webhooks outlast the
+mandate, so *Disconnect* leads to the portal's form, which also stops them.
 """
 
 import re
@@ -46,7 +47,10 @@ BUTTONS = {
     "allow": ("reading", {"reads_all": True}),
     "limit": ("reading", {"reads_all": False}),
 }
-"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body."""
+"""The buttons shown for each system, each mapped to the API action on the system's mandate and the request body.
+
+Only the page of release 0.4.0 and earlier has the button ``end``.
+"""
 
 
 class LastUseTracker:

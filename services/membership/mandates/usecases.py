@@ -29,7 +29,12 @@ from services.membership.mandates.store import UnrepresentedMember
 from services.membership.members.domain.allowed_actions import may_act
 from services.membership.members.domain.takeover import take_over
 from services.membership.members.usecases import follow_handover, notify_unit_of_changes
-from services.membership.register.domain.mandate import Appointment, Mandate, Revocation
+from services.membership.register.domain.mandate import (
+    Appointment,
+    Mandate,
+    MandateKind,
+    Revocation,
+)
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.particulars import particulars_row_on
 from services.membership.register.errors import MandateUnknown, ParticularsNotValid
@@ -47,6 +52,7 @@ from shared.contracts.membership import (
     MemberClaimCodeIssued,
 )
 from shared.contracts.membership_officers import MandatesDisclaimed
+from shared.contracts.membership_systems import SystemDisconnected
 from shared.db.disclaimers import save_disclaimer
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
@@ -81,7 +87,10 @@ async def remove_representative(
     await notify_unit_of_changes(tx, member, by, ["representative_removed"])
     happened = member.remove(mandate_id, tx.now, subject_of(by))
     await register.record_changes((member, happened))
-    return member, mandate_of(member, mandate_id)
+
+    mandate = mandate_of(member, mandate_id)
+    await _publish_if_system(tx, member, mandate)
+    return member, mandate
 
 
 async def set_reading(
@@ -124,7 +133,18 @@ async def revoke_representative(
         await check_no_conflict_of_interest(tx, subject_of(by), member.id)
     await notify_unit_of_changes(tx, member, by, ["representative_removed"] if happened else [])
     await register.record_changes((member, happened))
-    return member, mandate_of(member, mandate_id)
+
+    mandate = mandate_of(member, mandate_id)
+    if happened:
+        await _publish_if_system(tx, member, mandate)
+    return member, mandate
+
+
+async def _publish_if_system(tx: Transaction, member: Member, ended: Mandate) -> None:
+    """Publish that a system was disconnected, if a system held the ``ended`` mandate."""
+    if ended.kind is MandateKind.MACHINE:
+        event = SystemDisconnected(representative_id=ended.id, member_id=member.id, name=ended.name)
+        await tx.publish(event)
 
 
 async def complete_takeover(tx: Transaction, member_id: str, by: Actor, expected: Expected) -> None:
@@ -443,4 +463,6 @@ async def publish_expiries(tx: Transaction) -> int:
                 leaves_nobody=expiry.leaves_nobody,
             )
             await tx.publish(event, MandateExpiryReported(**dict(event)))
+            if expiry.is_over:
+                await _publish_if_system(tx, member, mandate)
     return len(due)

@@ -245,7 +245,7 @@ async def recover_endpoint(
     """Resend all webhooks since a given time or delivery to an endpoint, each with its original `webhook-id`.
 
     This includes webhooks that are waiting for a retry and events that occurred while the endpoint was disabled, if
-    they match its event filters.
+    they match its event filters. You can call it right after `enabling`: sending starts once the check has passed.
 
     `is_recovering` is true until all of them have been added to the delivery log. Events are retained as long as the
     delivery log, whose retention period the operator sets (90 days by default).
@@ -263,7 +263,7 @@ async def enable_endpoint(
     """Start a new ownership check, for example after a failed check or after the receiver returned 410.
 
     If the check succeeds, pending webhooks are delivered. Events that occurred while the endpoint was `disabled` are
-    not sent; you can read them in the inbox and in the member's history.
+    sent only if you request a `recovery`.
     """
     return ctx.endpoint(await endpoints.enable_endpoint(ctx.tx, endpoint_id, ctx.actor, expected))
 
@@ -281,6 +281,18 @@ async def confirm_endpoint(
     return ctx.endpoint(
         await endpoints.confirm_endpoint(ctx.tx, endpoint_id, ctx.actor, expected, body.group_code)
     )
+
+
+@router.post("/{endpoint_id}/disabling", summary="Stop (disable) a webhook endpoint")
+@declares(NotAllowedNow, etag=True)
+async def stop_endpoint(
+    endpoint_id: EndpointId, expected: IfMatch, ctx: CurrentEndpointsContext
+) -> EndpointOut:
+    """Stop sending webhooks to an endpoint, including those that are waiting for a retry.
+
+    The endpoint becomes `disabled`, and keeps its secret and its delivery log. To resume, call `enabling`.
+    """
+    return ctx.endpoint(await endpoints.stop_endpoint(ctx.tx, endpoint_id, ctx.actor, expected))
 
 
 MAX_BOUNCE_BYTES = 1024 * 1024

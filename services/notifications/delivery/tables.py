@@ -9,6 +9,7 @@ from sqlalchemy import (
     ForeignKey,
     Index,
     Integer,
+    Interval,
     LargeBinary,
     String,
     Table,
@@ -88,6 +89,11 @@ Index(
     webhook_deliveries.c.endpoint_id,
     webhook_deliveries.c.id,
 )
+Index(
+    "ix_webhook_deliveries_failed",
+    webhook_deliveries.c.endpoint_id,
+    postgresql_where=webhook_deliveries.c.status == DeliveryStatus.FAILED,
+)
 
 webhook_attempts = Table(
     "webhook_attempts",
@@ -105,6 +111,8 @@ webhook_attempts = Table(
     Column("target_url", Text),
     Column("status_code", Integer),
     Column("excerpt", LargeBinary),
+    Column("tls_error", Text),
+    Column("is_ascii", Boolean),
     comment="The result of each attempt. The excerpt of the response is encrypted.",
 )
 
@@ -126,6 +134,9 @@ webhook_queues = Table(
     Column("epoch", Integer, nullable=False, server_default="0"),
     Column("running", ARRAY(String(64)), nullable=False, server_default=text("'{}'")),
     Column("numbers", ARRAY(Integer), nullable=False, server_default=text("'{}'")),
+    Column("failed_at", Instant),
+    Column("idle_time", Interval),
+    Column("reported_at", Instant),
     comment="due_at: when the endpoint can be leased next, or when its current lease expires."
     " held_until: no requests before then, because the receiver asked for it."
     " failing_since: the first attempt after which none succeeded."

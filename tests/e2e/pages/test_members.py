@@ -89,6 +89,11 @@ async def share_the_work(they: CoveringVisitor, office: Scenario, member: str) -
     await they.follow("Membership record")
     await they.sees("In consultation")
     await they.keep_snapshot("filled")
+    await they.open(member)
+    await they.follow("Remove the representative OA系统")
+    await they.keep_snapshot("system")
+    await they.do("Disconnect the system")
+    await they.sees("The system has been disconnected.")
 
 
 async def hand_over(they: CoveringVisitor, member: str) -> None:

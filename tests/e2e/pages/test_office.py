@@ -24,6 +24,7 @@ from services.portal.views.office import (
 from shared.db.database import Database
 from shared.kernel.actor import Role
 from tests.e2e.pages.coverage import covering
+from tests.support.eventually import eventually
 from tests.support.messaging.events import add_dead_event
 from tests.support.notifications.webhook_receiver import Reply, echo_challenge, running_receiver
 from tests.support.pages.portal_client import PortalClient, page_of
@@ -164,7 +165,21 @@ async def test_an_officer_disclaims_a_members_appointment(browser, suite, office
         await they.sees("has disclaimed an appointment by")
 
 
-async def test_a_member_connects_its_system(browser, suite, office, screenshots):
+async def give_up_a_delivery(notifications, endpoint_id):
+    """Mark one delivered notice as failed. Return its id, or None if none has been delivered yet."""
+    async with notifications.begin() as tx:
+        return await tx.value(
+            """
+            UPDATE webhook_deliveries SET status = 'failed' WHERE id = (
+                SELECT min(d.id) FROM webhook_deliveries AS d JOIN webhook_messages AS m ON m.id = d.message_id
+                WHERE d.endpoint_id = :id AND d.status = 'delivered' AND m.notice_id IS NOT NULL)
+            RETURNING id
+            """,
+            id=endpoint_id,
+        )
+
+
+async def test_a_member_connects_its_system(browser, suite, office, notifications, screenshots):
     def behave(request):
         return Reply(410) if request.path.endswith("old") else echo_challenge(request)
 
@@ -201,6 +216,16 @@ async def test_a_member_connects_its_system(browser, suite, office, screenshots)
         await they.do("Replace the secret")
         await they.follow("I have saved it")
         await they.do("Resend messages", {"since": "2026-01-01T09:00"})
+
+        secretary = PortalClient(suite, "dev:secretary", Role.SECRETARY).api
+        await secretary.act(await secretary.post("/v1/circulars", a_circular(), 201), "issue")
+        await eventually(lambda: give_up_a_delivery(notifications, endpoint.rpartition("/")[2]))
+        await they.open(endpoint)
+        await they.sees("1 message could not be delivered")
+        await they.keep_snapshot("given-up")
+        await they.do("Resend messages")  # the form suggests the time
+        await they.do("Stop sending")
+        await they.sees("Stopped at the member’s request.")
 
         await they.open("/webhook-endpoints")
         await they.do("Add a webhook", {"target_url": receiver.url("old")})

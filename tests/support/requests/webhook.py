@@ -96,6 +96,11 @@ async def delete_endpoint(world: World) -> Request:
     return Request("DELETE", path_of(await endpoint(world, unit)), Who.FULL, own=unit)
 
 
+async def stop_endpoint(world: World) -> Request:
+    unit = await world.create_member_with_representatives()
+    return Request("POST", f"{path_of(await endpoint(world, unit))}/disabling", Who.FULL, own=unit)
+
+
 async def rotate_secret(world: World) -> Request:
     unit = await world.create_member_with_representatives()
     path = f"{path_of(await endpoint(world, unit))}/secret-rotation"
@@ -183,6 +188,7 @@ WEBHOOK_REQUESTS = (
     change_endpoint,
     delete_endpoint,
     rotate_secret,
+    stop_endpoint,
     send_test_event,
     confirm_endpoint,
     enable_endpoint,

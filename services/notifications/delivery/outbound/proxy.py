@@ -5,6 +5,7 @@ import re
 from typing import cast
 
 HEAD_BYTES = 16 * 1024
+MAX_LOGGED_BYTES = 200
 _OPENED = re.compile(rb"HTTP/1\.[01] 2\d\d\b")
 
 
@@ -19,6 +20,12 @@ class _ConnectProtocol(asyncio.Protocol):
         self._request = request
         self._head = b""
         self.is_open: asyncio.Future[bool] = asyncio.get_running_loop().create_future()
+
+    @property
+    def status_line(self) -> str:
+        """The beginning of the proxy's response, for the log."""
+        line, _, _ = self._head.partition(b"\r\n")
+        return line[:MAX_LOGGED_BYTES].decode("ascii", "replace")
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         cast("asyncio.Transport", transport).write(self._request)
@@ -49,4 +56,4 @@ async def open_tunnel(proxy: tuple[str, int], host: str, port: int) -> asyncio.T
         transport.abort()
         raise
     transport.abort()
-    raise TunnelRefused
+    raise TunnelRefused(answer.status_line or "the proxy closed the connection")

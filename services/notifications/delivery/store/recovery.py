@@ -4,17 +4,18 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from sqlalchemy import bindparam, or_, select, text
+from sqlalchemy import Row, bindparam, or_, select, text
 
 from services.notifications.delivery.store.deliveries import LEASE
 from services.notifications.delivery.store.messages import CHUNK, make_due
 from services.notifications.delivery.tables import webhook_messages
 from services.notifications.endpoints.domain.endpoint import filters_matching
 from services.notifications.endpoints.tables import webhook_endpoints
-from services.notifications.notices.domain.message import VERIFICATION_REQUESTED
+from services.notifications.notices.domain.message import VERIFICATION_REQUESTED, Message
 from services.notifications.notices.store.audiences import was_addressed
 from services.notifications.notices.tables import notices
 from shared.db.base import IdText
+from shared.db.rows import from_row
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.kernel.ids import min_id_at, new_id
@@ -72,10 +73,16 @@ async def redeliver_now(tx: Transaction, delivery_id: str, endpoint_id: str) -> 
 
 _REQUEUE_RETRYING = text(
     f"""
-    {_REQUEUE} WHERE d.endpoint_id = ANY (:endpoints) AND d.status = 'pending' AND d.failures > 0
-      AND NOT {_IS_CHECK}
-    """
+    WITH retrying AS (
+        SELECT id, row_number() OVER (ORDER BY message_id) AS place FROM webhook_deliveries AS d
+        WHERE d.endpoint_id = ANY (:endpoints) AND d.status = 'pending' AND d.failures > 0 AND NOT {_IS_CHECK}
+    )
+    UPDATE webhook_deliveries AS d
+    SET failures = 0, next_attempt_at = statement_timestamp() + retrying.place * interval '1 microsecond'
+    FROM retrying WHERE d.id = retrying.id
+    """  # noqa: S608 - only constants are inserted
 )
+"""SQL that makes the deliveries that wait for a retry due immediately, in the order of their messages."""
 
 
 async def id_before(tx: Transaction, since: datetime) -> str:
@@ -109,7 +116,7 @@ async def cancel_retry_delays(tx: Transaction, endpoint_ids: Sequence[str]) -> N
 async def skip_waiting(tx: Transaction, time: timedelta) -> None:
     """Shorten the retry delays of failed webhooks by ``time``, when the test clock advances.
 
-    The endpoints' ``failing_since`` and ``held_until`` are moved back as well. Current leases are ended, because their
+    The endpoints' failure times and ``held_until`` are moved back as well. Current leases are ended, because their
     runs would write the old ``failing_since`` back. Ownership checks keep their retry delays.
     """
     await tx.run(
@@ -117,6 +124,7 @@ async def skip_waiting(tx: Transaction, time: timedelta) -> None:
         WITH failing AS (
             UPDATE webhook_queues AS q
             SET failing_since = q.failing_since - CAST(:time AS interval), held_until = q.held_until - :time,
+                failed_at = q.failed_at - :time,
                 due_at = greatest(clock_timestamp(), q.held_until - :time), epoch = q.epoch + 1
             FROM webhook_endpoints AS e
             WHERE e.id = q.endpoint_id AND e.status = 'active' AND NOT q.is_mail AND (
@@ -169,12 +177,7 @@ async def recover_endpoints(tx: Transaction) -> int:
         after=endpoint.recovering_after,
         before=await committed_id_bound(tx),
     )
-    wanted = [
-        row.id
-        for row in rows
-        if not endpoint.event_types
-        or not set(endpoint.event_types).isdisjoint(filters_matching(row.type))
-    ]
+    wanted = [row.id for row in rows if _is_wanted(from_row(Message, row), endpoint)]
     if wanted:
         await _release_hold(tx, endpoint.id)
         # Deliveries are sent in `next_attempt_at` order, so stagger it to preserve the order of the messages.
@@ -198,6 +201,14 @@ async def recover_endpoints(tx: Transaction) -> int:
         last=None if is_over else rows[-1].id,
     )
     return max(1, len(wanted))
+
+
+def _is_wanted(message: Message, endpoint: Row[Any]) -> bool:
+    """Check whether a recovery resends ``message`` to ``endpoint``."""
+    if message.excluded_endpoint_id == endpoint.id:
+        return False
+    filters = set(endpoint.event_types)
+    return not filters or not filters.isdisjoint(filters_matching(message.type))
 
 
 async def hurry_webhooks(tx: Transaction) -> int:

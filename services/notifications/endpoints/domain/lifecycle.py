@@ -10,7 +10,7 @@ class EndpointStatus(StrEnum):
 
     - `unverified`: the ownership check has not succeeded yet.
     - `active`: the endpoint receives events.
-    - `disabled`: the receiver returned 410, or all delivery attempts failed for five days.
+    - `disabled`: the receiver returned 410, all delivery attempts failed for five days, or the member stopped it.
     - `retired`: the unit's membership has ended.
     """
 
@@ -45,11 +45,11 @@ ENDPOINT = Lifecycle(
     (_E.CHANGE, "unverified active disabled", "", "owner"),
     (_E.SECRET_ROTATION, "unverified active", "", "owner"),
     (_E.TEST_EVENT, "active", "", "owner"),
-    (_E.RECOVERY, "active", "", "owner"),
+    (_E.RECOVERY, "unverified active", "", "owner"),
     (_E.ENABLING, "unverified disabled", "unverified", "owner"),
     (_E.VERIFICATION, "unverified", "active", ""),
     (_E.MOVE, "unverified active disabled", "unverified", ""),
-    (_E.DISABLING, "unverified active", "disabled", ""),
+    (_E.DISABLING, "unverified active", "disabled", "owner"),
     (_E.RETIREMENT, "unverified active disabled", "retired", ""),
     (_E.REVIVAL, "retired", "active", ""),
 )
@@ -61,9 +61,9 @@ ROBOT = Lifecycle(
     (_E.CONFIRMATION, "unverified", "active", "owner"),
     (_E.CHANGE, "unverified active disabled", "", "owner"),
     (_E.TEST_EVENT, "active", "", "owner"),
-    (_E.RECOVERY, "active", "", "owner"),
+    (_E.RECOVERY, "unverified active", "", "owner"),
     (_E.ENABLING, "unverified disabled", "unverified", "owner"),
-    (_E.DISABLING, "unverified active", "disabled", ""),
+    (_E.DISABLING, "unverified active", "disabled", "owner"),
     (_E.RETIREMENT, "unverified active disabled", "retired", ""),
     (_E.REVIVAL, "retired", "active", ""),
 )

@@ -77,6 +77,18 @@ class AttemptOutcome(StrEnum):
         return self not in (AttemptOutcome.DELIVERED, AttemptOutcome.INTERRUPTED)
 
 
+class TlsError(StrEnum):
+    """The reason why a TLS connection to a receiver failed."""
+
+    CERTIFICATE_EXPIRED = "certificate_expired"
+    CERTIFICATE_NOT_YET_VALID = "certificate_not_yet_valid"
+    HOSTNAME_MISMATCH = "hostname_mismatch"
+    SELF_SIGNED = "self_signed"
+    UNKNOWN_ISSUER = "unknown_issuer"
+    CERTIFICATE_INVALID = "certificate_invalid"
+    HANDSHAKE_FAILED = "handshake_failed"
+
+
 _INTERNAL_OUTCOMES = frozenset(
     {AttemptOutcome.INTERRUPTED, AttemptOutcome.UNSIGNED, AttemptOutcome.FAULT}
 )
@@ -139,6 +151,7 @@ class AttemptResponse:
     is_missing: bool = False
     mailbox_fault: MailboxFault | None = None
     is_after_data: bool = False
+    tls_error: TlsError | None = None
 
     @staticmethod
     def of(

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.models import Listing, Model, Record, Text
+from services.portal.client.models import Listing, Model, Record, Subject, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 ROBOT_PREFIXES = {
@@ -27,6 +27,11 @@ class Endpoint(Record):
     disabled_reason: str | None
     is_recovering: bool
     created_at: datetime
+    given_up_count: int = 0
+    given_up_since: datetime | None = None
+    is_stopped: bool = False
+    url_set_by: str | None = None
+    url_set_by_system: Subject | None = None
 
     @property
     def kind(self) -> str:
@@ -77,6 +82,7 @@ class Attempt(Model):
     target_url: str | None
     status_code: int | None
     response_excerpt: str | None
+    tls_error: str | None = None
 
 
 class SentRequest(Model):
@@ -102,6 +108,7 @@ class Receiver(Record):
     delivered: int
     failed: int
     next_attempt_at: datetime | None
+    is_stopped: bool = False
 
 
 class WebhooksApi(Endpoints):
@@ -135,6 +142,9 @@ class WebhooksApi(Endpoints):
 
     async def enable(self, id: str) -> None:
         await self._request("POST", "webhook-endpoints", id, "enabling")
+
+    async def stop(self, id: str) -> None:
+        await self._request("POST", "webhook-endpoints", id, "disabling")
 
     async def confirm(self, id: str, code: str) -> None:
         body = {"group_code": code}

@@ -64,6 +64,7 @@ OPERATIONS = {
     "confirm_endpoint": _l("Verified a webhook"),
     "enable_endpoint": _l("Re-enabled a webhook"),
     "rotate_secret": _l("Replaced a webhook’s secret"),
+    "stop_endpoint": _l("Stopped a webhook"),
     "send_test_event": _l("Sent a test message"),
     "recover_endpoint": _l("Had missed messages sent again"),
     "redeliver": _l("Had a message sent again"),

@@ -16,6 +16,7 @@ from services.portal.client.endpoints import all_pages
 from services.portal.client.membership.members import Member
 from services.portal.client.membership.representatives import Authorization, Representative
 from services.portal.views.members import actions
+from services.portal.views.members.disconnecting import disconnect_system
 from services.portal.views.members.member_context import (
     acts_for,
     author_names,
@@ -236,6 +237,9 @@ async def add_representative(page: CurrentPage, id: str, renew: str = "") -> Res
 @router.api_route("/{id}/representatives/{representative_id}/removal", methods=FORM)
 async def remove_representative(page: CurrentPage, id: str, representative_id: str) -> Response:
     member, person = await _member_and_person(page, id, representative_id)
+    if person.kind == "machine":
+        return await disconnect_system(page, member, person, _path_after_removal(member))
+
     form = await page.form(Form, person, "removal")
     if await form.is_valid():
         with form.sending() as api:

@@ -78,6 +78,13 @@ ACTIONS = {
         _l("The new secret is shown only once. The old one stays valid for another 24 hours."),
         "",
     ),
+    "disabling": Action(
+        _l("Stop sending"),
+        _l(
+            "No messages are sent to this address until you enable it again. They still arrive in your inbox."
+        ),
+        _l("No more messages are sent to this address."),
+    ),
 }
 REMOVAL = Action(
     _l("Delete this address"),
@@ -229,6 +236,18 @@ async def enable_endpoint(page: CurrentPage, id: str) -> Response:
     return await _confirm(page, form, action, endpoint)
 
 
+@router.api_route("/webhook-endpoints/{id}/disabling", methods=FORM)
+async def stop_endpoint(page: CurrentPage, id: str) -> Response:
+    endpoint = await page.api.webhooks.get(id)
+    form = await page.form(Form, endpoint, "disabling")
+
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.webhooks.stop(id)
+            return page.redirect(f"webhook-endpoints/{id}", ACTIONS["disabling"].done)
+    return await _confirm(page, form, ACTIONS["disabling"], endpoint)
+
+
 @router.api_route("/webhook-endpoints/{id}/test-event", methods=FORM)
 async def send_test_event(page: CurrentPage, id: str) -> Response:
     endpoint, types = await asyncio.gather(page.api.webhooks.get(id), _event_types(page))
@@ -244,7 +263,8 @@ async def send_test_event(page: CurrentPage, id: str) -> Response:
 @router.api_route("/webhook-endpoints/{id}/recovery", methods=FORM)
 async def resend_messages(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
-    form = await page.form(RecoveryForm, endpoint, "recovery")
+    form = await page.form(RecoveryForm, endpoint, "recovery", since=_first_missed(page, endpoint))
+    form.etag.data = ""  # the verification changes the version in the background
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.recover(id, form.since.value.replace(tzinfo=page.site.zone))
@@ -316,6 +336,14 @@ def stages_of(endpoint: Endpoint) -> list[Stage]:
     }
     dates: dict[str, datetime | None] = {"added": endpoint.created_at}
     return progress_line(labels, "verification", dates)
+
+
+def _first_missed(page: Page, endpoint: Endpoint) -> datetime | None:
+    """Return the local minute of the oldest message that was given up, if there is one."""
+    if endpoint.given_up_since is None:
+        return None
+    local = endpoint.given_up_since.astimezone(page.site.zone)
+    return local.replace(second=0, microsecond=0, tzinfo=None)
 
 
 def _enabling(endpoint: Endpoint) -> Action:

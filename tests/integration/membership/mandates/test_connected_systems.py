@@ -63,8 +63,8 @@ def credential_in(page: httpx.Response) -> tuple[str, str]:
 
 
 def disconnect_values(page: httpx.Response) -> list[str]:
-    """Return the values of the buttons that disconnect the listed systems."""
-    return re.findall(r'name="end" value="([^"]+)"', page.text)
+    """Return the mandate ids in the links that disconnect the listed systems."""
+    return re.findall(r"/representatives/(\w+)/removal", page.text)
 
 
 @pytest.mark.slow

@@ -5,11 +5,13 @@ import json
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
+from datetime import timedelta
 from typing import Any
 
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
+from services.notifications.delivery.store.recovery import skip_waiting
 from shared.contracts.base import Envelope, Event, envelope
 from shared.db.wakeups import Topic
 from shared.kernel.ids import new_id
@@ -154,6 +156,20 @@ class Owners:
             for statement in DUE_NOW:
                 await tx.run(text(statement))
         self.office.database.wakeups.wake({Topic.DELIVERIES})
+        await self.idle()
+
+    async def wait(self, *hours: float) -> None:
+        """Let each of these times pass, as the test clock does, and wait for the attempts that become due."""
+        for time in hours:
+            await self.idle()
+            async with self.office.database.begin() as tx:
+                await skip_waiting(tx, timedelta(hours=time))
+        await self.idle()
+
+    async def recover(self, unit: str, endpoint: dict[str, Any], since: str) -> None:
+        """Request a recovery, and wait for the attempts that become due."""
+        await self.of(unit).post(f"{path_of(endpoint)}/recovery", {"since": since}, expect=202)
+        await self.until(unit, endpoint, is_recovering=False)
         await self.idle()
 
     async def publish_register_changes(self) -> None:

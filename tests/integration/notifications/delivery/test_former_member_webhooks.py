@@ -2,8 +2,10 @@
 
 import pytest
 
+from shared.contracts.cases import MatterUpdated
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.owners import CIRCULAR, answering, owners_of, path_of
+from tests.support.notifications.notice_events import example_event
 from tests.support.notifications.webhook_receiver import Reply, echo_challenge
 from tests.support.suite import status_and_code
 
@@ -139,3 +141,21 @@ async def test_an_exit_retires_disabled_and_failing_endpoints(office: Office, st
         known = await office.scalar("SELECT watermark FROM roster_state")
         assert known == office.register.version
         assert await office.scalar("SELECT status FROM webhook_endpoints") == "retired"
+
+
+async def test_a_decision_arrives_even_if_the_expulsion_overtakes_it(office):
+    unit = await office.add_member()
+    decision = example_event(MatterUpdated, recipients=[{"member_id": unit}])
+    later_entry = example_event(MatterUpdated, recipients=[{"member_id": unit}])
+
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit)
+        office.register.end(unit)
+        await owners.publish_register_changes()
+        await owners.announce(decision)
+
+        office.register.now = await office.scalar("SELECT procedure_now()")
+        await owners.announce(later_entry)
+        await owners.idle()
+
+    assert owners.received_types() == [ENDED, MatterUpdated.type]

@@ -177,9 +177,10 @@ async def test_endpoints_are_not_disabled_while_all_receivers_are_failing(office
                 for each in zip(units, made, strict=True)
             }
 
-        await office.scalar(FAILING_SINCE, since=timedelta(days=6))
         await office.issue()
         await owners.idle()
+        await office.scalar(FAILING_SINCE, since=timedelta(days=6))
+        await owners.make_due()
         assert await statuses() == {"active"}
         async with office.database.read() as db:
             assert await db.value(GAUGES["receivers_failing_share"][1]) == 1

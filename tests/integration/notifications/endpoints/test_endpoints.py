@@ -34,7 +34,7 @@ async def test_only_the_create_response_contains_the_secret(office: Office) -> N
     assert made["secret"].startswith("whsec_")
     assert made["target_url"] == "http://hooks.unit.example/?a=1"
     assert (made["description"], made["event_types"]) == ("生产环境", [])
-    assert made["allowed_actions"] == ["change", "secret-rotation", "enabling"]
+    assert made["allowed_actions"] == ["change", "secret-rotation", "enabling", "disabling"]
     seen = await api.request("GET", path_of(made), expect=200)
     assert seen.headers["etag"].startswith('"1-')
     shown_once = {"secret", "former_secrets_until"}

@@ -1,8 +1,10 @@
 """The bodies of webhooks, test events and ownership checks."""
 
+import html
 import json
 from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
+from urllib.parse import quote
 
 import pytest
 
@@ -134,3 +136,45 @@ def test_other_messages_are_delivered_with_any_2xx() -> None:
 def test_unverified_url_gets_at_most_three_requests() -> None:
     assert CHECK.schedule is CHECK_SCHEDULE
     assert len(CHECK.schedule) + 1 == 3
+
+
+REAL_CHECK = verification_message("whm_1", MEMBER, f"whe_{'c' * 32}", "Xy7Challenge", NOW)
+REQUEST = REAL_CHECK.body(HOST, MEMBER).decode()
+
+
+def passes_check(body):
+    answer = REAL_CHECK.check_challenge(AttemptResponse.of(200, body=body))
+    return answer.outcome is AttemptOutcome.DELIVERED
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "gb18030"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        '"Xy7Challenge"',
+        '{"Challenge": "Xy7Challenge"}',
+        '{"code": 0, "msg": "成功", "data": {"challenge": "Xy7Challenge"}}',
+        json.dumps('{"challenge": "Xy7Challenge"}'),
+        "<string>Xy7Challenge</string>",
+        "challenge=%22Xy7Challenge%22",
+    ],
+)
+def test_the_right_challenge_is_accepted_in_any_wrapping(text, encoding):
+    assert passes_check(text.encode(encoding))
+    assert not passes_check(text.replace("Xy7", "aXy7").encode(encoding))
+
+
+@pytest.mark.parametrize(
+    "echo",
+    [
+        REQUEST,
+        json.dumps({"body": REQUEST}),
+        json.dumps(json.loads(REQUEST), indent=2, sort_keys=True),
+        f"<pre>{html.escape(REQUEST)}</pre>",
+        quote(REQUEST),
+        '{"data": {"challenge": "Xy7Challenge",'.rjust(16 * 1024, "-"),
+    ],
+    ids=["plain", "nested", "sorted", "html", "quoted", "truncated"],
+)
+def test_an_echo_of_the_whole_request_does_not_pass_the_check(echo):
+    assert not passes_check(echo.encode())

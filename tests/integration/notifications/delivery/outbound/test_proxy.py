@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from structlog.testing import capture_logs
 
 from services.notifications.delivery.outbound.resolver import Resolver
 from services.notifications.delivery.outbound.sender import Sender
@@ -56,3 +57,15 @@ async def test_ipv6_target_and_proxy_addresses_use_brackets() -> None:
 async def test_a_proxy_that_is_down_is_an_unreachable_target() -> None:
     sender = Sender(Resolver(), proxy=("127.0.0.1", 9))
     assert await post(sender, f"https://{HOST}/") == AttemptResponse(AttemptOutcome.UNREACHABLE)
+
+
+async def test_a_refusal_by_the_proxy_is_logged_for_the_operator():
+    status = "407 Proxy Authentication Required"
+    async with running_receivers(None) as receivers, proxy(receivers.port, status) as (port, _):
+        with capture_logs() as lines:
+            await post(Sender(Resolver(), proxy=("127.0.0.1", port)), f"https://{HOST}/secret")
+
+    (line,) = lines
+    assert line["event"] == "webhook_proxy_failed"
+    assert line["host"] == HOST
+    assert line["reason"] == f"HTTP/1.1 {status}"

@@ -22,7 +22,10 @@ from tests.support.deployment.certificates import Authority, authority
 from tests.support.notifications.hostile_receivers import MockReceivers, running_receivers
 
 HOST = "hooks.example.com"
-TLS_FAILED = AttemptResponse(AttemptOutcome.TLS_FAILED)
+
+
+def tls_failure(reason):
+    return AttemptResponse(AttemptOutcome.TLS_FAILED, tls_error=reason)
 
 
 @pytest.fixture
@@ -60,33 +63,35 @@ async def test_an_encrypted_connection_is_reused(trusted_ca: Authority) -> None:
 
 async def test_a_certificate_for_another_name_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(trusted_ca.server_context("other.example.com")) as receivers:
-        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert await post_to(receivers, trusted_ca) == tls_failure("hostname_mismatch")
         assert receivers.received == []
 
 
 async def test_an_expired_certificate_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(trusted_ca.server_context(HOST, expired=True)) as receivers:
-        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert await post_to(receivers, trusted_ca) == tls_failure("certificate_expired")
         assert receivers.received == []
 
 
 async def test_a_self_signed_certificate_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(trusted_ca.server_context(HOST, self_signed=True)) as receivers:
-        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert await post_to(receivers, trusted_ca) == tls_failure("self_signed")
         assert receivers.received == []
 
 
 async def test_an_unknown_certificate_authority_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(trusted_ca.server_context(HOST)) as receivers:
         resolver = Resolver(allowed=LOOPBACK, lookup=fake_dns({}, otherwise=["127.0.0.1"]))
-        assert await post(Sender(resolver), receivers.url("ok", HOST)) == TLS_FAILED
+        assert await post(Sender(resolver), receivers.url("ok", HOST)) == tls_failure(
+            "unknown_issuer"
+        )
 
 
 async def test_a_server_that_supports_only_tls_1_0_is_refused(trusted_ca: Authority) -> None:
     async with running_receivers(only_tls_1_0(trusted_ca.server_context(HOST))) as receivers:
         if not await can_connect(only_tls_1_0(trusted_ca.client_context()), receivers.port):
             pytest.skip("this OpenSSL does not support TLS 1.0")
-        assert await post_to(receivers, trusted_ca) == TLS_FAILED
+        assert await post_to(receivers, trusted_ca) == tls_failure("handshake_failed")
         assert receivers.received == []
 
 
@@ -94,7 +99,9 @@ async def test_a_server_without_tls_is_refused(trusted_ca: Authority) -> None:
     plain = await asyncio.start_server(answer_without_tls, "127.0.0.1", 0)
     async with plain:
         port = plain.sockets[0].getsockname()[1]
-        assert await post(sender(trusted_ca), f"https://{HOST}:{port}/") == TLS_FAILED
+        assert await post(sender(trusted_ca), f"https://{HOST}:{port}/") == tls_failure(
+            "handshake_failed"
+        )
 
 
 def test_the_sender_rejects_an_insecure_tls_context() -> None:

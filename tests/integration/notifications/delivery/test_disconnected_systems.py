@@ -1,0 +1,62 @@
+"""The check for webhooks that a disconnected system has left running."""
+
+from datetime import timedelta
+
+import pytest
+
+from services.notifications.delivery.usecases.disconnected_systems import schedule_webhook_check
+from services.notifications.mail.store.mandates import record_machine_mandates
+from services.notifications.notices.errors import RosterBehind
+from shared.contracts.membership import MandateKind
+from shared.contracts.membership_systems import SystemDisconnected
+from shared.contracts.notifications_systems import WebhooksLeft
+from shared.kernel.actor import Scope, Subject
+from tests.integration.notifications.conftest import Office
+from tests.support.suite import ISSUER
+
+
+async def connect(office: Office, unit: str) -> str:
+    vendor = Subject(ISSUER, "vendor")
+    mandate = office.register.appoint(unit, vendor, Scope.CIRCULARS, kind=MandateKind.MACHINE)
+    await office.sync_roster()
+    async with office.database.begin() as tx:
+        await record_machine_mandates(tx, [mandate])
+    return mandate
+
+
+async def handle_disconnection(office: Office, unit: str, mandate: str) -> None:
+    event = SystemDisconnected(representative_id=mandate, member_id=unit, name="OA")
+    async with office.database.begin() as tx:
+        await schedule_webhook_check(tx, event)
+
+
+async def test_the_check_waits_until_the_roster_has_the_removal(office: Office) -> None:
+    unit = await office.add_member()
+    mandate = await connect(office, unit)
+    with pytest.raises(RosterBehind):
+        await handle_disconnection(office, unit, mandate)
+
+
+async def test_only_a_member_with_a_remaining_webhook_is_told(office: Office) -> None:
+    """One vendor serves three members."""
+    forgetful, careful, reconnecting = [await office.add_member() for _ in range(3)]
+    webhooks = {}
+    for unit in (forgetful, careful, reconnecting):
+        mandate = await connect(office, unit)
+        vendor = office.app.as_("vendor", member=unit)
+        body = {"target_url": "https://vendor.example/in"}
+        webhooks[unit] = await vendor.post("/v1/webhook-endpoints", body, expect=201)
+        office.register.remove(unit, mandate)
+        await office.sync_roster()
+        await handle_disconnection(office, unit, mandate)
+
+    await office.as_member(careful).act(webhooks[careful], "disabling")
+    await connect(office, reconnecting)
+    await office.set_clock_offset(timedelta(minutes=1))
+
+    assert await office.run_timer("report_remaining_webhooks") == 3
+    assert await office.run_timer("report_remaining_webhooks") == 0
+    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
+    (report,) = await office.scalar(query, type=WebhooksLeft.type)
+    assert report["member_id"] == forgetful
+    assert [webhook["endpoint_id"] for webhook in report["webhooks"]] == [webhooks[forgetful]["id"]]

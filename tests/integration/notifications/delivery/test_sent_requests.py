@@ -1,0 +1,54 @@
+"""Webhooks work with receivers of any framework, and the delivery log shows what was sent."""
+
+import json
+
+from standardwebhooks import Webhook
+
+from tests.integration.notifications.delivery.owners import owners_of, path_of, webhook_body
+from tests.support.deployment.certificates import authority
+from tests.support.notifications.webhook_receiver import Reply, running_receiver
+
+CHECKPOINT = "suite.test/log/1\n1\nAAAA\n\n— suite.test/log/1 BBBB\n"
+
+
+def like_fastapi(request):
+    return Reply(200, json.dumps(webhook_body(request)["data"].get("challenge")).encode())
+
+
+async def test_the_body_is_ascii_and_the_log_has_the_same_bytes(office):
+    """The delivery comes from a recovery, so it is younger than its message."""
+    member = await office.add_member()
+    await office.issue()
+    await office.execute("UPDATE webhook_messages SET checkpoint = :text", text=CHECKPOINT)
+
+    async with owners_of(office, like_fastapi) as owners:
+        endpoint = await owners.endpoint(member)
+        await owners.recover(member, endpoint, "2020-01-01T00:00:00Z")
+
+    (request,) = owners.requests()
+    as_a_servlet_reads_it = request.body.decode("iso-8859-1")
+    event = Webhook(endpoint["secret"]).verify(as_a_servlet_reads_it, dict(request.headers))
+    assert event["checkpoint"] == CHECKPOINT
+
+    delivery, _check = await owners.log(member, endpoint)
+    logged = await owners.of(member).get(path_of(delivery))
+    assert logged["request"]["body"].encode() == request.body
+
+    await office.execute("UPDATE webhook_attempts SET is_ascii = NULL")  # as 0.4.0 stored it
+    logged = await owners.of(member).get(path_of(delivery))
+    assert "—" in logged["request"]["body"]
+
+
+async def test_an_attempt_says_why_tls_failed(office, tmp_path):
+    member = await office.add_member()
+    tls = authority(tmp_path).server_context("localhost")
+
+    async with owners_of(office) as owners, running_receiver(tls=tls) as receiver:
+        body = {"target_url": f"https://{receiver.address}/"}
+        endpoint = await owners.of(member).post("/v1/webhook-endpoints", body, expect=201)
+        await owners.idle()
+
+    (check,) = await owners.log(member, endpoint)
+    attempt = (await owners.of(member).get(path_of(check)))["attempts"][0]
+    assert attempt["outcome"] == "tls_failed"
+    assert attempt["tls_error"] == "unknown_issuer"
