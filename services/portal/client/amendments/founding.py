@@ -5,11 +5,7 @@ from datetime import date, datetime
 
 from services.portal.client.endpoints import Endpoints
 from services.portal.client.membership.imports import ListWarning
-from services.portal.client.models import Input, Model, Named, Record, Subject
-
-
-class Account(Subject):
-    issuer: str
+from services.portal.client.models import Account, Input, Model, Named, Record
 
 
 class FounderDetails(Model):

@@ -6,7 +6,17 @@ from typing import Literal
 
 from services.portal.client.endpoints import Endpoints, given
 from services.portal.client.lookups import Provision, Version
-from services.portal.client.models import Input, Items, Listing, Model, Named, Record, Subject, Text
+from services.portal.client.models import (
+    Account,
+    Input,
+    Items,
+    Listing,
+    Model,
+    Named,
+    Record,
+    Subject,
+    Text,
+)
 
 
 class Particulars(Named):
@@ -17,10 +27,6 @@ class Particulars(Named):
     contact_email: str
     contact_phone: str | None
     group: str | None
-
-
-class Account(Subject):
-    issuer: str
 
 
 class Signatory(Model):

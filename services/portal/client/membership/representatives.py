@@ -4,12 +4,8 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.models import Input, Listing, Model, Record, Subject
+from services.portal.client.models import Account, Input, Listing, Model, Record, Subject
 from shared.http.paging import MAX_PAGE_SIZE
-
-
-class Account(Subject):
-    issuer: str
 
 
 class Revocation(Model):

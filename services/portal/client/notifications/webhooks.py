@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from services.portal.client.endpoints import Endpoints, given
-from services.portal.client.models import Listing, Model, Record, Subject, Text
+from services.portal.client.models import Account, Listing, Model, Record, Text
 from shared.http.paging import MAX_PAGE_SIZE
 
 ROBOT_PREFIXES = {
@@ -31,7 +31,7 @@ class Endpoint(Record):
     given_up_since: datetime | None = None
     is_stopped: bool = False
     url_set_by: str | None = None
-    url_set_by_system: Subject | None = None
+    url_set_by_system: Account | None = None
 
     @property
     def kind(self) -> str:

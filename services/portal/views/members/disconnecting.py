@@ -115,8 +115,7 @@ async def _running_webhooks(api: WebhooksApi) -> list[Endpoint] | None:
 
 
 def _is_set_by(system: Representative, webhook: Endpoint) -> bool:
-    author = webhook.url_set_by_system
-    return author is not None and author.sub == system.subject.sub
+    return webhook.url_set_by_system == system.subject
 
 
 def _fingerprint(webhook: Endpoint) -> str:
