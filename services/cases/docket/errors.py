@@ -283,7 +283,8 @@ class NamesSecretUnit(Invalid):
     a merger, or which organization a case was about if no breach was found.
 
     Describe the unit in another way, for example as "the respondent" or "a competitor" (Art. 22). Other spellings and
-    short forms of the name also count. ``errors`` shows where they occur in the request body.
+    short forms of the name also count. ``errors`` shows where they occur in the request body. Never remove a name
+    from a member's own letter; record the letter with ``is_verbatim`` instead.
     """
 
     zh = "文中出现了 ``names``。不得向读者透露投诉人、承继单位，或未被认定违反公约的被调查单位。"

@@ -8,7 +8,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile
 
-from services.portal.client.cases.violation_cases import Allegation, CaseEntry, Finding, Standing
+from services.portal.client.cases.violation_cases import (
+    Allegation,
+    CaseEntry,
+    Finding,
+    MergedStatement,
+    Standing,
+)
 from services.portal.client.lookups import Convention, MemberName
 from services.portal.documents.model import Block, Document, Link, Paragraph
 from services.portal.documents.office import (
@@ -22,6 +28,7 @@ from services.portal.documents.office import (
 )
 from services.portal.web.citations import Applied, Charge
 from services.portal.web.i18n import _, _l, localized, pgettext
+from shared.kernel.ids import short_id
 
 TITLES = {
     "service": _l("Notice of investigation"),
@@ -42,6 +49,7 @@ class CaseLetter:
         docket: The entries up to and including the letter's own.
         later: The entries after it.
         basis: The provision that allows sanctions, if the convention has one.
+        merged_statements: The statements from merged cases that a decision quotes.
     """
 
     office: Office
@@ -55,6 +63,7 @@ class CaseLetter:
     charges: Sequence[Charge]
     standing: Standing
     basis: Applied | None
+    merged_statements: Sequence[MergedStatement]
 
     @property
     def entry(self) -> CaseEntry:
@@ -251,20 +260,35 @@ class CaseLetter:
         for one in self.docket:
             day = self.office.day(one.entered_at)
             if one.member_id and one.action in ("response", "reconsideration-request"):
-                name = self.names.get(one.member_id, "") if self.successor else ""
-                author = name or pgettext("in a sentence", "the respondent")
-                paragraphs += written(self._quotation(one, author))
+                paragraphs += written(self._quotation(one))
             elif one.action == "session":
                 paragraphs.append(
                     Paragraph(
                         _("The minutes of a hearing or interview were filed on %(date)s.", date=day)
                     )
                 )
+        paragraphs += self._merged_quotations()
         return paragraphs or [
             Paragraph(_("The respondent submitted no written statement in this case."))
         ]
 
-    def _quotation(self, entry: CaseEntry, name: str) -> str:
+    def _merged_quotations(self) -> Iterator[Paragraph]:
+        for case_id in self.entry.details.merged_cases:
+            yield Paragraph(
+                _(
+                    "The following was submitted in case %(reference)s, which has been merged into this case:",
+                    reference=short_id(case_id).removeprefix("#"),
+                )
+            )
+            for statement in self.merged_statements:
+                if statement.case_id == case_id:
+                    yield from written(self._quotation(statement.entry))
+
+    def _quotation(self, entry: CaseEntry) -> str:
+        name = pgettext("in a sentence", "the respondent")
+        if self.successor and entry.member_id:
+            name = self.names.get(entry.member_id) or name
+
         day = self.office.day(entry.details.received_on or entry.entered_at)
         values = {"date": day, "name": name, "text": entry.text}
         if entry.details.is_in_time:

@@ -129,6 +129,7 @@ READS: Mapping[str, tuple[Stage, Who, str]] = {
     "read_report_docket": (a_report, Who.FULL, "/docket"),
     "read_report_letters": (report_by_letter, Who.CASE_OFFICER, "/letters"),
     "read_violation_case": (served_by_officer, Who.CASE_OFFICER, ""),
+    "list_merged_statements": (served_by_officer, Who.CASE_OFFICER, "/merged-statements"),
     "read_standing": (decided_case, Who.CASE_OFFICER, "/standing"),
     "read_violation_case_docket": (served_by_officer, Who.CASE_OFFICER, "/docket"),
     "read_inspection": (an_inspection, Who.CASE_OFFICER, ""),

@@ -170,6 +170,15 @@ async def list_unanswered(world: World) -> Request:
     return get(f"{await _inspection_of_all(world)}/unanswered", Who.CASE_OFFICER)
 
 
+async def list_merged_statements(world: World) -> Request:
+    case = await cases.served_by_officer(world)
+    joining = {**cases.STATEMENT, "case_id": case["id"]}
+    for _ in range(2):
+        merged = await cases.served_by_officer(world)
+        await cases.do(world.as_(Who.CASE_OFFICER), merged, "joining", joining)
+    return get(f"{path_of(case)}/merged-statements", Who.CASE_OFFICER)
+
+
 def _after(action: str, below: str) -> Factory:
     """Return a factory that takes an action on a new matter, and reads the list ``below`` that matter."""
 
@@ -215,6 +224,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_circular_documents,
             list_deliveries,
             list_import_rows,
+            list_merged_statements,
             list_named_representatives,
             list_own_votes,
             list_phone_contacts,

@@ -34,12 +34,17 @@ ANSWERED_STEPS: Mapping[Action, Mapping[Action, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Letter:
-    """A letter of the unit ``member_id``, which has ``capacity`` in the matter."""
+    """A letter of the unit ``member_id``, which has ``capacity`` in the matter.
+
+    ``is_verbatim`` is the officer's confirmation that the text is the unit's own, word for word. It is never stored,
+    because it would tell the unit that its letter names a reporter.
+    """
 
     member_id: str
     capacity: Capacity
     received_on: date
     is_in_time: bool
+    is_verbatim: bool = False
 
 
 def came_in_time(

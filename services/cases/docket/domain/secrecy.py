@@ -4,6 +4,9 @@ The confidential names are those of reporters, and of the respondent in a case w
 spellings also match: full-width characters, different case, added spaces or brackets, or a missing legal suffix such as
 "Ltd.". An officer whose text is rejected must rephrase it. There is no override, because the record of an approved
 exception would itself point to the reporter.
+
+A member's letter must not be rephrased, because the member would see which name is missing. The officer confirms instead
+that the text is the member's own (``Letter.is_verbatim``).
 """
 
 import re

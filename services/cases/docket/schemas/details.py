@@ -20,6 +20,7 @@ class Common:
     ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows. ``received_on`` marks a
     member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
     ``present_parties`` lists the parties to a dispute at the time of an offer.
+    ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes.
     """
 
     document_number: str | None = None
@@ -31,6 +32,7 @@ class Common:
     present_parties: Sequence[str] = ()
     received_on: date | None = None
     is_in_time: bool | None = None
+    merged_cases: Sequence[str] = ()
 
 
 def _reference(kind: type) -> dict[str, str]:

@@ -37,6 +37,7 @@ from services.cases.docket.errors import HasAnotherCapacity, SourceUnknown, Wron
 from services.cases.docket.store import matters
 from services.cases.docket.store.acts import as_json
 from services.cases.docket.store.documents import Exhibit, add_exhibits
+from services.cases.docket.store.merged_cases import merged_cases_with_statements
 from services.cases.docket.store.visibility import CallerTraits, holders, is_from_outside
 from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.alerts import notify_officers
@@ -90,6 +91,12 @@ class Content(Generic[S_co]):
         text = {} if self.text is None else {"text": self.text}
         number = {"document_number": self.document_number} if self.document_number else {}
         return {**as_json(self.payload), **text, **number, "documents": documents}
+
+    def written_by_officer(self) -> dict[str, Any]:
+        """Return the fields to check for confidential names: all except the text of a verbatim letter."""
+        if self.letter and self.letter.is_verbatim:
+            return replace(self, text=None).as_sent()
+        return self.as_sent()
 
 
 EMPTY: Content[ActionInput] = Content()
@@ -208,7 +215,7 @@ async def record_action(
     capacity = _capacity_for(matter, action, rule, actor)
     readers = instead.visible_to if instead else matter.readers_of(action, content.payload)
     if content.letter or is_officer_text_for_others(capacity, readers):
-        await check_secrecy(tx, matter, action, readers, content.as_sent())
+        await check_secrecy(tx, matter, action, readers, content.written_by_officer())
     if content.letter:
         member_id, capacity = content.letter.member_id, content.letter.capacity
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
@@ -267,6 +274,9 @@ async def _details_of(
     details = {**as_json(content.payload), **content.more}
     if letter := content.letter:
         details |= {"received_on": letter.received_on.isoformat(), "is_in_time": letter.is_in_time}
+    is_ruling = action in (Action.DECISION, Action.RECONSIDERATION)
+    if is_ruling and (merged_cases := await merged_cases_with_statements(tx, matter.id)):
+        details["merged_cases"] = merged_cases
     if typed := content.document_number:
         series = Series.RESULTS if action is Action.PUBLICATION else Series.CASES
         details["document_number"] = await claim_number(tx, series, matter.id, typed)

@@ -124,9 +124,17 @@ class Details(Receipt):
     words: str | None = None
     is_done: bool = False
     document_number: str | None = None
+    merged_cases: list[str] = []
 
 
 CaseEntry = Entry[Details]
+
+
+class MergedStatement(Model):
+    """A statement of the member in the case ``case_id``, which has been merged into another."""
+
+    case_id: str
+    entry: CaseEntry
 
 
 class FiledDocuments(Model):
@@ -215,6 +223,18 @@ class ViolationCasesApi(Endpoints):
             Listing[CaseEntry], CASES, id, "docket", cursor=cursor, limit=MAX_PAGE_SIZE
         )
 
+    async def merged_statements(
+        self, id: str, cursor: str | None = None
+    ) -> Listing[MergedStatement]:
+        return await self._get(
+            Listing[MergedStatement],
+            CASES,
+            id,
+            "merged-statements",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
+
     async def standing(self, id: str, entry: int | None = None) -> Standing:
         return await self._get(Standing, CASES, id, "standing", entry=entry)
 
@@ -263,9 +283,13 @@ class ViolationCasesApi(Endpoints):
         await self._post(id, action, statement, complete=complete)
 
     async def record_letter(
-        self, id: str, action: str, statement: Statement, received_on: date
+        self, id: str, action: str, statement: Statement, received_on: date, *, is_verbatim: bool
     ) -> None:
-        body = dict(statement) | {"action": action, "received_on": received_on}
+        body = dict(statement) | {
+            "action": action,
+            "received_on": received_on,
+            "is_verbatim": is_verbatim,
+        }
         await self._request("POST", CASES, id, "incoming-letter", body=body)
 
     async def record_findings(

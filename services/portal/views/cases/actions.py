@@ -175,8 +175,8 @@ ACTIONS = {
         _l("Merge into another case"),
         _l(
             "Use this if two cases concern the same facts. This case ends, and the other one takes over its "
-            "complaints. To carry over allegations, serve them in the other case. This cannot be undone. The member "
-            "is notified if the allegations have been served."
+            "complaints and the member’s statements. To carry over allegations, serve them in the other case. This "
+            "cannot be undone. The member is notified if the allegations have been served."
         ),
         _l("The case has been merged."),
     ),
@@ -256,3 +256,20 @@ LETTER = {
     ),
 }
 """The words for recording a member's letter, by what it counts as."""
+
+_STATEMENT_OR_APPEAL = Action(
+    _l("Record a statement or appeal that came by post"),
+    _l(
+        "The case has been reopened, and the member has not used its appeal. A statement does not put a "
+        "cancellation of membership on hold. If the letter is unclear, ask the member."
+    ),
+    _RECORDED,
+    button=_l("Record the letter"),
+)
+
+
+def letter_wording(actions: list[str]) -> Action:
+    """Return the words for recording a letter that counts as one of these actions in a case."""
+    if len(actions) == 1:
+        return LETTER[actions[0]]
+    return _STATEMENT_OR_APPEAL

@@ -82,13 +82,24 @@ class CaseFile:
         return bool(request and request.details.reopens)
 
     @property
-    def letter_action(self) -> str:
-        """What a letter from the member would count as now. Empty if none can be recorded."""
-        if self.case.status in _RULING_OF:
-            return "response" if self.last("service") else ""
-        can_appeal = any(one.rule == APPEAL and one.status != "met" for one in self.case.deadlines)
-        is_decided = self.case.status in ("decided", "published") and self.last("decision")
-        return "reconsideration-request" if is_decided and can_appeal else ""
+    def letter_actions(self) -> list[str]:
+        """What a letter from the member can count as now. In a reopened case, it can be a statement or an appeal."""
+        actions = []
+        if self.case.status in _RULING_OF and self.last("service"):
+            actions.append("response")
+        if self._can_record_appeal:
+            actions.append("reconsideration-request")
+        return actions
+
+    @property
+    def _can_record_appeal(self) -> bool:
+        """Whether the member's appeal is unused. Its deadline may have passed since the letter arrived."""
+        is_under_appeal = self.case.status == "reconsideration" and not self.is_reopened
+        if is_under_appeal or not self.last("decision"):
+            return False
+        return any(
+            deadline.rule == APPEAL and deadline.status != "met" for deadline in self.case.deadlines
+        )
 
     def answering_letter(self, missed: CaseEntry) -> CaseEntry | None:
         """Return the letter that arrived before this deadline was missed, but was recorded afterwards."""

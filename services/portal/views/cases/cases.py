@@ -12,7 +12,7 @@ from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.models import Subject
 from services.portal.documents.case_letters import TITLES
 from services.portal.views.cases import labels
-from services.portal.views.cases.actions import ACTIONS, APPROVAL, LETTER, actions_in
+from services.portal.views.cases.actions import ACTIONS, APPROVAL, actions_in, letter_wording
 from services.portal.views.cases.case_file import CaseFile
 from services.portal.views.cases.loading import can_absorb, load_case, other_cases
 from services.portal.views.cases.opening import OPENING
@@ -79,6 +79,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         page.proof_link(f"docket/{id}/{file.case.version}"),
     )
     usual, rare = other_actions(file, others)
+    can_record_letter = page.has_role("case_officer") and file.letter_actions
     return await page.render(
         "cases/case.html",
         file=file,
@@ -90,7 +91,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         rare=rare,
         actions=actions_in(file.case.status),
         approval=APPROVAL,
-        letter=LETTER.get(file.letter_action) if page.has_role("case_officer") else None,
+        letter=letter_wording(file.letter_actions) if can_record_letter else None,
         labels=labels,
         letter_titles=TITLES,
     )

@@ -2,10 +2,17 @@
 
 from fastapi import APIRouter, Response
 
-from services.portal.views.cases.actions import LETTER
+from services.portal.views.cases.actions import LETTER, letter_wording
 from services.portal.views.cases.forms import EntryForm
 from services.portal.views.cases.loading import load_case, render_form
-from services.portal.web.fields import DateField, HiddenField, TextAreaField
+from services.portal.web.fields import (
+    CheckboxField,
+    DateField,
+    HiddenField,
+    Option,
+    RadioField,
+    TextAreaField,
+)
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import FORM
 from services.portal.web.i18n import _, _l, pgettext
@@ -24,26 +31,72 @@ class LetterForm(EntryForm):
     )
     text = TextAreaField(
         _l("Text of the letter"),
-        _l("Copy the member’s own words. A decision quotes them."),
+        _l(
+            "Copy the member’s own words. A decision quotes them. Never remove or change a name: the member could "
+            "tell from it who complained."
+        ),
         rows=8,
     )
     documents = UploadsField(_l("Scan of the letter"), required=True)
+
+
+class CaseLetterForm(LetterForm):
+    """A letter in a case. If it can be a statement or an appeal, ``about`` is empty and ``action`` asks which."""
+
+    action = RadioField(
+        _l("What kind of letter is it?"),
+        choices={
+            "response": Option(_l("A statement on the reopening"), LETTER["response"].explanation),
+            "reconsideration-request": Option(
+                _l("An appeal against the decision"), LETTER["reconsideration-request"].explanation
+            ),
+        },
+    )
+    is_verbatim = CheckboxField(
+        _l("This is the member’s own letter, word for word"),
+        _l("The member does not see this confirmation."),
+    )
+
+    @property
+    def needs_confirmation(self) -> bool:
+        """Whether the text was refused for a name. The box appears only then, so that it is not ticked by habit."""
+        return bool(self.refusal and self.refusal.code == "names_secret_unit" and self.text.errors)
 
 
 @router.api_route("/violation-cases/{id}/incoming-letter", methods=FORM)
 async def record_case_letter(page: CurrentPage, id: str) -> Response:
     page.require("case_officer")
     file = await load_case(page, id)
-    form = await page.form(LetterForm, about=file.letter_action)
-    if not (form.is_posted or file.letter_action):
+    actions = file.letter_actions
+    form = await page.form(CaseLetterForm, about=actions[0] if len(actions) == 1 else "")
+    if not (form.is_posted or actions):
         raise ActionUnavailable(None)
+    if form.about.value in form.action.choices:
+        actions = [form.about.value]
+        form.omit(form.action)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.record_letter(
-                id, form.about.value, form.statement, form.received_on.value
+                id,
+                action=form.action.value or form.about.value,
+                statement=form.statement,
+                received_on=form.received_on.value,
+                is_verbatim=form.is_verbatim.value,
             )
             return page.redirect(file.path, LETTER["response"].done)
-    return await render_form(page, file, form, LETTER.get(form.about.value, LETTER["response"]))
+
+    if form.needs_confirmation:
+        # The API's message quotes the name, which invites the officer to remove it.
+        form.text.errors = [
+            _(
+                "The text mentions a complainant. Do not remove the name. If the accused member sent this letter, "
+                "confirm that below. If someone else sent it, do not record it here."
+            )
+        ]
+    elif not form.is_verbatim.value:
+        form.omit(form.is_verbatim)
+    return await render_form(page, file, form, letter_wording(actions))
 
 
 @router.api_route("/inspections/{id}/incoming-letter", methods=FORM)

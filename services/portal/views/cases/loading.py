@@ -10,6 +10,7 @@ from fastapi import Response
 from services.portal.client.cases.violation_cases import (
     Case,
     CaseFilter,
+    MergedStatement,
     Standing,
 )
 from services.portal.client.endpoints import all_pages
@@ -30,6 +31,7 @@ class LoadedCase(CaseFile):
 
     standing: Standing | None = None
     charges: tuple[Charge, ...] = ()
+    merged_statements: tuple[MergedStatement, ...] = ()
 
     @property
     def measure(self) -> str | None:
@@ -42,7 +44,20 @@ async def load_case(page: Page, id: str) -> LoadedCase:
     file = CaseFile(case, docket, page.visitor.sub or "")
     standing = await api.standing(id) if file.last("findings") else None
     charges = await page.site.texts.charges(file.allegations, standing)
-    return LoadedCase(case, docket, file.account, standing, charges)
+
+    # Only case officers are told what has been merged into a case.
+    may_have_merged = case.reports is None or any(
+        joined.startswith("cas_") for joined in case.reports
+    )
+    merged = await all_pages(partial(api.merged_statements, id)) if may_have_merged else []
+    return LoadedCase(
+        case=case,
+        docket=docket,
+        account=file.account,
+        standing=standing,
+        charges=charges,
+        merged_statements=tuple(merged),
+    )
 
 
 async def other_cases(page: Page, case: Case) -> list[Case]:

@@ -7,6 +7,7 @@ from functools import partial
 from fastapi import APIRouter, Response
 
 from services.portal.client.cases.results import Result
+from services.portal.client.cases.violation_cases import CaseEntry, MergedStatement
 from services.portal.client.endpoints import all_pages
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
@@ -68,6 +69,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         charges=charges,
         standing=standing,
         basis=await _basis_of_sanctions(page, version) if standing.measure else None,
+        merged_statements=await _quoted_statements(page, id, entry),
     )
     has_moved = any(one.action in ("extension", "extension-request") for one in later)
     warning = _(
@@ -82,6 +84,13 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         offers_word=handles_case,
         warnings=[warning] if has_moved else [],
     )
+
+
+async def _quoted_statements(page: Page, id: str, entry: CaseEntry) -> list[MergedStatement]:
+    """Read the statements of merged cases if the entry quotes any. Decisions up to release 0.4.0 quote none."""
+    if not entry.details.merged_cases:
+        return []
+    return await all_pages(partial(page.api.violation_cases.merged_statements, id))
 
 
 async def _basis_of_sanctions(page: Page, version: int) -> Applied | None:

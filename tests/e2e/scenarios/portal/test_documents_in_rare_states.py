@@ -35,6 +35,30 @@ async def name_of(scenario, place):
     return (await scenario.public().get(f"/v1/members/{scenario.units[place]}"))["legal_name_en"]
 
 
+async def test_a_decision_quotes_the_defence_in_a_merged_case(suite):
+    async with association(suite, 1) as scenario:
+        investigator = scenario.officer(1)
+        merged = await scenario.case(0)
+        case = await scenario.case(0)
+        for opened in (merged, case):
+            await scenario.assign(1, opened, "investigator")
+            await scenario.do(investigator, opened, "service", **TEXT)
+        await scenario.do(scenario.unit(0), merged, "response", text="数据来自公开渠道。")
+        await scenario.do(investigator, merged, "joining", case_id=case["id"], **TEXT)
+
+        await suite.advance(20)
+        await scenario.do(
+            investigator, case, "findings", findings=[finding(1)], intended="circular", **TEXT
+        )
+        await suite.advance(20)
+        await scenario.assign(2, case, "decider")
+        await scenario.do(scenario.officer(2), case, "decision", measure="circular", **TEXT)
+
+        letter = await latest_letter(suite, scenario, case, "decision")
+        assert "the respondent stated: “数据来自公开渠道。”" in letter
+        assert "no written statement" not in letter
+
+
 @pytest.mark.soak
 async def test_each_review_of_a_cancellation_says_what_stands(suite):
     async with association(suite, 1) as scenario:

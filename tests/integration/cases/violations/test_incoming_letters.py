@@ -2,14 +2,19 @@
 
 from datetime import timedelta
 
+import pytest
+
+from deploy.demo.association import CONDUCT
 from services.cases.docket.store.representatives import belongs_to_a_party
 from shared.contracts.cases import CancellationStayed, CaseDelayed, MatterStepNamed, MatterUpdated
 from shared.kernel.actor import Role
 from tests.integration.cases.officers.test_appointed_by_a_party import appoint
 from tests.support.cases.violation_case import COMPLETE_RESPONSE, FINDINGS, STATEMENT, C, Case
+from tests.support.pages.html_form import HtmlForm
 from tests.support.staff import set_officer
 
 APPEAL = "reconsideration-request"
+OFFICER = ("officer 1", Role.CASE_OFFICER)
 UPHELD = {**STATEMENT, "outcome": "confirmed"}
 
 
@@ -165,3 +170,91 @@ async def test_only_the_members_own_deadline_is_announced_to_it_as_missed(office
     actions = [one["action"] for one in await docket(office.unit(C), case.path)]
     steps = [one["step"] for one in await office.published_events(MatterStepNamed.type)]
     assert (actions.count("missed"), steps.count("missed")) == (2, 1)
+
+
+async def letter_fields(office, text="不服处理决定。"):
+    return {
+        "received_on": str(await today_in(office)),
+        "text": text,
+        "documents": ("来函.pdf", b"%PDF-scan"),
+    }
+
+
+async def test_the_form_asks_whether_a_letter_in_a_reopened_case_is_an_appeal(office, pages):
+    case = await served(office)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", {**FINDINGS, "intended": "cancellation"})
+    await office.advance_days(20)
+    await case.assign(2, "decider")
+    day = await today_in(office) + timedelta(days=3)
+    expulsion = {**STATEMENT, "measure": "cancellation", "effective_on": str(day)}
+    await case.as_officer(2, "decision", expulsion)
+    await case.as_officer(1, "reopening")
+    path = f"{case.path}/incoming-letter"
+    fields = await letter_fields(office)
+
+    assert (await pages.submit(OFFICER, path, fields)).status_code == 422, "nothing is preselected"
+
+    await pages.complete(OFFICER, path, {**fields, "action": "response"})
+    assert await office.published_events(CancellationStayed.type) == []
+
+    await pages.complete(OFFICER, path, {**fields, "action": APPEAL})
+    assert len(await office.published_events(CancellationStayed.type)) == 1
+    assert 'name="action"' not in await pages.open(OFFICER, path)
+
+
+@pytest.mark.slow
+async def test_the_form_does_not_offer_an_appeal_that_has_been_used(office, pages):
+    case = await Case.open(office)
+    await case.decide("circular")
+    await case.do(case.unit, APPEAL)
+    await office.advance_days(40)
+    await case.assign(3, "reviewer")
+    await case.as_officer(3, "reconsideration", UPHELD)
+    assert "incoming-letter" not in await pages.open(OFFICER, case.path)
+
+    await case.as_officer(1, "reopening")
+    assert 'name="action"' not in await pages.open(OFFICER, f"{case.path}/incoming-letter")
+
+
+async def reported_case(office):
+    """Return a served case, and a defence that names its reporter and another member."""
+    allegation = {**CONDUCT, "citation": "第十三条"}
+    body = {**STATEMENT, "respondent": office.units[C], "allegations": [allegation]}
+    report = await office.unit(0).post("/v1/reports", body, 201)
+    case = await Case.open(office, source_id=report["id"])
+    await case.serve()
+    names = "、".join(f"示例{unit[-4:]}公司" for unit in office.units[:2])
+    return case, f"{names}也使用这些数据。"
+
+
+async def test_a_verbatim_letter_can_name_the_reporter_and_looks_like_any_other(office):
+    case, defence = await reported_case(office)
+    assert (await record(case, 0, expect=422, text=defence))["code"] == "names_secret_unit"
+
+    await record(case, 0)
+    await record(case, 0, text=defence, is_verbatim=True)
+    *_, ordinary, confirmed = await docket(case.unit, case.path)
+    assert confirmed["text"] == defence
+    assert confirmed["details"] == ordinary["details"]
+    assert confirmed["number"] == ordinary["number"] + 1
+
+    scan = {"id": confirmed["documents"][0]["id"], "title": defence}
+    refused = await record(case, 0, expect=422, documents=[scan], is_verbatim=True)
+    assert [error["pointer"] for error in refused["errors"]] == ["/documents/0/title"]
+
+
+async def test_the_form_asks_to_confirm_a_letter_instead_of_removing_a_name(office, pages):
+    case, defence = await reported_case(office)
+    path = f"{case.path}/incoming-letter"
+    blank = await pages.open(OFFICER, path)
+    assert "Never remove or change a name" in blank
+    assert "is_verbatim" not in blank
+
+    refused = await pages.submit(OFFICER, path, await letter_fields(office, defence))
+    assert refused.status_code == 422
+    assert "Do not remove the name" in refused.text
+    assert "in another way" not in refused.text
+
+    confirmed = await pages.send(OFFICER, HtmlForm(refused), {"is_verbatim": True})
+    assert defence in (await pages.follow(OFFICER, confirmed)).text

@@ -1,0 +1,43 @@
+"""Queries for the respondent's statements in the cases that were merged into a violation case.
+
+The statements stay in their own dockets. A caller can read them as if they were entries of the case that continues.
+"""
+
+from sqlalchemy import ColumnElement, Text, and_, any_, bindparam, func, select
+
+from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action
+from services.cases.docket.tables import docket_entries, matters
+from shared.db.transaction import Reader
+
+
+def is_merged_statement(parameter: str) -> ColumnElement[bool]:
+    """Return the SQL condition that a docket entry is a statement in a case that was merged into another.
+
+    ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because a merged case
+    keeps its ``file_id`` when the case that absorbed it is merged in turn.
+    """
+    absorbed = matters.alias("absorbed")
+    merged_cases = select(absorbed.c.id).where(
+        absorbed.c.id.startswith(VIOLATION_CASE.prefix), absorbed.c.id != absorbed.c.file_id
+    )
+    direct = merged_cases.where(absorbed.c.file_id == bindparam(parameter, type_=Text))
+    chain = direct.cte("merged_cases", recursive=True)
+    chain = chain.union(merged_cases.join(chain, absorbed.c.file_id == chain.c.id))
+
+    return and_(
+        docket_entries.c.matter_id == any_(func.array(select(chain.c.id).scalar_subquery())),
+        docket_entries.c.action == Action.RESPONSE,
+    )
+
+
+_CASES_WITH_STATEMENTS = (
+    select(docket_entries.c.matter_id)
+    .distinct()
+    .where(is_merged_statement("id"))
+    .order_by(docket_entries.c.matter_id)
+)
+
+
+async def merged_cases_with_statements(db: Reader, case_id: str) -> list[str]:
+    """Return the ids of the cases merged into this one in which the respondent made a statement."""
+    return [row.matter_id for row in await db.rows(_CASES_WITH_STATEMENTS, id=case_id)]

@@ -1,0 +1,113 @@
+"""The respondent's statements in a merged case are part of the case that continues."""
+
+from deploy.demo.association import CONDUCT, NO_CONFLICT
+from shared.kernel.actor import Role
+from tests.support.cases.violation_case import (
+    COMPLETE_RESPONSE,
+    DECISION,
+    FINDINGS,
+    STATEMENT,
+    C,
+    Case,
+)
+from tests.support.staff import set_officer
+
+LAWYER = "zhou@law.example"
+DEFENCE = "数据来自公开渠道。"
+
+
+async def served(office, **opening):
+    case = await Case.open(office, **opening)
+    await case.serve()
+    return case
+
+
+async def merge(case, into):
+    await case.as_officer(1, "joining", {**STATEMENT, "case_id": into.id})
+
+
+async def upload(caller):
+    document = await caller.post("/v1/documents", content=b"%PDF-1.7", expect=201)
+    return {"id": document["id"], "title": "证据"}
+
+
+async def can_download(caller, document):
+    return (await caller.request("GET", f"/v1/documents/{document['id']}")).is_success
+
+
+async def test_an_outside_decider_gains_only_the_statements_and_their_files(office):
+    of_report = await upload(office.unit(0))
+    of_note = await upload(office.officer())
+    of_defence = await upload(office.unit(C))
+    complaint = {
+        **STATEMENT,
+        "respondent": office.units[C],
+        "allegations": [{**CONDUCT, "citation": "第十三条"}],
+    }
+    report = await office.unit(0).post("/v1/reports", complaint, 201)
+    report_path = f"/v1/reports/{report['id']}"
+    await office.unit(0).post(f"{report_path}/response", {**STATEMENT, "documents": [of_report]})
+    merged = await served(office, source_id=report["id"])
+    await merged.as_officer(1, "note", {**STATEMENT, "documents": [of_note]})
+    await merged.do(merged.unit, "response", {"text": DEFENCE, "documents": [of_defence]})
+
+    case = await served(office)
+    path = f"{case.path}/merged-statements"
+    await set_officer(office, LAWYER, case=case.id)
+    lawyer = office.app.as_(LAWYER)
+    assert not await can_download(lawyer, of_defence)
+
+    await merge(merged, into=case)
+    assert await can_download(lawyer, of_defence)
+    assert [statement["entry"]["text"] for statement in await lawyer.list_all(path)] == [DEFENCE]
+    assert not await can_download(lawyer, of_report)
+    assert not await can_download(lawyer, of_note)
+    for hidden in (report_path, merged.path, f"{merged.path}/docket"):
+        await lawyer.get(hidden, expect=404)
+    await office.unit(0).get(path, expect=404)
+
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.as_officer(1, "findings", FINDINGS)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.do(lawyer, "assignment", {"capacity": "decider", **NO_CONFLICT})
+    await case.do(lawyer, "decision", DECISION)
+    await case.publish()
+    await lawyer.get(path, expect=404)
+    assert not await can_download(lawyer, of_defence)
+
+
+async def test_statements_follow_a_chain_of_mergers_into_the_pages_and_rulings(office, pages):
+    first, second, case = [await served(office) for _ in range(3)]
+    await first.do(first.unit, "response", {"text": DEFENCE})
+    await second.do(second.unit, "response")
+    await merge(first, into=second)
+    await merge(second, into=case)
+    await merge(
+        await Case.open(office), into=case
+    )  # not served, so the member must not learn of it
+
+    assert DEFENCE in await pages.text(C, case.path)
+    path = f"{case.path}/merged-statements"
+    start = await case.unit.get(f"{path}?limit=1")
+    rest = await case.unit.get(f"{path}?limit=1&cursor={start['next_cursor']}")
+    statements = start["items"] + rest["items"]
+    assert [statement["case_id"] for statement in statements] == [first.id, second.id]
+
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    assert DEFENCE in await pages.text(("officer 1", Role.CASE_OFFICER), f"{case.path}/findings")
+    await case.as_officer(1, "findings", FINDINGS)
+    await case.do(case.unit, "response", COMPLETE_RESPONSE)
+    await case.assign(2, "decider")
+    assert DEFENCE in await pages.text(("officer 2", Role.CASE_OFFICER), f"{case.path}/decision")
+
+    await case.as_officer(2, "decision", DECISION)
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+    await case.assign(3, "reviewer")
+    await case.do(case.unit, "challenge", {**STATEMENT, "capacity": "reviewer"})
+    await office.officer(3).get(path, expect=404)
+
+    await case.assign(4, "reviewer")
+    await case.as_officer(4, "reconsideration", {**STATEMENT, "outcome": "confirmed"})
+    docket = await case.unit.list_all(f"{case.path}/docket")
+    quoted = {entry["action"]: entry["details"].get("merged_cases") for entry in docket}
+    assert quoted["decision"] == quoted["reconsideration"] == [first.id, second.id]
