@@ -1,4 +1,4 @@
-"""Routes with which registrars check the names that members enter, and the public reads a name's status."""
+"""Routes with which registrars check the names that members enter, and the public reads the names on documents."""
 
 from datetime import date, datetime
 from typing import Annotated, Any, Literal
@@ -10,8 +10,11 @@ from services.membership.members.api import CurrentContext
 from services.membership.members.domain.declared_names import NameStatus, name_status
 from services.membership.members.store import declared_names as store
 from services.membership.names import usecases
+from services.membership.names.domain import names_for_documents
 from services.membership.names.errors import NameAlreadyChecked
+from services.membership.names.store import read_identities, read_recorded_names
 from services.membership.register.api import REGISTRAR, MemberId
+from shared.contracts import base
 from shared.http.access import PUBLIC_ACCESS
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
@@ -31,6 +34,12 @@ router = APIRouter(
 public_router = APIRouter(
     prefix="/v1/members",
     tags=["members"],
+    dependencies=[Depends(PUBLIC_ACCESS)],
+    route_class=ServiceRoute,
+)
+register_router = APIRouter(
+    prefix="/v1/register",
+    tags=["register"],
     dependencies=[Depends(PUBLIC_ACCESS)],
     route_class=ServiceRoute,
 )
@@ -77,6 +86,48 @@ class NameStatusOut(View):
     status: NameStatus
 
 
+class RecordedNameOut(View):
+    """A member's names on the documents that were issued after `recorded_at`."""
+
+    legal_name_zh: str
+    legal_name_en: str
+    recorded_at: datetime
+    status: Annotated[NameStatus, Field(description="Never `rejected`.")]
+
+
+class RecordedMemberOut(View):
+    """A current or former member, with its current identifier and its names, oldest first."""
+
+    id: str
+    identifier: str
+    names: list[RecordedNameOut]
+
+
+class RecordedMembersOut(View):
+    """The recorded names of the requested members."""
+
+    model_config = response_example(
+        {
+            "items": [
+                {
+                    "id": MEMBER_ID,
+                    "identifier": "91110000600037341L",
+                    "names": [
+                        {
+                            "legal_name_zh": "北京示例网络科技有限公司",
+                            "legal_name_en": "Beijing Example Network Technology Co., Ltd.",
+                            "recorded_at": LONG_AGO,
+                            "status": "confirmed",
+                        }
+                    ],
+                }
+            ]
+        }
+    )
+
+    items: list[RecordedMemberOut]
+
+
 @router.get("", summary="List members' new names that await a check")
 async def list_declared_names(ctx: CurrentContext, pager: CurrentPager) -> Page[DeclaredNameOut]:
     """Lists the names that members have entered and that no registrar has confirmed or rejected, oldest first."""
@@ -101,7 +152,8 @@ async def confirm_name(name_id: NameId, ctx: CurrentContext) -> DeclaredNameOut:
 @router.post("/{name_id}/rejection", summary="Reject a member's new name")
 @declares(NameAlreadyChecked, NotFound)
 async def reject_name(name_id: NameId, ctx: CurrentContext) -> DeclaredNameOut:
-    """Rejects the name. A current member gets its last confirmed name back, and is notified.
+    """Rejects the name. The member gets its last confirmed name back on all days, even if it has left. A current member
+    is notified.
 
     Certificates that have been issued with the name keep the `name_status` `rejected` for good, even if a registrar
     enters the same name later.
@@ -131,6 +183,37 @@ async def read_name_status(
     declared = await store.names_declared_by(ctx.db, member_id)
     status = name_status(legal_name_zh, legal_name_en, declared, issued_at)
     return ctx.no_store(NameStatusOut(status=status))
+
+
+@register_router.get("/names", summary="List members' names for documents")
+async def list_recorded_names(
+    ctx: CurrentContext,
+    id: Annotated[
+        list[base.MemberId],
+        Query(
+            min_length=1,
+            max_length=50,
+            description="The members. Repeat the parameter for each id, as in `id=…&id=…`.",
+        ),
+    ],
+) -> RecordedMembersOut:
+    """Returns the names of up to 50 current or former members, in the order in which the register recorded them. A
+    decision, settlement or sanction notice has the last name that was recorded before its issue.
+
+    Unlike `as_of` in the member list, this is not affected by a later change with a past `valid_from`. Rejected names
+    and unknown ids are left out.
+    """
+    members = await read_identities(ctx.db, id)
+    recorded = await read_recorded_names(ctx.db, id)
+    declared = await store.names_declared_by(ctx.db, *id)
+
+    items = []
+    for member in members:
+        own = [name for name in declared if name.member_id == member.id]
+        names = names_for_documents(recorded[member.id], own)
+        views = [RecordedNameOut.from_row(name) for name in names]
+        items.append(RecordedMemberOut.from_row(member, names=views))
+    return ctx.no_store(RecordedMembersOut(items=items))
 
 
 def _view(declared: Any, url: str) -> DeclaredNameOut:

@@ -4,14 +4,19 @@ from dataclasses import replace
 
 from services.membership.members.domain.declared_names import DeclaredName, NameStatus, reversions
 from services.membership.members.store import declared_names as store
-from services.membership.members.usecases import change_particulars
+from services.membership.members.usecases import notify_unit_of_changes
 from services.membership.names.errors import NameAlreadyChecked
+from services.membership.register.domain.facts import ParticularsChanged
+from services.membership.register.domain.particulars import history_with_changes
 from services.membership.register.store import members
-from services.membership.register.usecases import check_no_conflict_of_interest, lock_register
+from services.membership.register.usecases import (
+    LockedRegister,
+    check_no_conflict_of_interest,
+    lock_register,
+)
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor, subject_of
-from shared.kernel.versions import ANY_VERSION
 
 
 async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -> DeclaredName:
@@ -19,7 +24,7 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
 
     Repeating a decision changes nothing. Raises NameAlreadyChecked and OfficerIsConcerned.
     """
-    await lock_register(tx)
+    register = await lock_register(tx)
     declared = await store.get_declared_name(tx, id)
     if declared.status is status:
         return declared
@@ -30,18 +35,31 @@ async def decide_name(tx: Transaction, id: str, status: NameStatus, by: Actor) -
     decided = replace(declared, status=status)
     await store.save_declared_names(tx, decided)
     if status is NameStatus.REJECTED:
-        await _revert(tx, decided, by)
+        await _revert(tx, register, decided, by)
     return decided
 
 
-async def _revert(tx: Transaction, rejected: DeclaredName, by: Actor) -> None:
-    """Replace the name in each period in which the register has it. A former member's record stays as it is."""
+async def _revert(
+    tx: Transaction, register: LockedRegister, rejected: DeclaredName, by: Actor
+) -> None:
+    """Replace the name on all days on which the register has it, also for a former member."""
     declared = await store.names_declared_by(tx, rejected.member_id)
-    while True:
-        member = await members.lock_member(tx, rejected.member_id)
-        found = reversions(rejected, member.particulars, declared) if member.is_member else None
-        if found is None:
-            return
-        await change_particulars(
-            tx, member.id, *found, by, ANY_VERSION, is_confirmed=True, may_clear=True
+    member = await members.lock_member(tx, rejected.member_id)
+
+    while found := reversions(rejected, member.particulars, declared):
+        day, names = found
+        version = register.moment.register_version
+        member.particulars = history_with_changes(
+            member.particulars,
+            names,
+            valid_from=day,
+            today=member.particulars_day(tx.today),
+            register_version=version,
+            by_registrar=True,
         )
+        member.version += 1
+
+        if member.is_member:
+            await notify_unit_of_changes(tx, member, by, ["names"], day)
+        (row,) = (row for row in member.particulars if row.entered_version == version)
+        await register.record_changes((member, [ParticularsChanged(row)]))

@@ -82,6 +82,37 @@ class MemberName(Named):
     status: str
 
 
+class Party(Named):
+    """A member as a document names it."""
+
+    id: str
+    identifier: str
+
+
+class RecordedName(Named):
+    recorded_at: datetime
+    status: str
+
+
+class RecordedMember(Model):
+    """A member with its names in the order in which the register recorded them, without rejected ones."""
+
+    id: str
+    identifier: str
+    names: list[RecordedName]
+
+    def at(self, issued_at: datetime) -> Party:
+        """Return the member with the last name that was recorded before ``issued_at``, or else with its first."""
+        earlier = [name for name in self.names if name.recorded_at < issued_at]
+        name = earlier[-1] if earlier else self.names[0]
+        return Party(
+            id=self.id,
+            identifier=self.identifier,
+            legal_name_zh=name.legal_name_zh,
+            legal_name_en=name.legal_name_en,
+        )
+
+
 class Provision(Model):
     """A chapter, section, article, item or annex."""
 
@@ -204,6 +235,9 @@ class LookupsApi(Endpoints):
             cursor=cursor,
             limit=MAX_PAGE_SIZE,
         )
+
+    async def recorded_names(self, ids: Sequence[str]) -> Items[RecordedMember]:
+        return await self._get(Items[RecordedMember], "register", "names", id=ids)
 
     async def convention(self, version: int | None = None) -> Convention:
         return await self._get(Convention, "convention", version=version)

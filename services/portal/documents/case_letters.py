@@ -15,7 +15,7 @@ from services.portal.client.cases.violation_cases import (
     MergedStatement,
     Standing,
 )
-from services.portal.client.lookups import Convention, MemberName
+from services.portal.client.lookups import Convention, Party
 from services.portal.documents.model import Block, Document, Link, Paragraph
 from services.portal.documents.office import (
     Office,
@@ -55,8 +55,8 @@ class CaseLetter:
     office: Office
     convention: Convention | None
     reference: str
-    respondent: MemberName
-    successor: MemberName | None
+    respondent: Party
+    successor: Party | None
     names: Mapping[str, str]
     docket: Sequence[CaseEntry]
     later: Sequence[CaseEntry]

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from services.portal.client.cases.disputes import DisputeEntry
-from services.portal.client.lookups import MemberName
+from services.portal.client.lookups import Party
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
 from services.portal.documents.office import Office, enclosures, sections, written
 from services.portal.web.i18n import _, current_language, localized, pgettext
@@ -40,7 +40,7 @@ class Settlement:
     offer: DisputeEntry
     conclusion: DisputeEntry
     consents: Mapping[str, DisputeEntry]
-    parties: Sequence[MemberName]
+    parties: Sequence[Party]
     mediator: str | None
     labels: Mapping[str, str]
 
@@ -65,7 +65,7 @@ class Settlement:
             signers=signers,
         )
 
-    def _labelled(self) -> list[tuple[str, MemberName]]:
+    def _labelled(self) -> list[tuple[str, Party]]:
         by_id = {party.id: party for party in self.parties}
         return [(label, by_id[id]) for id, label in self.labels.items() if id in by_id]
 

@@ -149,6 +149,10 @@ async def read_membership_calendar(world: World) -> Request:
     return get(f"{path}/{secret}")
 
 
+async def list_recorded_names(world: World) -> Request:
+    return get(f"/v1/register/names?id={world.own}&id={world.other}", Who.PUBLIC)
+
+
 async def list_phone_contacts(world: World) -> Request:
     return get(f"/v1/register/phone-contacts?id={world.own}&id={world.other}", Who.SECRETARY)
 
@@ -228,6 +232,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_named_representatives,
             list_own_votes,
             list_phone_contacts,
+            list_recorded_names,
             list_receipts,
             list_replies,
             list_result_editions,

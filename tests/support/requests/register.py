@@ -71,6 +71,10 @@ async def read_functions(_: World) -> Request:
     return get("/v1/register/functions", Who.SECRETARY)
 
 
+async def list_recorded_names(world: World) -> Request:
+    return get(f"/v1/register/names?id={world.own}", Who.PUBLIC)
+
+
 async def list_phone_contacts(world: World) -> Request:
     return get(f"/v1/register/phone-contacts?id={world.own}", Who.SECRETARY)
 
@@ -152,6 +156,7 @@ REGISTER_REQUESTS = (
     count_deletable,
     read_functions,
     list_phone_contacts,
+    list_recorded_names,
     list_reported_changes,
     read_caller,
     list_bulletins,

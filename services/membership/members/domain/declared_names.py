@@ -35,7 +35,7 @@ class DeclaredName:
         return {field: name for field in NAME_FIELDS if (name := getattr(self, field))}
 
 
-def _status_of(field: str, name: str, declared: Sequence[DeclaredName]) -> NameStatus | None:
+def latest_status(field: str, name: str, declared: Sequence[DeclaredName]) -> NameStatus | None:
     """Return the status of the latest declaration of a name. ``declared`` is sorted oldest first."""
     return next((one.status for one in reversed(declared) if one.names.get(field) == name), None)
 
@@ -50,7 +50,7 @@ def name_status(zh: str, en: str, declared: Sequence[DeclaredName], at: datetime
     for field, name in zip(NAME_FIELDS, (zh, en), strict=True):
         same = [one for one in declared if one.names.get(field) == name]
         found.add(
-            _status_of(field, name, [one for one in same if one.declared_at <= at] or same[:1])
+            latest_status(field, name, [one for one in same if one.declared_at <= at] or same[:1])
         )
     worst_first = (NameStatus.REJECTED, NameStatus.UNCHECKED)
     return next((status for status in worst_first if status in found), NameStatus.CONFIRMED)
@@ -73,7 +73,7 @@ def names_to_declare(
     """
     found = {}
     for field, name in changed_names(row, others).items():
-        status = _status_of(field, name, declared)
+        status = latest_status(field, name, declared)
         if row.by_registrar:
             is_needed = status in (NameStatus.UNCHECKED, NameStatus.REJECTED)
         else:
@@ -90,7 +90,7 @@ def _trusted_names(
     """Yield the names in a unit's history that count as confirmed, newest first."""
     for row in sorted(history, key=lambda one: (one.valid_from, one.entered_version), reverse=True):
         name = getattr(row.particulars, field)
-        if _status_of(field, name, declared) in (None, NameStatus.CONFIRMED):
+        if latest_status(field, name, declared) in (None, NameStatus.CONFIRMED):
             yield name
 
 
@@ -99,18 +99,17 @@ def reversions(
 ) -> tuple[date, dict[str, str]] | None:
     """Return the first day on which the register has a rejected name, and the trusted names that replace it.
 
-    Returns None if the register has the name on no day.
+    Returns None if the register has the name on no day. All days count, because a name that awaits its check can be
+    entered again for an earlier day, without a new declaration.
     """
-    for day in sorted(
-        {row.valid_from for row in history if row.valid_from >= rejected.effective_on}
-    ):
+    for day in sorted({row.valid_from for row in history}):
         shown = particulars_row_on(day, history).particulars
         earlier = [row for row in history if row.valid_from <= day]
         trusted = {
             field: replacement
             for field, name in rejected.names.items()
             if getattr(shown, field) == name
-            and _status_of(field, name, declared) is NameStatus.REJECTED
+            and latest_status(field, name, declared) is NameStatus.REJECTED
             and (replacement := next(_trusted_names(field, earlier, declared), None)) is not None
         }
         if trusted:

@@ -123,6 +123,11 @@ class Member:
         """The people who took part in any decision to cancel the unit's membership that ended one of its periods."""
         return frozenset().union(*(p.ended.deciders for p in self.memberships if p.ended))
 
+    def particulars_day(self, today: date) -> date:
+        """Return the day whose details are current: today, or the day of leaving, when scheduled changes lapse."""
+        ended = self.periods[-1].ended
+        return min(today, ended.effective_on) if ended else today
+
     def require_active_period(self, now: datetime) -> Period:
         """Return the membership period that is active at ``now``, or raise ``NotMember``."""
         winner = self._ending_in_effect(now)

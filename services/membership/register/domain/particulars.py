@@ -176,7 +176,6 @@ def history_with_changes(
     today: date,
     register_version: int,
     by_registrar: bool = False,
-    may_clear: bool = False,
 ) -> list[ParticularsRow]:
     """Return a new history of a unit's details, with ``changes`` applied from ``valid_from``. It is sorted oldest
     first.
@@ -188,7 +187,7 @@ def history_with_changes(
     if valid_from < in_order[0].valid_from:
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
     before = particulars_row_on(valid_from, history).particulars
-    lacking = [name for name in OPTIONAL_IN_IMPORT if may_clear or not getattr(before, name)]
+    lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
     after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
     if after == before:
         raise NothingChanged

@@ -11,6 +11,7 @@ from services.portal.client.cases.results import Result
 from services.portal.views.cases import labels
 from services.portal.views.cases.provisions import citable_provisions
 from services.portal.views.documents.cases import choose_edition, read_editions, sanction_notice
+from services.portal.views.documents.responses import recorded_members
 from services.portal.web.citations import Applied
 from services.portal.web.fields import RadioField, TextAreaField
 from services.portal.web.forms import FORM, Action, Form
@@ -56,10 +57,11 @@ async def result_list(
         ),
         citable_provisions(page),
     )
+    sanctioned = [result.member_id for result in results.items if result.member_id]
     return await page.render(
         "results/list.html",
         results=results,
-        names=await page.member_names(one.member_id for one in results.items if one.member_id),
+        members=await page.optional(recorded_members(page, sanctioned)) or {},
         applied={one.number: await _applied(page, one) for one in results.items},
         provisions=provisions,
         labels=labels,

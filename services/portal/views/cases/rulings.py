@@ -29,8 +29,9 @@ from services.portal.views.cases.forms import (
 from services.portal.views.cases.loading import LoadedCase, load_case, render_form
 from services.portal.views.cases.opening import offer_provisions, offer_provisions_in
 from services.portal.views.documents.numbers import suggested
+from services.portal.views.documents.responses import recorded_members
 from services.portal.web.fields import Option
-from services.portal.web.forms import FORM, RowsField
+from services.portal.web.forms import FORM, Action, Form, RowsField
 from services.portal.web.i18n import _
 from services.portal.web.page import CurrentPage, Page
 
@@ -55,7 +56,7 @@ async def serve_allegations(page: CurrentPage, id: str) -> Response:
                 id, form.statement, conduct if is_amended else None, form.document_number.value
             )
             return page.redirect(file.path, ACTIONS["service"].done)
-    return await render_form(page, file, form, "service", "service")
+    return await _render_issuing_form(page, file, form, "service", "service")
 
 
 @router.api_route("/{id}/findings", methods=FORM)
@@ -94,7 +95,7 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
                 form.document_number.value,
             )
             return page.redirect(file.path, ACTIONS["decision"].done)
-    return await render_form(page, file, form, "decision", "ruling")
+    return await _render_issuing_form(page, file, form, "decision", "ruling")
 
 
 @router.api_route("/{id}/reconsideration", methods=FORM)
@@ -124,7 +125,7 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
         with form.sending() as api:
             await api.violation_cases.decide_appeal(id, form.statement, decision)
             return page.redirect(file.path, ACTIONS["reconsideration"].done)
-    return await render_form(page, file, form, "reconsideration", "ruling")
+    return await _render_issuing_form(page, file, form, "reconsideration", "ruling")
 
 
 def _restrict_outcomes(form: AppealDecisionForm, file: LoadedCase, *, is_lifted: bool) -> None:
@@ -154,7 +155,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
                 form.document_number.value,
             )
             return page.redirect(file.path, _confirmation(case, "publication"))
-    return await render_form(page, file, form, "publication", "publication")
+    return await _render_issuing_form(page, file, form, "publication", "publication")
 
 
 @router.api_route("/{id}/addendum", methods=FORM)
@@ -171,7 +172,7 @@ async def correct_result(page: CurrentPage, id: str, edit: str = "") -> Response
                 id, form.result_text, form.result_summary
             )
             return page.redirect(file.path, _confirmation(case, "addendum"))
-    return await render_form(page, file, form, "addendum", "publication")
+    return await _render_issuing_form(page, file, form, "addendum", "publication")
 
 
 async def _approve_text(page: Page, file: LoadedCase) -> Response:
@@ -191,7 +192,24 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
         else:
             form.entry.data = number
             form.add_error(_("The text was changed while you had this page open. Read it again."))
-    return await render_form(page, file, form, APPROVAL, "approval", entry=latest)
+    return await _render_issuing_form(page, file, form, APPROVAL, "approval", entry=latest)
+
+
+async def _render_issuing_form(
+    page: Page, file: LoadedCase, form: Form, action: str | Action, template: str, **context: Any
+) -> Response:
+    """Render a form that issues a document, with a warning for each respondent whose name awaits its check."""
+    respondents = [
+        participant.member_id
+        for participant in file.case.participants
+        if participant.member_id and participant.capacity == "respondent"
+    ]
+    members = await page.optional(recorded_members(page, respondents)) or {}
+    current = [member.names[-1] for member in members.values()]
+    unchecked = [name for name in current if name.status == "unchecked"]
+    return await render_form(
+        page, file, form, action, template, unchecked_names=unchecked, **context
+    )
 
 
 async def _next_number(page: Page) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from typing import Any
 from fastapi import Response
 
 from services.portal.api import Refused
-from services.portal.client.lookups import MemberName
+from services.portal.client.lookups import Party, RecordedMember
 from services.portal.documents.model import Document
 from services.portal.documents.office import Office
 from services.portal.web.page import MAX_MEMBER_IDS, Back, Page
@@ -33,21 +33,20 @@ async def office_at(page: Page, at: datetime | None) -> Office:
     return Office(then or page.association, page.formats, page.site.url)
 
 
-async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, MemberName]:
-    """Look up members with the names that they had at the time ``at``. One that had left has its last name."""
-    api, found = page.api.public, dict[str, MemberName]()
+async def recorded_members(page: Page, ids: Iterable[str]) -> dict[str, RecordedMember]:
+    """Look up current and former members with all the names that their documents can have."""
     wanted = sorted(set(ids))
-    searches: list[dict[str, Any]] = [
-        {"as_of": page.formats.local_date(at)},
-        {},
-        {"status": "ceased"},
-    ]
-    for search in searches:
-        missing = [one for one in wanted if one not in found]
-        for start in range(0, len(missing), MAX_MEMBER_IDS):
-            listing = await api.members(ids=missing[start : start + MAX_MEMBER_IDS], **search)
-            found |= {one.id: one for one in listing.items}
+    found: dict[str, RecordedMember] = {}
+    for start in range(0, len(wanted), MAX_MEMBER_IDS):
+        listing = await page.api.public.recorded_names(wanted[start : start + MAX_MEMBER_IDS])
+        found |= {member.id: member for member in listing.items}
     return found
+
+
+async def members_at(page: Page, ids: Iterable[str], at: datetime) -> dict[str, Party]:
+    """Look up members with their names for a document that was issued at the time ``at``."""
+    members = await recorded_members(page, ids)
+    return {id: member.at(at) for id, member in members.items()}
 
 
 async def send_documents(

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Response
 from services.portal.api import Refused
 from services.portal.client.cases.reports import Sender
 from services.portal.views.cases.labels import MEASURES
-from services.portal.views.documents.responses import office_at
+from services.portal.views.documents.responses import members_at, office_at
 from services.portal.views.reports.forms import SENDER, SenderForm
 from services.portal.views.reports.reports import SCREENING_TERM, read_file
 from services.portal.web.forms import FORM
@@ -27,11 +27,14 @@ async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
     entry = next((one for one in file.docket if one.number == number), None)
     if letter is None or entry is None:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
+    reported = filter(None, [file.respondent])
+    members = await page.optional(members_at(page, reported, entry.entered_at))
     return await page.render(
         "reports/letter.html",
         office=await office_at(page, None),
         report=file.report,
-        respondent=await file.respondent_name(page),
+        respondent=members[file.respondent].name if members else None,
         recipient=correspondence,
         letter=letter,
         entry=entry,

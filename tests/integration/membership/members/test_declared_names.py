@@ -1,10 +1,12 @@
 """A member's new name is valid at once, and a registrar confirms or rejects it afterwards."""
 
+from datetime import datetime
 from urllib.parse import urlencode
 
 import pytest
 
 from deploy.demo.caller import path_of
+from shared.contracts.membership import ContactsAnnounced
 from tests.integration.membership.office import DAY
 
 AUTHORITY, OTHER = "国家示例监督管理局", "新名有限公司"
@@ -89,3 +91,57 @@ async def test_a_registrars_name_and_a_return_to_it_need_no_check(office):
     await rename(office.chair(unit), unit, legal_name_zh=unit.name)
     assert await unchecked(office) == []
     assert (await certificate(office, unit))["name_status"] == "confirmed"
+
+
+async def reject_oldest(office):
+    declared, *_ = await unchecked(office)
+    await office.registrar.post(f"{path_of(declared)}/rejection")
+
+
+async def recorded_names(office, unit):
+    (member,) = (await office.public.get(f"/v1/register/names?id={unit.member_id}"))["items"]
+    return [(name["legal_name_zh"], name["status"]) for name in member["names"]]
+
+
+async def test_a_name_first_entered_for_a_future_day_is_rejected_on_all_days(office):
+    unit = await office.member()
+    today = await office.today()
+    for day in (today + DAY, today):
+        await rename(office.chair(unit), unit, legal_name_zh=AUTHORITY, valid_from=str(day))
+
+    await reject_oldest(office)
+
+    assert await name_of(office, unit) == unit.name
+    await office.advance(DAY)
+    assert await name_of(office, unit) == unit.name
+
+
+async def test_a_former_member_loses_a_rejected_name_and_its_lapsed_name_stays_unpublished(office):
+    unit = await office.member()
+    tomorrow = await office.today() + DAY
+    await rename(office.chair(unit), unit, legal_name_zh=AUTHORITY)
+    await rename(office.chair(unit), unit, legal_name_zh=OTHER, valid_from=str(tomorrow))
+    await office.withdraw(unit)
+    await office.advance(2 * DAY)
+    contacts = await office.published_events(ContactsAnnounced)
+
+    for _ in (AUTHORITY, OTHER):
+        await reject_oldest(office)
+        assert await name_of(office, unit) == unit.name
+        assert await recorded_names(office, unit) == [(unit.name, "confirmed")]
+
+    assert len(await office.published_events(ContactsAnnounced)) == len(contacts)
+
+
+async def test_backdating_does_not_change_the_names_that_were_recorded_earlier(office):
+    unit = await office.member()
+    first_day = await office.today()
+    await office.advance(DAY)
+    await rename(office.chair(unit), unit, contact_phone="010-12345678")
+    before = await office.now()
+
+    await rename(office.chair(unit), unit, legal_name_zh=OTHER, valid_from=str(first_day))
+
+    assert await recorded_names(office, unit) == [(unit.name, "confirmed"), (OTHER, "unchecked")]
+    (member,) = (await office.public.get(f"/v1/register/names?id={unit.member_id}"))["items"]
+    assert datetime.fromisoformat(member["names"][-1]["recorded_at"]) > before
