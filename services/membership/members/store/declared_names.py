@@ -1,6 +1,6 @@
 """SQL queries for the names that units have entered themselves."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from sqlalchemy import any_, bindparam, select
 
@@ -12,6 +12,7 @@ from services.membership.members.domain.declared_names import (
 )
 from services.membership.members.tables import declared_names
 from services.membership.register.domain.member import Member
+from services.membership.register.domain.particulars import ParticularsRow
 from services.membership.register.store.rows import row_or_404
 from shared.db.pagination import paginated
 from shared.db.rows import from_row, from_rows, to_row
@@ -46,8 +47,17 @@ async def save_declared_names(tx: Transaction, *declared: DeclaredName) -> None:
     await tx.save(declared_names, *(to_row(declared_names, one) for one in declared))
 
 
-async def record_new_names(tx: Transaction, units: Sequence[Member], since_version: int) -> None:
-    """Record the status of the names that ``units`` have got in the register's version ``since_version`` or later."""
+async def record_new_names(
+    tx: Transaction,
+    units: Sequence[Member],
+    since_version: int,
+    previous: Mapping[str, Sequence[ParticularsRow]] | None = None,
+) -> None:
+    """Record the status of the names that ``units`` have got in the register's version ``since_version`` or later.
+
+    For a unit's own change, pass its history before the change in ``previous``, by member id. A backdated name
+    overwrites later rows, and would otherwise count as a name that the unit already had.
+    """
     renamed = [
         (unit.id, row, others)
         for unit in units
@@ -59,7 +69,9 @@ async def record_new_names(tx: Transaction, units: Sequence[Member], since_versi
         return
     declared = await names_declared_by(tx, *(id for id, _, _ in renamed))
     for id, row, others in renamed:
-        if names := names_to_declare(row, others, [one for one in declared if one.member_id == id]):
+        history = previous[id] if previous else others
+        own = [name for name in declared if name.member_id == id]
+        if names := names_to_declare(row, history, own):
             status = NameStatus.CONFIRMED if row.by_registrar else NameStatus.UNCHECKED
             zh, en = names.get("legal_name_zh"), names.get("legal_name_en")
             new = DeclaredName(new_id("nam"), id, zh, en, row.valid_from, tx.now, status)

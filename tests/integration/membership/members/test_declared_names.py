@@ -133,7 +133,7 @@ async def test_a_former_member_loses_a_rejected_name_and_its_lapsed_name_stays_u
     assert len(await office.published_events(ContactsAnnounced)) == len(contacts)
 
 
-async def test_backdating_does_not_change_the_names_that_were_recorded_earlier(office):
+async def test_a_name_backdated_over_a_later_change_needs_a_check_and_keeps_its_own_time(office):
     unit = await office.member()
     first_day = await office.today()
     await office.advance(DAY)
