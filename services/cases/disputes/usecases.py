@@ -12,6 +12,7 @@ from services.cases.docket.domain.settlement import (
     all_consent_to_mediation,
     check_accepts_for_one_side,
     open_offer,
+    party_order,
     settlement_action,
 )
 from services.cases.docket.errors import HasAnotherCapacity
@@ -76,6 +77,8 @@ async def make_offer(
     if any(one.due_on < tx.today for one in content.payload.commitments):
         raise CommitmentInPast
     more = {"present_parties": sorted(matter.holders_of(Capacity.PARTY))}
+    if order := party_order(matter):
+        more["party_order"] = order
     return await act(tx, matter, Action.OFFER, actor, replace(content, more=more))
 
 
@@ -147,12 +150,12 @@ async def withdraw_from_dispute(
     The unit can still see the earlier docket entries.
     """
     matter = await enter(tx, dispute_id, Action.WITHDRAWAL, actor, content)
-    return await remove_party(tx, matter, member_of(actor))
+    matter = await leave(tx, matter, member_of(actor))
+    return await follow_party_change(tx, matter)
 
 
-async def remove_party(tx: Transaction, matter: Matter, unit: str) -> Matter:
-    """Remove a party from a dispute, and end the dispute if only one party remains."""
-    matter = await leave(tx, matter, unit)
+async def follow_party_change(tx: Transaction, matter: Matter) -> Matter:
+    """End an open dispute if only one party remains, or begin its mediation if all present parties have consented."""
     if len(matter.holders_of(Capacity.PARTY)) < 2:
         return await add_system_entry(tx, matter, Action.ENDING)
     return await _begin_mediation_if_agreed(tx, matter)

@@ -25,7 +25,8 @@ from sqlalchemy import (
 )
 
 from services.cases.docket.domain.lifecycle import Action, Capacity
-from shared.db.base import EnumText, IdText, Instant, SubjectText, new_metadata
+from services.cases.docket.domain.place import Place
+from shared.db.base import EnumText, IdText, Instant, SubjectText, ValueJson, new_metadata
 
 metadata = new_metadata()
 CAPACITIES = ARRAY(String(20))
@@ -73,6 +74,7 @@ participants = Table(
     Column("capacity", EnumText(Capacity), nullable=False),
     Column("since", Instant, nullable=False),
     Column("until", Instant),
+    Column("place", ValueJson(Place)),
     comment="By its key, a unit or person has only one capacity in a matter",
 )
 Index("ix_participants_holder", participants.c.holder, participants.c.matter_id)

@@ -7,23 +7,7 @@ from services.portal.client.cases.disputes import DisputeEntry
 from services.portal.client.lookups import Party
 from services.portal.documents.model import Block, Document, Link, Paragraph, Table
 from services.portal.documents.office import Office, enclosures, sections, written
-from services.portal.web.i18n import _, current_language, localized, pgettext
-
-_CHINESE_LETTERS = "甲乙丙丁戊己庚辛壬癸"
-
-
-def party_labels(
-    parties: Sequence[str], claimant: str | None, signers: Sequence[str] = ()
-) -> dict[str, str]:
-    """Call the ``parties`` at the time of an offer 甲方, 乙方 and so on, by id. The claimant is the first.
-
-    Any other ``signers`` follow. An offer of release 0.3.0 records no parties, so only its signers get labels.
-    """
-    ids = sorted({*parties, *signers}, key=lambda one: (one not in parties, one != claimant, one))
-    letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
-    if len(ids) > len(letters):
-        return {id: _("Party %(number)d", number=n) for n, id in enumerate(ids, 1)}
-    return {id: _("Party %(letter)s", letter=one) for id, one in zip(ids, letters, strict=False)}
+from services.portal.web.i18n import _, localized, pgettext
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,6 @@ import pytest
 from services.portal.client.models import Text
 from services.portal.documents.model import Document, Issuer, Link, Paragraph, Table
 from services.portal.documents.office import enclosures, letter_text, numbered, quoted
-from services.portal.documents.settlement import party_labels
 from services.portal.documents.word import file_name, word_file
 from services.portal.views.documents.circulars import MAX_COPIES, copies_per_job
 from services.portal.web.i18n import using_language
@@ -143,12 +142,6 @@ def test_a_long_part_of_a_title_does_not_break_the_names_in_word():
     title = "长" * 38 + "云川市协会的通知"
     file = read_word(word_file([replace(PLAIN, title=title, unbroken=["云川市协会"])], "zh"))
     assert "<w:br/><w:t>云川市协会的通知" in file.source
-
-
-def test_parties_keep_the_labels_that_they_had_at_the_offer():
-    with using_language("zh"):
-        assert party_labels(["b", "c"], "c", ["a", "c"]) == {"c": "甲方", "b": "乙方", "a": "丙方"}
-        assert party_labels([], "c", ["b", "c"]) == {"c": "甲方", "b": "乙方"}, "as in 0.3.0"
 
 
 def test_a_title_breaks_around_names_and_other_titles():

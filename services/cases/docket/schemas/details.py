@@ -19,7 +19,8 @@ class Common:
     ``watched_day`` reports on a dated commitment: ``words`` is its text, and ``is_done`` says whether it was met.
     ``settlements`` and ``broken_terms`` quote an earlier dispute that a new matter follows. ``received_on`` marks a
     member's letter that a case officer recorded, and ``is_in_time`` says whether it arrived before its deadline ended.
-    ``present_parties`` lists the parties to a dispute at the time of an offer.
+    ``present_parties`` lists the parties to a dispute at the time of an offer. After a merger, ``party_order`` lists
+    them in the order of their labels (Party A, Party B).
     ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes.
     """
 
@@ -33,6 +34,7 @@ class Common:
     received_on: date | None = None
     is_in_time: bool | None = None
     merged_cases: Sequence[str] = ()
+    party_order: Sequence[str] = ()
 
 
 def _reference(kind: type) -> dict[str, str]:

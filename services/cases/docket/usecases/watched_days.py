@@ -14,6 +14,7 @@ from services.cases.docket.domain.watched_days import (
     closing_capacities,
     reporting_capacities,
     settlements_known_to,
+    stays_bound,
 )
 from services.cases.docket.errors import DayUnknown, WrongCapacity
 from services.cases.docket.store.matters import get_matter, lock_matter, text_of
@@ -123,7 +124,8 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
     for day in days:
         units = units_by_date.setdefault(day.due_on, set())
         units.update(matter.recipients_of(day.visible_to, None))
-        units.update(u for u in members if matter.entries[day.number - 1].entered_at <= left[u])
+        bound = [unit for unit in members if stays_bound(matter, unit, day.number)]
+        units.update(u for u in bound if matter.entries[day.number - 1].entered_at <= left[u])
     for due_on, units in units_by_date.items():
         if units:
             await notify_units(

@@ -33,6 +33,11 @@ class Dispute(Matter):
         return [one for one in self.participants if one.capacity == "party"]
 
     @property
+    def places(self) -> list[Participant]:
+        """The original parties, whose places may have passed to successors."""
+        return [party for party in self.parties if party.handovers is not None]
+
+    @property
     def current_party_ids(self) -> list[str]:
         return [one.member_id for one in self.parties if one.member_id and not one.until]
 
@@ -59,6 +64,7 @@ class Details(Model):
     settles: str = "all"
     commitments: list[ChosenDate] = []
     present_parties: list[str] = []
+    party_order: list[str] = []
     offer: int | None = None
     taken_over_from: Subject | None = None
     taken_over_by: Subject | None = None

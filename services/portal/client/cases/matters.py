@@ -8,14 +8,42 @@ from services.portal.client.models import Input, Model, Named, Record, Subject
 D = TypeVar("D", bound=Model)
 
 
+class Handover(Model):
+    """A merger or withdrawal by which a party gave up its place in a dispute."""
+
+    successor_id: str | None
+    handed_over_at: datetime
+    reversed_at: datetime | None = None
+
+    def was_in_force(self, at: datetime) -> bool:
+        return self.handed_over_at < at and (self.reversed_at is None or at < self.reversed_at)
+
+
 class Participant(Named):
-    """An organization or an officer in a matter."""
+    """An organization or an officer in a matter. Only the original parties to a dispute have ``handovers``."""
 
     capacity: str
     member_id: str | None
     subject: Subject | None
     since: datetime
     until: datetime | None
+    handovers: list[Handover] | None = None
+
+    @property
+    def holder(self) -> str | None:
+        """The member that holds this party's place now, or None if it is vacant."""
+        in_force = [handover for handover in self.handovers or () if not handover.reversed_at]
+        return in_force[-1].successor_id if in_force else self.member_id
+
+    def holder_at(self, at: datetime) -> str | None:
+        in_force = [handover for handover in self.handovers or () if handover.was_in_force(at)]
+        return in_force[-1].successor_id if in_force else self.member_id
+
+    def was_vacated_since(self, at: datetime) -> bool:
+        return any(
+            handover.successor_id is None and handover.handed_over_at >= at
+            for handover in self.handovers or ()
+        )
 
 
 class Deadline(Model):

@@ -20,7 +20,7 @@ from services.portal.client.cases.disputes import (
 from services.portal.client.cases.violation_cases import CaseFilter
 from services.portal.client.endpoints import all_pages
 from services.portal.client.models import Text
-from services.portal.documents.settlement import party_labels
+from services.portal.documents.party_labels import labels_for_new_offer
 from services.portal.views.disputes import dispute_forms as forms
 from services.portal.views.disputes import offers
 from services.portal.views.disputes.dispute_forms import ACTIONS
@@ -132,7 +132,7 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
     form.to.is_omitted = len(others) < 2
     dates = (row.due_on for row in form.commitments.rows)
     claimant = next((one.member_id for one in file.docket if one.action == "filing"), None)
-    labels = party_labels(file.dispute.current_party_ids, claimant)
+    labels = labels_for_new_offer(file.dispute, claimant)
     form.text.description = _(
         "The agreement calls the parties: %(parties)s",
         parties=_(", ").join(

@@ -6,6 +6,7 @@ from datetime import date
 from typing import Literal
 
 from services.portal.client.cases.disputes import Dispute, DisputeEntry
+from services.portal.client.cases.matters import Participant
 from services.portal.web.i18n import _, _lp
 from services.portal.web.progress import Stage, progress_line
 
@@ -22,19 +23,23 @@ STAGES = {
 
 @dataclass(frozen=True)
 class Offer:
-    """A settlement offer. ``addressees`` are the members that must accept it, and ``accepted_by`` those that have."""
+    """A settlement offer. ``addressees`` are the members that must accept it, and ``accepted_by`` those that have.
+
+    ``lacks_party`` means that a party which it would bind has withdrawn, so that it can settle nothing.
+    """
 
     entry: DisputeEntry
     status: OfferStatus
     addressees: list[str]
     accepted_by: list[str]
+    lacks_party: bool
 
     def can_be_refused_by(self, member: str | None) -> bool:
         return self.status == "open" and member in self.addressees
 
     def can_be_accepted_by(self, member: str | None) -> bool:
-        """A party accepts a second time if the last party that had not accepted has left."""
-        is_complete = set(self.addressees) <= set(self.accepted_by)
+        """A party accepts a second time if the last party that had not accepted has merged into another party."""
+        is_complete = set(self.addressees) <= set(self.accepted_by) and not self.lacks_party
         return self.can_be_refused_by(member) and (is_complete or member not in self.accepted_by)
 
 
@@ -61,6 +66,7 @@ def offers_in(dispute: Dispute, docket: Sequence[DisputeEntry]) -> dict[int, Off
             statuses.get(entry.number, "open" if _still_stands(dispute, entry) else "lapsed"),
             _addressees(dispute, entry),
             [a.member_id for a in acceptances if a.member_id and a.details.offer == entry.number],
+            lacks_party=_lacks_party(dispute, entry),
         )
         for entry in docket
         if entry.action == "offer"
@@ -73,7 +79,27 @@ def _still_stands(dispute: Dispute, offer: DisputeEntry) -> bool:
 
 def _addressees(dispute: Dispute, offer: DisputeEntry) -> list[str]:
     others = [party for party in dispute.current_party_ids if party != offer.member_id]
-    return [party for party in others if party in (offer.details.to or others)]
+    if not offer.details.to:
+        return others
+
+    holders = [place.holder for place in _places_bound_by(dispute, offer)]
+    return [party for party in others if party in (*offer.details.to, *holders)]
+
+
+def _places_bound_by(dispute: Dispute, offer: DisputeEntry) -> list[Participant]:
+    """Return the places that an offer's author and addressees held when it was made."""
+    places = [place for place in dispute.places if place.holder_at(offer.entered_at)]
+    if not offer.details.to:
+        return places
+
+    named = {offer.member_id, *offer.details.to}
+    return [place for place in places if place.holder_at(offer.entered_at) in named]
+
+
+def _lacks_party(dispute: Dispute, offer: DisputeEntry) -> bool:
+    return any(
+        place.was_vacated_since(offer.entered_at) for place in _places_bound_by(dispute, offer)
+    )
 
 
 def consents_to_mediation(docket: Sequence[DisputeEntry]) -> dict[str | None, bool]:

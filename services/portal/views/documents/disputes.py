@@ -7,7 +7,8 @@ from fastapi import APIRouter, Response
 
 from services.portal.client.cases.matters import Participant
 from services.portal.client.endpoints import all_pages
-from services.portal.documents.settlement import Settlement, party_labels
+from services.portal.documents.party_labels import labels_in_settlement
+from services.portal.documents.settlement import Settlement
 from services.portal.views.documents.responses import (
     members_at,
     not_found,
@@ -41,7 +42,7 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
         if one.since <= at and not (one.until and one.until < at)
     ]
     # A party that left after it had accepted is not bound. Up to 0.3.0, an offer stayed open after its author had left.
-    bound = {offer.member_id, *(one.member_id for one in present)}
+    bound = {offer.member_id, *(place.holder_at(at) for place in dispute.places)}
     agreeing = [offer, *(one for one in about if one.action == "acceptance")]
     consents = {
         one.member_id: one for one in reversed(agreeing) if one.member_id and one.member_id in bound
@@ -57,7 +58,9 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
         conclusion,
         consents,
         parties=list(members.values()),
-        labels=party_labels(offer.details.present_parties, claim.member_id, list(members)),
+        labels=labels_in_settlement(
+            dispute, offer, claimant=claim.member_id, signers=members, concluded_at=at
+        ),
         mediator=await _name_of(page, mediator) if mediator or offer.member_id is None else None,
     )
     back = Back(f"disputes/{id}", _("Dispute %(reference)s", reference=short_id(id)))

@@ -184,6 +184,7 @@ async def _render_form(page: Page, form: Form, action: str, ending: Ending) -> R
         _actions_of(ending)[action],
         Back(f"endings/{ending.id}", ending.name),
         "endings/form.html",
+        is_reversal=action == "reversal" or _actions_of(ending)[action] is APPROVE_REVERSAL,
         needs_approval=action == "reversal" and await needs_approval(page),
         **await _context_of(page, ending),
     )

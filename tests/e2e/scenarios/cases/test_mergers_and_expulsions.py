@@ -227,3 +227,24 @@ async def test_a_second_expulsion_does_not_say_that_the_unit_had_left(suite: Sui
         page = await PortalClient.of_unit(suite, scenario.units[B]).text(page_of(result))
         assert "already expelled" in page
         assert "had left" not in page
+
+
+async def test_agreement_keeps_the_successor_after_the_merger_is_reversed(suite: Suite) -> None:
+    async with association(suite, 3) as scenario:
+        case = await scenario.case(A)
+        dispute = await scenario.dispute(A, B)
+        ending = await merge_respondent(scenario, case, A, C)
+        offer = (await scenario.do(scenario.unit(B), dispute, "offer", **STATEMENT))["version"]
+        await scenario.do(scenario.unit(C), dispute, "acceptance", offer=offer)
+
+        registrar = PortalClient(suite, "reader", Role.REGISTRAR)
+        form = await registrar.text(f"/endings/{ending['id']}/reversal")
+        assert "Settlements and endings stand" in form
+        await scenario.with_role(Role.REGISTRAR).act(ending, "reversal", EVIDENCE)
+        await scenario.as_("second", Role.REGISTRAR).act(ending, "confirmation")
+        await wait_for_respondent(scenario, case, A)
+
+        successor = await scenario.public().get(f"/v1/members/{scenario.units[C]}")
+        member = PortalClient.of_unit(suite, scenario.units[A])
+        agreement = await member.text(f"{page_of(dispute)}/settlements/{offer}")
+        assert f"Party A: {successor['legal_name_en']}" in agreement

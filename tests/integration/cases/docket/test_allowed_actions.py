@@ -136,8 +136,8 @@ async def test_party_keeps_its_next_action_until_it_has_performed_it(
     await office.unit(B).post(f"{path}/acceptance", offer)
     assert await turn(B) == (None, "other_party")
     await office.unit(C).post(f"{path}/withdrawal", STATEMENT, headers=ANY_VERSION)
-    assert await turn(B) == ("acceptance", None)
-    assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "settled"
+    assert await turn(B) == ("offer", None)
+    assert (await office.unit(B).post(f"{path}/acceptance", offer))["status"] == "consultation"
 
 
 async def test_investigator_of_a_joined_case_is_not_asked_to_decide(office: CaseOffice) -> None:

@@ -1,0 +1,60 @@
+"""Derives the places in a matter from its participants and its docket.
+
+A place is stored when a merger or reversal affects its matter. Later withdrawals, and the mergers that releases up to
+0.4.0 applied, follow from the times at which the participants came and left.
+"""
+
+from datetime import datetime
+
+from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.matter import Matter, Participant
+from services.cases.docket.domain.place import Handover, Place
+
+
+def places_in(matter: Matter, capacity: Capacity) -> list[Place]:
+    """Return the places of the units that have or had ``capacity``, each with all its handovers."""
+    units = {p.holder: p for p in matter.participants if p.is_unit and p.capacity is capacity}
+    places = []
+    successors = set[str | None]()
+
+    for unit in sorted(units.values(), key=lambda unit: (unit.since, unit.holder)):
+        if unit.place is None and unit.holder in successors:
+            continue
+
+        place = unit.place or Place(unit.holder)
+        while place.holder and (left_at := units[place.holder].until):
+            place = place.handed_over(*_handovers_by(matter, units[place.holder], left_at))
+
+        places.append(place)
+        successors.update(handover.successor for handover in place.handovers)
+
+    return places
+
+
+def _handovers_by(matter: Matter, leaver: Participant, at: datetime) -> list[Handover]:
+    """Return the handovers by which a unit left, where none is stored."""
+    if withdrawn_at := _withdrawal_time(matter, leaver):
+        return [Handover(None, withdrawn_at, is_withdrawal=True)]
+
+    peers = [p for p in matter.participants if p.capacity is leaver.capacity]
+    leavers = [peer for peer in peers if peer.since < at and peer.until == at]
+    newcomers = [peer for peer in peers if peer.since == at]
+    if leavers != [leaver] or not newcomers:
+        return [Handover(None, at)]
+
+    # Several newcomers are a chain of mergers that was applied in one transaction.
+    newcomers.sort(key=lambda newcomer: newcomer.until != at)
+    return [Handover(newcomer.holder, at) for newcomer in newcomers]
+
+
+def _withdrawal_time(matter: Matter, leaver: Participant) -> datetime | None:
+    """Return when a party withdrew from a dispute, or None if it left by a merger."""
+    if matter.procedure is not DISPUTE:
+        return None
+
+    for entry in matter.entries:
+        is_own = entry.action is Action.WITHDRAWAL and entry.member_id == leaver.holder
+        if is_own and entry.entered_at == leaver.until:
+            # A request that waited for the lock can have an earlier time than the offer before it.
+            return max(earlier.entered_at for earlier in matter.entries[: entry.number])
+    return None
