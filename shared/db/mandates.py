@@ -14,12 +14,17 @@ from sqlalchemy import (
     Text,
     and_,
     bindparam,
-    exists,
     or_,
     select,
 )
 
-from shared.db.roster import MISTAKE, roster_mandates, roster_periods
+from shared.db.roster import (
+    MISTAKE,
+    is_annulled,
+    latest_real_version,
+    roster_mandates,
+    roster_periods,
+)
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.sql_time import NOW, TODAY
 from shared.db.transaction import Reader
@@ -70,7 +75,6 @@ def grant_params(grant: Grant) -> dict[str, Any]:
 _periods, _mandates = roster_periods.c, roster_mandates.c
 
 
-_later = roster_periods.alias("later")
 _member_id: Any = bindparam("member_id", type_=Text)
 _HELD_MANDATES = (
     select(_mandates.member_id, _periods.left_at, TODAY.label("today"))
@@ -82,11 +86,9 @@ _HELD_MANDATES = (
         is_valid_at(roster_mandates, NOW),
         _periods.ending.is_distinct_from(MISTAKE),
         or_(
-            bindparam("earlier", type_=Boolean),
-            ~exists().where(
-                _later.c.member_id == _periods.member_id,
-                _later.c.entered_version > _periods.entered_version,
-            ),
+            _periods.left_version.is_(None),  # spares current members the subqueries
+            _periods.entered_version == latest_real_version(_periods.member_id),
+            and_(bindparam("earlier", type_=Boolean), ~is_annulled(_periods.period_id)),
         ),
     )
     .distinct()

@@ -13,15 +13,18 @@ from sqlalchemy import (
     Boolean,
     CheckConstraint,
     Column,
+    ColumnElement,
     Date,
     Index,
     Integer,
+    ScalarSelect,
     Select,
     String,
     Table,
     Text,
     and_,
     any_,
+    exists,
     func,
     or_,
     select,
@@ -164,6 +167,38 @@ def was_member_at(version: Any, periods: Any = roster_periods) -> Any:
     return and_(
         periods.c.entered_version <= version,
         or_(periods.c.left_version.is_(None), periods.c.left_version > version),
+    )
+
+
+def is_annulled(period_id: Any) -> ColumnElement[bool]:
+    """Return a SQL condition that is true if a period was annulled as entered by mistake, and not restored since.
+
+    Each reversal of an ending adds a row for the same period, so the last row decides.
+    """
+    annulled = roster_periods.alias("annulled")
+    restored = roster_periods.alias("restored")
+    is_restored = exists().where(
+        restored.c.period_id == annulled.c.period_id,
+        restored.c.entered_version > annulled.c.entered_version,
+    )
+    return (
+        exists()
+        .where(annulled.c.period_id == period_id, annulled.c.ending == MISTAKE, ~is_restored)
+        .correlate_except(annulled)
+    )
+
+
+def latest_real_version(member_id: Any) -> ScalarSelect[int]:
+    """Return a SQL expression for the ``entered_version`` of the last row of a unit's latest real period.
+
+    A period is real unless it is annulled. The result is null if the unit never was a member.
+    """
+    periods = roster_periods.alias("real_periods")
+    return (
+        select(func.max(periods.c.entered_version))
+        .where(periods.c.member_id == member_id, ~is_annulled(periods.c.period_id))
+        .correlate_except(periods)
+        .scalar_subquery()
     )
 
 

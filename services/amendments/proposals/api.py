@@ -45,6 +45,7 @@ from services.amendments.proposals.errors import (
 )
 from services.amendments.proposals.schemas.proposals import (
     ExtendBallot,
+    OpenBallotsOut,
     Promulgate,
     ProposalOut,
     SubmitProposal,
@@ -217,6 +218,19 @@ async def submit_proposal(body: SubmitProposal, ctx: CurrentProposalsContext) ->
     """
     proposal = await proposals.submit_proposal(ctx.tx, ctx.actor, body.base_version, body.draft())
     return await ctx.proposal(proposal.id, created=True)
+
+
+@router.get(
+    "/open-ballots",
+    dependencies=[Depends(role(Role.REGISTRAR))],
+    summary="Count the open ballots",
+    tags=[READING],
+)
+async def count_open_ballots(ctx: CurrentProposalsContext) -> OpenBallotsOut:
+    """Tells registrars, who cannot read undecided proposals, whether a ballot is open. An imported entry that is
+    annulled during a ballot stays on its voter roll.
+    """
+    return OpenBallotsOut(count=await views.count_open_ballots(ctx.db))
 
 
 @router.get(

@@ -305,7 +305,7 @@ async def annul_imported_entries(
     import_id: ImportId, body: AnnulEntries, ctx: CurrentContext
 ) -> EntriesAnnulledOut:
     """Annul one entry of an import, or all of them, as entered by mistake. A second registrar must approve if
-    two-person approval is on. This is possible for 30 days, and only for units for which nobody has signed in.
+    two-person approval is on. This is possible for 30 days, and only for units for which nobody has signed in or acted.
 
     The register then lists the unit on no date, and its mandates and certificates end. The unit is e-mailed, and
     published bulletins get an erratum. Voter rolls and issued circulars do not change. The unit can be imported or apply

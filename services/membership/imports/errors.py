@@ -44,13 +44,11 @@ class ImportFileGone(Conflict):
 
 
 class NothingToAnnul(Conflict):
-    """An entry can be annulled only within 30 days of its import, and only if nobody has signed in for the member.
-    Record a withdrawal or a dissolution instead.
+    """An entry can be annulled only within 30 days of its import, and only if nobody has signed in or acted for the
+    member. Record a withdrawal or a dissolution instead.
 
     `GET /v1/imports/{import_id}/entries` gives the reason for each entry.
     """
 
-    zh = (
-        "仅可在导入后30日内、且无人代表该单位登录时撤销误录入的记录。其他情形请登记书面退出或注销。"
-    )
+    zh = "仅可在导入后30日内、且无人代表该单位登录或办理业务时撤销误录入的记录。其他情形请登记书面退出或注销。"
     title = Text("没有可以撤销的记录", "No entry can be annulled")

@@ -38,6 +38,7 @@ from services.membership.register.tables import (
     periods,
     register_changes,
 )
+from shared.db.acts import acts
 from shared.db.database import Database
 from shared.db.pagination import paginated
 from shared.db.rows import from_optional_row, from_row, from_rows, to_row
@@ -367,6 +368,10 @@ _HAS_SIGNED_IN = or_(
         claim_codes.c.member_id == periods.c.member_id,
         claim_codes.c.subject.is_(None),
         claim_codes.c.used_at >= imports.c.created_at,
+    ),
+    exists().where(  # a client of the API reports no sign-in
+        acts.c.member_id == periods.c.member_id,
+        acts.c.at >= register_changes.c.recorded_at,
     ),
 )
 ENTRIES = paginated(

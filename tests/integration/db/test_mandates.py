@@ -35,3 +35,11 @@ async def test_old_mandates_end_when_the_unit_is_a_member_again(
         assert await acting(unit) == [after]
         register.end(unit, entered_by_mistake=True)
         assert after not in await acting(unit), "an annulled entry leaves no access"
+        assert await acting(unit) == [before], "nor does it end the access of a former member"
+
+        register.reinstate(unit)
+        register.end(unit)
+        assert await acting(unit) == [after]
+        register.reinstate(unit)
+        register.end(unit, entered_by_mistake=True)
+        assert await acting(unit) == [before]

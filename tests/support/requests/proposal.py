@@ -167,6 +167,10 @@ async def retract_proposal_objection(world: World) -> Request:
     return Request("DELETE", (await object_to_proposal(world)).path, Who.FULL)
 
 
+async def count_open_ballots(_: World) -> Request:
+    return Request("GET", "/v1/proposals/open-ballots", Who.REGISTRAR)
+
+
 async def list_proposals(_: World) -> Request:
     return Request("GET", "/v1/proposals", Who.PUBLIC)
 
@@ -261,6 +265,7 @@ PROPOSAL_REQUESTS = (
     enter_minutes,
     object_to_proposal,
     retract_proposal_objection,
+    count_open_ballots,
     list_proposals,
     read_proposal,
     read_proposal_redline,

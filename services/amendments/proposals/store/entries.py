@@ -3,23 +3,23 @@
 from collections.abc import Sequence
 from datetime import date
 
-from shared.db.roster import MISTAKE
+from sqlalchemy import bindparam, func, or_, select
+
+from shared.db.roster import is_annulled, roster_periods
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
 from shared.kernel.time_limits import start_of
 
+_MEMBERS_ON = select(func.count(roster_periods.c.member_id.distinct())).where(
+    roster_periods.c.opened_on <= bindparam("day"),
+    or_(roster_periods.c.left_version.is_(None), roster_periods.c.left_at > bindparam("start")),
+    ~is_annulled(roster_periods.c.period_id),
+)
+
 
 async def members_on(db: Reader, day: date) -> int:
     """Return the number of organizations that were members on ``day``."""
-    count: int = await db.value(
-        """
-        SELECT count(DISTINCT member_id) FROM roster_periods
-        WHERE opened_on <= :day AND (left_version IS NULL OR left_at > :start) AND ending IS DISTINCT FROM :mistake
-        """,
-        mistake=MISTAKE,
-        day=day,
-        start=start_of(day, db.zone),
-    )
+    count: int = await db.value(_MEMBERS_ON, day=day, start=start_of(day, db.zone))
     return count
 
 

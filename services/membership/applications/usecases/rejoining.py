@@ -10,7 +10,7 @@ from services.membership.applications.domain.application import Application
 from services.membership.applications.usecases.notifications import notify_registrars_of_application
 from services.membership.register.domain.mandate import MandateKind
 from services.membership.register.domain.member import Member
-from services.membership.register.domain.particulars import Particulars, effective_rows
+from services.membership.register.domain.particulars import Particulars
 from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.domain.rules import checked_identifier
 from services.membership.register.store import members
@@ -97,7 +97,12 @@ def _last_account(former: Member) -> str | None:
 
     The account matters because anyone can put that person's name in an application.
     """
-    legal = [m for m in former.mandates if m.kind is MandateKind.LEGAL_REPRESENTATIVE]
+    annulled = {period.id for period in former.periods if period.entered_by_mistake}
+    legal = [
+        m
+        for m in former.mandates
+        if m.kind is MandateKind.LEGAL_REPRESENTATIVE and m.period_id not in annulled
+    ]
     return max(legal, key=lambda m: m.valid_from).subject.sub if legal else None
 
 
@@ -106,9 +111,7 @@ def _last_particulars(former: Member) -> Particulars:
 
     Changes scheduled for a later date are ignored, because they never took effect.
     """
-    ended = former.periods[-1].ended
-    *_, last = effective_rows(former.particulars, ended.effective_on if ended else None)
-    return last.particulars
+    return former.effective_particulars()[-1].particulars
 
 
 async def register_founding_unit(

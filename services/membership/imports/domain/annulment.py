@@ -11,6 +11,7 @@ from services.membership.register.domain.facts import EndingNotified, EndingStag
 from services.membership.register.domain.member import Member
 from services.membership.register.domain.period import AnnouncedEnding, Ending, Moment
 from shared.kernel.actor import Subject
+from shared.kernel.time_limits import civil_day
 
 ANNULMENT_PERIOD = timedelta(days=30)
 
@@ -19,7 +20,7 @@ class AnnulmentBar(StrEnum):
     """The reason why an imported entry cannot be annulled.
 
     `ended`: the membership that the import opened has ended or is annulled. `too_late`: the import is more than 30 days
-    old. `signed_in`: somebody has signed in for the member.
+    old. `signed_in`: somebody has signed in or acted for the member.
     """
 
     ENDED = "ended"
@@ -51,6 +52,21 @@ class ImportedEntry:
         if self.today > self.annullable_until:
             return AnnulmentBar.TOO_LATE
         return AnnulmentBar.SIGNED_IN if self.has_signed_in else None
+
+
+def detach_earlier_membership(unit: Member, at: Moment) -> bool:
+    """Separate an entry from the membership that a successful appeal joined to it. Return whether there was one.
+
+    That membership is real, so it must be reinstated once the entry is annulled.
+    """
+    *earlier, entry = (period for period in unit.periods if not period.entered_by_mistake)
+    if not earlier or not earlier[-1].is_joined:
+        return False
+
+    earlier[-1].is_joined = False
+    earlier[-1].opened_on = entry.opened_on
+    entry.opened_on = civil_day(entry.opened_at, at.zone)
+    return True
 
 
 def annul(

@@ -5,7 +5,11 @@ from dataclasses import replace
 
 from services.membership.bulletins.usecases import publish_annulment_errata
 from services.membership.imports import store
-from services.membership.imports.domain.annulment import ImportedEntry, annul
+from services.membership.imports.domain.annulment import (
+    ImportedEntry,
+    annul,
+    detach_earlier_membership,
+)
 from services.membership.imports.errors import NothingToAnnul
 from services.membership.register.store import members
 from services.membership.register.usecases import lock_register
@@ -30,12 +34,22 @@ async def annul_entries(
         raise NothingToAnnul
     approver = await require_approval(tx, _question(entries)) or by
     units = await members.get_members(tx, [entry.member_id for entry in entries])
-    changes, at = [], register.moment
+
+    changes = []
+    continuing = []
+    at = register.moment
     for unit in units.values():
+        if detach_earlier_membership(unit, at):
+            continuing.append(unit)
         changes.append((unit, annul(unit, new_id("end"), reason, by, approver, at)))
         at = replace(at, register_version=at.register_version + 1)
     await register.record_changes(*changes)
-    await publish_annulment_errata(tx, [units[entry.member_id] for entry in entries])
+
+    for unit in continuing:
+        await register.record_changes((unit, unit.reinstate(unit.latest_period, register.moment)))
+
+    in_file_order = (units[entry.member_id] for entry in entries)
+    await publish_annulment_errata(tx, [unit for unit in in_file_order if not unit.is_member])
     return len(entries)
 
 

@@ -15,6 +15,7 @@ from services.membership.personal_data.domain import (
 )
 from services.membership.personal_data.store.erasure import is_not_erased
 from services.membership.personal_data.tables import open_matters
+from services.membership.register.store.periods import details_annulled_at, is_real, retained_from
 from shared.db.personal import findings_from_rows, person_params, with_acts
 from shared.db.transaction import Reader, Transaction
 from shared.kernel.actor import Subject
@@ -56,12 +57,12 @@ _APPLICATIONS = f"""
 requests, but not from retention periods, which are the association's own decision.
 """
 
-_MANDATES = """
+_MANDATES = f"""
     SELECT 'mandate', m.id, 0, m.member_id, NULL, false,
-           least(valid_until, removed_at, p.ended_at), jsonb_build_object('name', name), false
+           least(valid_until, removed_at, {retained_from("p")}), jsonb_build_object('name', name), false
     FROM asked, mandates AS m JOIN periods AS p ON p.id = m.period_id
     WHERE kind = 'entrusted' AND name <> '' AND (is_all OR m.subject = asked.subject)
-"""
+"""  # noqa: S608 - only constants are inserted
 
 _INVITATIONS = f"""
     SELECT 'invitation', c.id, 0, member_id, NULL, false, least(used_at, superseded_at, expires_at),
@@ -73,21 +74,31 @@ _INVITATIONS = f"""
                                       AND m.name = invitation ->> 'name' AND used_at IS NOT NULL))
 """  # noqa: S608 - only constants are inserted
 
-_CONTACTS = """
+_CONTACTS = f"""
     SELECT 'contact', p.member_id, entered_version, p.member_id, NULL, is_present AND left_at IS NOT NULL,
-           CASE WHEN is_present THEN left_at ELSE timezone(:zone, CAST(valid_until AS timestamp)) END,
+           CASE WHEN used_until IS NOT NULL THEN greatest(used_until, {details_annulled_at("p")}) END,
            jsonb_build_object('contact_email', contact_email, 'contact_phone', contact_phone), false
     FROM asked, particulars AS p JOIN (
-        SELECT member_id, CASE WHEN every(ended_at IS NOT NULL) THEN max(ended_at) END AS left_at
+        SELECT member_id, CASE WHEN every(ended_at IS NOT NULL) THEN coalesce(
+            max(ended_at) FILTER (WHERE {is_real("periods")}), max({retained_from("periods")})) END AS left_at
         FROM periods GROUP BY member_id
     ) AS units USING (member_id), LATERAL (SELECT EXISTS (
         SELECT FROM particulars AS same
         WHERE same.member_id = p.member_id AND lower(same.contact_email) = lower(p.contact_email)
           AND coalesce(same.valid_until > CAST(timezone(:zone, least(now, left_at)) AS date), true)
-    ) AS is_present) AS present
+    ) OR left_at IS NOT NULL AND lower(p.contact_email) IN (
+        SELECT lower(own.contact_email) FROM particulars AS own
+        WHERE own.member_id = p.member_id AND own.valid_from <= CAST(timezone(:zone, left_at) AS date)
+          AND NOT own.is_pending AND {details_annulled_at("own")} IS NULL
+        ORDER BY own.valid_from DESC, own.entered_version DESC LIMIT 1
+    ) AS is_present) AS present, LATERAL (
+        SELECT CASE WHEN is_present THEN left_at ELSE timezone(:zone, CAST(valid_until AS timestamp)) END AS used_until
+    ) AS used
     WHERE (contact_email <> '' OR contact_phone IS NOT NULL) AND (is_all OR lower(contact_email) = address)
+"""  # noqa: S608 - only constants are inserted
+"""``is_present`` is true if the address is the unit's current one, or was when the unit left, even if an annulled
+entry replaced it on that day.
 """
-"""``is_present`` is true if the address is the unit's current one, or was when the unit left."""
 
 _HELD = f"""
     WITH asked AS (

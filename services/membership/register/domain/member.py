@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
-from itertools import takewhile
 
 from services.membership.register.domain.facts import (
     CancellationKnown,
@@ -32,6 +31,7 @@ from services.membership.register.domain.mandate import (
 from services.membership.register.domain.particulars import (
     Particulars,
     ParticularsRow,
+    effective_rows,
     history_after_joining,
 )
 from services.membership.register.domain.period import (
@@ -75,7 +75,8 @@ NOTHING_TO_RETRACT_ERRORS = {
 class Member:
     """An organization that is or was a member, with its complete record in the register.
 
-    - ``periods``: the membership periods in chronological order. They do not overlap, and only the last can be active.
+    - ``periods``: the membership periods and annulled entries, in the order in which they were opened. Only
+      ``latest_period`` can be active, and annulled entries can follow it.
     - ``pending``: scheduled terminations. A confirmed one takes effect at its time, even if ``apply_due`` has not
       recorded it yet.
     - ``settled``: announced terminations that have no effect.
@@ -95,8 +96,18 @@ class Member:
 
     @property
     def current(self) -> Period | None:
-        """The current membership period: the last period if no termination is recorded for it, otherwise None."""
-        return self.periods[-1] if self.periods and self.periods[-1].is_running else None
+        """The current membership period: the latest period if no termination is recorded for it, otherwise None."""
+        return self.latest_period if self.periods and self.latest_period.is_running else None
+
+    @property
+    def latest_period(self) -> Period:
+        """The latest real period. Only for a unit that never was a member is it the last annulled entry."""
+        return (self.memberships or self.periods)[-1]
+
+    @property
+    def last_ended_period(self) -> Period:
+        """The period whose termination or annulment was recorded last."""
+        return max(self.periods, key=lambda period: period.ended_version or 0)
 
     @property
     def memberships(self) -> list[Period]:
@@ -125,8 +136,32 @@ class Member:
 
     def particulars_day(self, today: date) -> date:
         """Return the day whose details are current: today, or the day of leaving, when scheduled changes lapse."""
-        ended = self.periods[-1].ended
+        ended = self.latest_period.ended
         return min(today, ended.effective_on) if ended else today
+
+    def effective_particulars(self) -> list[ParticularsRow]:
+        """Return the unit's details up to the end of its latest period, without those of other, annulled entries."""
+        latest = self.latest_period
+        left_on = latest.ended.effective_on if latest.ended else None
+        annulled = [
+            range(period.opened_version, period.ended_version or 0)
+            for period in self.periods
+            if period.entered_by_mistake and period is not latest
+        ]
+        return [
+            row
+            for row in effective_rows(self.particulars, left_on)
+            if not any(row.entered_version in versions for versions in annulled)
+        ]
+
+    def find_reopenable_period(self, ending_id: str) -> Period | None:
+        """Return the period that ``ending_id`` ended, if it is the latest real period or the last one to have ended."""
+        if self.is_member:
+            return None
+        for period in (self.latest_period, self.last_ended_period):
+            if period.ended and period.ended.id == ending_id:
+                return period
+        return None
 
     def require_active_period(self, now: datetime) -> Period:
         """Return the membership period that is active at ``now``, or raise ``NotMember``."""
@@ -180,27 +215,38 @@ class Member:
         last = earlier[-1].ended if earlier else None
         if last:
             opened_at = max(opened_at, last.effective_at)
-        if particulars is not None:
-            row = ParticularsRow(day, at.register_version, particulars)
-            self._replace_mistaken_particulars(day)
-            self.particulars = history_after_joining(
-                self.particulars, row, last.effective_on if last else None
-            )
+        if particulars is None:
+            self._restore_particulars(day, at)
+        else:
+            self._start_particulars(ParticularsRow(day, at.register_version, particulars))
         self.periods.append(
             Period(period_id, day, opened_at, at.register_version, basis, application_id)
         )
         self.version += 1
         return (PeriodOpened(period_id, basis, application_id, day, at.register_version),)
 
-    def _replace_mistaken_particulars(self, day: date) -> None:
-        """Move the details of an annulled entry to ``day``, so that those of the new period replace them."""
-        mistaken = [*takewhile(lambda p: p.entered_by_mistake, reversed(self.periods))]
-        self.particulars = [
-            replace(row, valid_from=day)
-            if mistaken and row.entered_version >= mistaken[-1].opened_version
+    def _annulled_since_leaving(self) -> list[Period]:
+        """Return the annulled entries that were made after the unit's latest real period had ended."""
+        left_version = max((period.ended_version or 0 for period in self.memberships), default=0)
+        return [p for p in self.periods if p.entered_by_mistake and p.opened_version > left_version]
+
+    def _start_particulars(self, first: ParticularsRow) -> None:
+        """Add the details with which a membership starts or resumes. They replace those of annulled entries."""
+        annulled = self._annulled_since_leaving()
+        history = [
+            replace(row, valid_from=first.valid_from)
+            if annulled and row.entered_version >= annulled[0].opened_version
             else row
             for row in self.particulars
         ]
+        ended = self.latest_period.ended if self.memberships else None
+        left_on = ended.effective_on if ended else None
+        self.particulars = history_after_joining(history, first, left_on)
+
+    def _restore_particulars(self, day: date, at: Moment) -> None:
+        """Make the details with which the unit left valid again from ``day``, if an annulled entry replaced them."""
+        if self._annulled_since_leaving() and (rows := self.effective_particulars()):
+            self._start_particulars(ParticularsRow(day, at.register_version, rows[-1].particulars))
 
     def announce_withdrawal(
         self, ending_id: str, day: date | None, notice: WaitingPeriod, at: Moment
@@ -291,16 +337,17 @@ class Member:
             self.require_active_period(at.now)
             return self._call_off(pending, EndingOutcome.ANNULLED, at.now)
         for rule in ANNULMENT_RULES:
-            rule(annulment, self.periods)
+            rule(annulment, self.memberships)
         if annulment.outcome is AnnulmentOutcome.READMITTED:
             day = annulment.readmitted_from
             return self.accede(period_id, AccessionBasis.READMITTED, at, from_day=day)
-        return self.reinstate(at)
+        return self.reinstate(self.latest_period, at)
 
-    def reinstate(self, at: Moment) -> tuple[Fact, ...]:
-        """Reopen the last membership period, as if it had never ended."""
-        period = self.periods[-1]
+    def reinstate(self, period: Period, at: Moment) -> tuple[Fact, ...]:
+        """Reopen a membership period, as if it had never ended."""
         if period.ended:
+            if not period.entered_by_mistake:
+                self._restore_particulars(period.ended.effective_on, at)
             self.settled.append(SettledEnding(period.ended, EndingOutcome.ANNULLED, at.now))
         period.ended = period.ended_version = None
         self.version += 1
@@ -387,7 +434,7 @@ class Member:
         Returns None if the unit is still a member or never was one.
         """
         if self.current is None:
-            return self.periods[-1].ended if self.periods else None
+            return self.latest_period.ended if self.periods else None
         due = [e for e in self.pending if e.effective_at <= now and not e.is_unconfirmed]
         return min(due, key=lambda e: (e.effective_at, e.announced_at), default=None)
 
@@ -404,7 +451,7 @@ class Member:
         return (EndingAnnounced(ending.kind, ending.effective_on),)
 
     def _end(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
-        period, version = self.periods[-1], at.register_version
+        period, version = self.latest_period, at.register_version
         period.ended, period.ended_version = ending, version
         losers = [other for other in self.pending if other is not ending]
         self.pending, self.correction = [], None
@@ -419,7 +466,8 @@ class Member:
                 ending.successor_id,
                 ending.entered_by_mistake,
             ),
-            *self._make_moot(losers, ending, at.now),
+            # After an annulment, the unit is gone because its latest real period has ended.
+            *self._make_moot(losers, self.latest_period.ended or ending, at.now),
         )
 
     def _call_off(

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
+from services.membership.register.store.periods import is_superseded
 from shared.db.disclaimers import disclaimed_by
 from shared.db.rows import from_rows
 from shared.db.transaction import Reader
@@ -16,7 +17,7 @@ _CONFLICTS = f"""
     SELECT m.member_id FROM mandates m JOIN periods p ON p.id = m.period_id
     WHERE m.subject = :officer
       AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > coalesce(p.ended_at, procedure_now())
-      AND NOT EXISTS (SELECT FROM periods later WHERE later.member_id = p.member_id AND later.opened_version > p.opened_version)
+      AND (p.ending_id IS NULL OR NOT {is_superseded("p")})
       AND m.member_id NOT IN ({disclaimed_by(":officer")})
 """  # noqa: S608 - a constant
 
@@ -72,14 +73,14 @@ async def waiting_entries(db: Reader) -> list[WaitingEntry]:
     return from_rows(
         WaitingEntry,
         await db.rows(
-            """
+            f"""
         WITH entries AS (
             SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,
-                   concat(correction #>> '{entered_by,issuer}', ' ', correction #>> '{entered_by,sub}') AS entered_by
+                   concat(correction #>> '{{entered_by,issuer}}', ' ', correction #>> '{{entered_by,sub}}') AS entered_by
             FROM members WHERE correction IS NOT NULL
           UNION ALL
             SELECT 'members/' || u.id || '/representatives/' || m.id, u.updated_at, ARRAY[u.id::text], u.id,
-                   concat(m.revocation #>> '{entered_by,issuer}', ' ', m.revocation #>> '{entered_by,sub}')
+                   concat(m.revocation #>> '{{entered_by,issuer}}', ' ', m.revocation #>> '{{entered_by,sub}}')
             FROM mandates m JOIN periods p ON p.id = m.period_id JOIN members u ON u.id = m.member_id
             WHERE m.revocation IS NOT NULL AND p.ending_id IS NULL
               AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > procedure_now()
@@ -91,7 +92,7 @@ async def waiting_entries(db: Reader) -> list[WaitingEntry]:
             WHERE e.outcome IS NULL AND CASE
                 WHEN p.id IS NULL THEN e.confirmed_by IS NULL AND (e.entered_by IS NOT NULL OR json_array_length(e.objections) > 0)
                 ELSE e.reversal IS NOT NULL
-                     AND NOT EXISTS (SELECT FROM periods later WHERE later.member_id = p.member_id AND later.opened_version > p.opened_version)
+                     AND NOT {is_superseded("p")}
                      AND NOT EXISTS (SELECT FROM endings moot WHERE moot.member_id = e.member_id AND moot.kind = 'cancelled'
                                      AND moot.outcome = 'moot' AND moot.settled_at >= p.ended_at)
             END
@@ -106,6 +107,6 @@ async def waiting_entries(db: Reader) -> list[WaitingEntry]:
             SELECT legal_name_zh, legal_name_en FROM particulars WHERE member_id = named AND NOT is_pending
             ORDER BY valid_from DESC, entered_version DESC LIMIT 1
         ) names ON true
-        """
+        """  # noqa: S608 - only constants are inserted
         ),
     )

@@ -5,7 +5,7 @@ from typing import Any
 
 from services.notifications.delivery.store import messages
 from services.notifications.endpoints import store as endpoints
-from services.notifications.endpoints.domain.endpoint import most_recently_retired
+from services.notifications.endpoints.domain.endpoint import Endpoint, most_recently_retired
 from services.notifications.notices.domain.message import Message, message_of_member_change
 from services.notifications.notices.wording import EVENT_TYPES
 from shared.contracts.membership import AccessionBasis, MemberAcceded, MemberEnded
@@ -28,9 +28,7 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
     for event in events:
         of_member = [endpoint for endpoint in known if endpoint.member_id == event.member_id]
         if isinstance(event, MemberAcceded) and event.basis is AccessionBasis.REINSTATED:
-            for endpoint in most_recently_retired(of_member, start_of(event.effective_on, tx.zone)):
-                endpoint.revive(tx.now)
-                await endpoints.save_endpoint(tx, endpoint)
+            await _revive_endpoints(tx, event, of_member)
         data = event.model_dump(mode="json", include=set(EVENT_TYPES[event.type].example))
         about = "representatives" if "representative_id" in data else "history"
         link = f"/v1/members/{event.member_id}/{about}"
@@ -43,3 +41,20 @@ async def create_member_webhooks(tx: Transaction, events: Sequence[Any]) -> None
                 await endpoints.save_endpoint(tx, endpoint)
     await messages.add_messages(tx, *to_send)
     await messages.add_messages(tx, *to_store, has_receivers=False)
+
+
+async def _revive_endpoints(
+    tx: Transaction, event: MemberAcceded, candidates: Sequence[Endpoint]
+) -> None:
+    """Reactivate the endpoints of a reinstated period, but none that an annulled entry has added since its end."""
+    if left_at := await endpoints.find_exit_before_later_entry(tx, event.period_id):
+        # The contact address was retired again with that entry. ``ContactsAnnounced`` reactivates it.
+        candidates = [
+            endpoint
+            for endpoint in candidates
+            if not endpoint.is_mail and endpoint.created_at <= left_at
+        ]
+
+    for endpoint in most_recently_retired(candidates, start_of(event.effective_on, tx.zone)):
+        endpoint.revive(tx.now)
+        await endpoints.save_endpoint(tx, endpoint)

@@ -103,6 +103,7 @@ class Proposal(Content):
     created_at: datetime
     updated_at: datetime
     without_ballot: WithoutBallot | None = None
+    annulled_entries: int = 0
 
     @property
     def has_ballot(self) -> bool:
@@ -116,6 +117,10 @@ class Proposal(Content):
     @property
     def missing_seconders(self) -> int:
         return max(1, (self.needed.needed or 0) - self.supporters)
+
+
+class OpenBallots(Model):
+    count: int
 
 
 class RuleEffect(Model):
@@ -135,6 +140,9 @@ class ProposalsApi(Endpoints):
 
     async def with_document(self, number: str, limit: int) -> Listing[Proposal]:
         return await self._get(Listing[Proposal], "proposals", document_number=number, limit=limit)
+
+    async def open_ballots(self) -> OpenBallots:
+        return await self._get(OpenBallots, "proposals", "open-ballots")
 
     async def next_number(self) -> NextNumber:
         return await self._get(NextNumber, "proposals", "next-document-number")

@@ -5,6 +5,7 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.api import Refused
 from services.portal.client.endpoints import all_pages
 from services.portal.views.members.member_context import needs_approval
 from services.portal.web.fields import TextField
@@ -57,4 +58,13 @@ async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Respons
         "imports/annulment.html",
         annullable=[one for one in entries if not one.barred_because],
         barred=[one for one in entries if one.barred_because],
+        open_ballots=await _count_open_ballots(page),
     )
+
+
+async def _count_open_ballots(page: CurrentPage) -> int | None:
+    """Return the number of open ballots, or None if the amendments service is unavailable."""
+    try:
+        return (await page.api.proposals.open_ballots()).count
+    except Refused:
+        return None

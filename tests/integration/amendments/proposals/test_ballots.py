@@ -6,6 +6,7 @@ import pytest
 
 from deploy.demo.caller import if_match, path_of
 from services.amendments.proposals.errors import UnknownProposalOfRoll
+from services.amendments.proposals.store.votes import non_voters
 from shared.contracts.membership import Ending
 from shared.db.roster_changes import rebuild_roster
 from shared.kernel.actor import Role, Scope, Subject
@@ -204,3 +205,35 @@ async def test_voters_get_a_confirmation_and_non_voters_get_repeated_reminders(
         assert await office.run_timer("reminders") == 1
     assert await office.scalar("SELECT remind_at FROM proposals") is None
     assert len(await office.announced("amendments.proposal.reminder_due.v1")) == 3
+
+
+async def test_a_member_whose_entry_was_annulled_and_replaced_can_vote(office: Office) -> None:
+    replaced, restored, gone = await office.members(3)
+    ballot = await office.open()
+    for unit in (replaced, restored, gone):
+        office.register.end(unit, entered_by_mistake=True)
+    office.register.reinstate(restored)
+    office.register.accede(replaced)
+    office.register.appoint(replaced, Subject(ISSUER, f"rep of {replaced}"), Scope.VOTE)
+    await office.sync_roster()
+
+    assert (await office.as_member(replaced).get(path_of(ballot)))["allowed_actions"] == ["vote"]
+    async with office.database.begin() as tx:
+        assert await non_voters(tx, ballot["id"]) == sorted([replaced, restored])
+    await office.votes(ballot, [replaced, restored])
+    assert (await office.vote(ballot, gone)).is_client_error
+
+    decided = await office.count(ballot)
+    assert (decided["tally"]["consenting"], decided["tally"]["units"]) == (2, 3)
+    assert decided["annulled_entries"] == 2
+    record = await office.public.get(f"{path_of(ballot)}/record")
+    assert verify_record(record, seal=decided["seal"]).errors == []
+
+
+async def test_a_registrar_learns_how_many_ballots_are_open(office: Office) -> None:
+    registrar = office.app.as_("registrar", Role.REGISTRAR)
+    await office.members(1)
+    ballot = await office.open()
+    assert await registrar.get("/v1/proposals/open-ballots") == {"count": 1}
+    await office.at(ballot["closes_at"])
+    assert await registrar.get("/v1/proposals/open-ballots") == {"count": 0}

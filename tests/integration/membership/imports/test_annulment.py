@@ -2,7 +2,10 @@
 
 from dataclasses import replace
 
+import pytest
+
 from services.membership.imports.usecases.imports import run_imports
+from services.membership.personal_data.store.held import find_held_data
 from shared.contracts.membership import EntryAnnulled, MemberEnded
 from shared.kernel.actor import Role
 from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
@@ -139,3 +142,81 @@ async def test_the_form_of_a_written_withdrawal_names_the_earliest_date_and_move
     (ending,) = await office.registrar.list_all("/v1/endings")
     assert ending["effective_on"] == earliest
     assert ending["evidence"] == f"退会函 (dated {letter['letter_on']})"
+
+
+async def test_an_entry_is_protected_by_an_action_through_the_api(office):
+    path, (active, idle) = await imported(office)
+    await office.app.as_(f"dev:{active.member_id}").post(f"{active.path}/certificates", expect=201)
+    await office.registrar.post(f"{idle.path}/certificates", expect=201)
+    assert await bars(office, path) == ["signed_in", None]
+
+
+async def brought_back(office, unit):
+    """Import a former member from an old list, with another name and address. Return the import's path."""
+    await one_registrar_decides(office)
+    file = member_list_csv(replace(unit, name="旧名单上的名称有限公司"))
+    job = await office.import_file(file, query="&joins_today=true")
+    assert job["status"] == "done"
+    return f"/v1/imports/{job['id']}"
+
+
+async def held_contacts(office):
+    async with office.database.begin() as tx:
+        return [data for data in await find_held_data(tx) if data.place.kind == "contact"]
+
+
+@pytest.mark.parametrize("days_later", [0, 3])
+async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_later):
+    unit = await office.member()
+    await office.withdraw(unit)
+    left_on = await office.today()
+    history = await office.public.get(f"{unit.path}/history")
+    await office.skip(days_later * DAY)
+    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+
+    shown = await office.read(unit)
+    assert (shown["ceased_on"], shown["entered_by_mistake"]) == (str(left_on), False)
+    assert await office.public.get(f"{unit.path}/history") == history
+    assert len(await office.chair(unit).list_all("/v1/mandates")) == 1
+    contact, _ = await held_contacts(office)
+    assert (contact.over_on, contact.is_last) == (left_on, True)
+
+    withdrawal, annulment = (f"/v1/endings/{p['ending_id']}" for p in shown["details"]["periods"])
+    assert (await office.registrar.get(withdrawal))["allowed_actions"] == ["reversal"]
+    await office.registrar.post(f"{withdrawal}/reversal", {"evidence": "并未退会"})
+    assert (await office.registrar.get(annulment))["allowed_actions"] == []
+    await office.registrar.post(f"{annulment}/reversal", {"evidence": "入会批复"}, 409)
+
+    await advance_to_next_month(office)
+    assert (await edition(office, 1))["renamed_count"] == 0
+
+
+@pytest.mark.parametrize("wins_first", [False, True])
+async def test_an_expelled_member_that_wins_its_appeal_is_back_despite_an_annulled_entry(
+    office, wins_first
+):
+    unit = await office.member()
+    before = await office.read(unit)
+    await office.skip(DAY)
+    won = office.annulment_of(await office.cancel(unit, deciders=[]), "never_ceased")
+    await office.skip(DAY)
+    path = await brought_back(office, unit)
+
+    if wins_first:
+        await office.deliver(office.cases, won)
+    await office.registrar.post(f"{path}/annulment", REASON)
+    if not wins_first:
+        await office.deliver(office.cases, won)
+
+    after = await office.read(unit)
+    for name in ("status", "member_since", "legal_name_zh"):
+        assert after[name] == before[name]
+    await office.chair(unit).post(f"{unit.path}/certificates", expect=201)
+    assert (await office.withdraw(unit))["status"] == "ceased"
+
+
+async def test_retention_of_an_annulled_entry_counts_from_the_annulment(office):
+    await one_registrar_decides(office)
+    path, _ = await imported(office, 1)
+    await office.registrar.post(f"{path}/annulment", REASON)
+    assert [contact.over_on for contact in await held_contacts(office)] == [await office.today()]
