@@ -535,7 +535,8 @@ async def block_circular(
     circular_id: CircularId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """Permanently erases the text of a circular that was sent by mistake, once a second secretary or a registrar
-    approves the request. Corrections with the same text are erased too.
+    approves the request. The same text is also erased from its original, its corrections and its copies for missed
+    members.
 
     The title, hash, reasons and attached files remain. The addressees are notified and no longer have to acknowledge
     the circular. Copies that were already delivered cannot be recalled.
@@ -553,7 +554,7 @@ async def block_circular_document(
     circular_id: CircularId, id: DocumentId, body: BlockContent, ctx: CurrentCircularsContext
 ) -> CircularOut:
     """Permanently erases an attached file that was sent by mistake, once a second secretary or a registrar approves the
-    request. Copies attached to corrections are erased too.
+    request. The same file is also erased from the circular's original, corrections and copies for missed members.
 
     The file's title and hash move to the circular's `blocked` list, and the addressees are notified. Copies that were
     already downloaded cannot be recalled.

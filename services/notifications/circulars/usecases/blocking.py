@@ -39,7 +39,7 @@ MAX_UNITS_PER_EVENT = 3_000
 
 
 async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circular:
-    """Erase the text of an issued circular and of any corrections with the same text.
+    """Erase the text of an issued circular and of any corrections or copies for missed members with the same text.
 
     This requires a second officer's approval.
     """
@@ -71,7 +71,7 @@ async def block_text(tx: Transaction, circular_id: str, reasons: str) -> Circula
 async def block_document(
     tx: Transaction, circular_id: str, document_id: str, reasons: str
 ) -> Circular:
-    """Erase a file of an issued circular, and any copies attached to its corrections.
+    """Erase a file of an issued circular, also from its corrections and its copies for missed members.
 
     This requires a second officer's approval.
     """
@@ -102,7 +102,7 @@ async def read_circular(db: Reader, circular_id: str, actor: Actor) -> Circular:
 
 
 async def _lock_for_blocking(tx: Transaction, circular_id: str) -> tuple[Circular, list[Circular]]:
-    editions = await blocking.lock_correction_chain(tx, circular_id)
+    editions = await blocking.lock_editions(tx, circular_id)
     circular = next((one for one in editions if one.id == circular_id), None)
     if circular is None:
         raise NotFound
@@ -121,10 +121,14 @@ async def _finish_blocking(
     """
     for one in same:
         await circulars.save_circular(tx, one)
-    sent = [await blocking.notice_about(tx, one.id) for one in same if one.issued_at]
-    for batch in batch_units(sorted(await blocking.recipient_ids(tx, *sent)), MAX_UNITS_PER_EVENT):
-        about = _event_fields(circular) | {"file_name": file, "reasons": reasons}
-        await tx.publish(CircularBlocked(**about, members=batch))
+
+    issued = [edition for edition in same if edition.issued_at]
+    for named, members in await _group_recipients(tx, circular, issued):
+        about = _event_fields(named) | {"file_name": file, "reasons": reasons}
+        for batch in batch_units(sorted(members), MAX_UNITS_PER_EVENT):
+            await tx.publish(CircularBlocked(**about, members=batch))
+
+    sent = [await blocking.notice_about(tx, edition.id) for edition in issued]
     zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
     title = (
         Text(
@@ -140,6 +144,26 @@ async def _finish_blocking(
     changes = tuple(Change(Text("所涉通知", "Circulars affected"), None, name) for name in names)
     roles = frozenset({Role.SECRETARY, Role.REGISTRAR})
     await require_approval(tx, ApprovalQuestion(title=title, changes=changes, roles=roles))
+
+
+async def _group_recipients(
+    tx: Transaction, circular: Circular, issued: Sequence[Circular]
+) -> list[tuple[Circular, set[str]]]:
+    """Group the recipients of ``issued`` by the circular that their notice names. Each is in one group.
+
+    The notice names ``circular`` throughout its correction chain. Other recipients know only the edition they received.
+    """
+    chain = {edition.id for edition in await blocking.lock_correction_chain(tx, circular.id)}
+    sent = {edition.id: await blocking.notice_about(tx, edition.id) for edition in issued}
+    grouped = await blocking.recipient_ids(tx, *(sent[id] for id in chain & sent.keys()))
+    groups = [(circular, set(grouped))]
+
+    for edition in issued:
+        if edition.id not in chain:
+            members = await blocking.recipient_ids(tx, sent[edition.id]) - grouped
+            groups.append((edition, members))
+            grouped |= members
+    return groups
 
 
 async def notify_of_correction(

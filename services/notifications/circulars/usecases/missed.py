@@ -78,6 +78,9 @@ async def _copy_circular(
         audience=audience,
         acknowledge_by=due_on if due_on and due_on > tx.today else None,
     )
+
     draft = await draft_circular(tx, content, original.reply_slip, original.subcategory)
+    draft.copy_of = circular_id
+    await circulars.save_circular(tx, draft)
     await circulars.copy_documents(tx, circular_id, draft.id)
     return draft

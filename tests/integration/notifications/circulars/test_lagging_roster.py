@@ -6,7 +6,7 @@ import pytest
 
 from deploy.demo.caller import path_of
 from shared.contracts.cases import ResultPublished
-from shared.contracts.notifications import MembersMissed
+from shared.contracts.notifications import CircularBlocked, MembersMissed
 from shared.kernel.actor import Role
 from tests.integration.notifications.conftest import to_sector
 from tests.support.membership.register import SECTORS
@@ -81,3 +81,53 @@ async def test_a_published_result_can_be_sent_to_the_members_that_it_missed(offi
     copy = await office.secretary.post(await supplement_of(office, result.aggregate_id), expect=201)
     assert copy["audience"]["members"] == [late]
     assert copy["body"]["zh"].endswith(f"/zh/case-results/{result.number}")
+
+
+async def files_of(office, circular):
+    return (await office.secretary.get(f"{path_of(circular)}/documents"))["items"]
+
+
+async def withdraw(office, path):
+    pending = await office.secretary.post(f"{path}/blocking", {"reasons": "误发。"}, expect=202)
+    await office.app.as_("registrar", Role.REGISTRAR).approve(pending)
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        "original",
+        pytest.param("copy", marks=pytest.mark.slow),
+        pytest.param("copied by 0.4.0", marks=pytest.mark.slow),
+    ],
+)
+async def test_withdrawn_content_is_erased_from_the_copies_for_missed_members(office, case):
+    early = await office.add_member()
+    late = office.register.accede()
+    draft = await office.draft(body={"zh": "工资表"})
+    await office.secretary.post(f"{path_of(draft)}/documents?title=a.pdf", content=b"a", expect=201)
+    original = await office.act(await office.secretary.get(path_of(draft)), "/issue")
+    await office.receive_changes()
+
+    path = await supplement_of(office, original["id"])
+    discarded = await office.act(await office.secretary.post(path, expect=201), "/discarding")
+    copy = await office.act(await office.secretary.post(path, expect=201), "/issue")
+    correction = await office.act(copy, "/correction", expect=201)
+    if case == "copied by 0.4.0":
+        async with office.database.begin() as tx:
+            await tx.run("UPDATE circulars SET copy_of = NULL WHERE id = :id", id=copy["id"])
+
+    withdrawn = copy if case == "copy" else original
+    (file,) = await files_of(office, withdrawn)
+    await withdraw(office, f"{path_of(withdrawn)}/documents/{file['id']}")
+    await withdraw(office, path_of(withdrawn))
+
+    for circular in (original, copy, correction, discarded):
+        assert await files_of(office, circular) == []
+        assert "工资表" not in str(await office.secretary.get(path_of(circular)))
+
+    query = "SELECT json_agg(CAST(body AS json) -> 'data') FROM outgoing_events WHERE type = :type"
+    events = await office.scalar(query, type=CircularBlocked.type)
+    told = sorted(
+        (event["circular_id"], unit["member_id"]) for event in events for unit in event["members"]
+    )
+    assert told == sorted([(original["id"], early), (copy["id"], late)] * 2)
