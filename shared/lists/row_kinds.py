@@ -44,8 +44,10 @@ _ASIDE = re.compile(
     | ^第.{{1,5}}([页组批类届]|部分) | ^page\ \d | ^-\ ?\d+\ ?-$ | \d\ ?[家个户]\)?$
     | ^[\d〇○零一二三四五六七八九]{{4}}\ ?[-/.年][-/.年月日\ \d一二三四五六七八九十]+$ | 截至|截止 | [合总小]\ ?计:?$
     | (名单|名册|名录|[览总记计息]表|单位|会员|秘书处|[省县州类片]|(?<![超门集夜])市|(?<![园景社校小])区
-       |\b(region|province|members))(?!\))\W*(\(.*\))?$"""
+       |\b(region|province|members))\W*(\(.*\))?$"""
 )
+_WITH_PLACE = re.compile(r"(?P<name>[^(]+)\(\w+([省县州市]|(?<![片地])区)\)")
+_RANK = re.compile(r"([会事书]长|理事|监事|委员|成员|主席)$")
 
 
 def is_note(text: str) -> bool:
@@ -166,7 +168,18 @@ class _Row:
             return True
         if not is_key:
             return bool(_ASIDE.search(text)) or len(self.texts) == 1
+        if _is_name_with_place(text):
+            return False
         return bool(_ASIDE.search(text)) and (":" in text or not _has_suffix(_INSTITUTION, text))
+
+
+def _is_name_with_place(text: str) -> bool:
+    """Check whether only a place in brackets makes ``text`` look like a heading, as in 示例网吧(城东区)."""
+    found = _WITH_PLACE.fullmatch(text)
+    if found is None:
+        return False
+    name = found["name"].strip()
+    return not (_ASIDE.search(name) or _RANK.search(name))
 
 
 def _has_suffix(ending: re.Pattern[str], text: str) -> bool:

@@ -113,3 +113,22 @@ scenarios:
     where: ["nobody_acts test_the_next_90_days_are_as_listed_if_nobody_acts: *'overdue'*"]
 
 going_back: []
+
+# Each pattern starts with the name of a list in generated_lists.py.
+member_lists:
+  - releases: [4706886b]
+    reason: Corrected, and in the upgrade notes. A company that the list marks as having left became a member.
+    where: ["cell 状态=已注销 *: refused", "cell 状态=已退会 *: refused"]
+  - releases: [4706886b, bc3e29d6]
+    reason: Corrected. A member without an identifier was left out as a heading if its name ended with a place in brackets.
+    where: ["row 示例网吧（城东区） be*: refused", "row 示例网吧（北京市） be*: refused"]
+  - releases: [bc3e29d6]
+    reason: Corrected. A joining date that could not be read was replaced with the day of the import, without a question.
+    where:
+      - "cell 入会日期=09.03.2015 (with_extras): refused"
+      - "cell 入会日期=2020 (with_extras): refused"
+      - "cell 入会日期=2020年3月 (with_extras): refused"
+      - "cell 入会日期=不详 (with_extras): refused"
+      - "workbook 入会日期=0.35 (with_extras): refused"
+      - "workbook 入会日期=43899 (with_extras): refused"
+      - "workbook 入会日期=True (with_extras): refused"

@@ -86,3 +86,18 @@ def test_separators_in_identifiers_are_ignored_in_input_and_search(between: str)
     assert normalize_code(copied) == normalize_code(sent) == CODE
     searched = "".join(split_search_terms(sent))
     assert searched.replace("-", "").replace("·", "").upper() == CODE  # SQL drops these two
+
+
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "（理事单位）",
+        "副会长（常务理事单位）",
+        "（城东区）",
+        "理事（北京市）",
+        "北京（朝阳区）",
+        "Gold (full members)",
+    ],
+)
+def test_a_heading_can_end_in_brackets(heading: str) -> None:
+    assert is_non_data_row(["", heading], MEANINGS)
