@@ -38,7 +38,12 @@ def parse_xls(data: bytes) -> list[Grid] | str:
     """Return the sheets of a workbook, or the reason why it cannot be read."""
     try:
         book = xlrd.open_workbook(
-            file_contents=data, formatting_info=True, ragged_rows=True, logfile=io.StringIO()
+            file_contents=data,
+            formatting_info=True,
+            ragged_rows=True,
+            logfile=io.StringIO(),
+            # PhpSpreadsheet lets another stream overlap the workbook's. xlrd still checks its length and its records.
+            ignore_workbook_corruption=True,
         )
         if book.nsheets > MAX_SHEETS:
             return TOO_LARGE

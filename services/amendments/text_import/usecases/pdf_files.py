@@ -7,6 +7,7 @@ import re
 import sys
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from logging.handlers import BufferingHandler
@@ -15,7 +16,14 @@ from unicodedata import normalize
 
 from pypdf import PageObject, PdfReader, mult
 from pypdf.errors import DependencyError
-from pypdf.generic import ArrayObject, ContentStream, NameObject, NumberObject
+from pypdf.generic import (
+    ArrayObject,
+    ContentStream,
+    DictionaryObject,
+    NameObject,
+    NumberObject,
+    PdfObject,
+)
 
 from services.amendments.text_import.domain.extraction import Extraction, Failure
 from services.amendments.text_import.domain.pdf_layout import PdfPage, Row, read_pages
@@ -142,12 +150,59 @@ def _read_page(page: PageObject) -> PdfPage:
 
 
 def _split_at_gaps(page: PageObject) -> None:
-    """Change the page in memory, so that pypdf reports a new piece of text after each move and each wide gap.
+    """Change the page in memory, so that pypdf reports a new piece of text after each move and each wide gap."""
+    content = _split_stream(page["/Contents"], page)
+    page[NameObject("/Contents")] = content
+    _split_forms(page, content, page, copies={})
+
+
+def _split_forms(
+    owner: DictionaryObject,
+    content: ContentStream,
+    page: PageObject,
+    copies: dict[int, ContentStream],
+) -> None:
+    """Give a page or form split copies of the form XObjects that it draws. Stamping moves a page's text into a form.
+
+    The originals stay unchanged, because other pages can share them. ``copies`` has the forms that are already split,
+    since a form can be drawn many times, even by itself.
+    """
+    names = [
+        operands[0] for operands, operator in content.operations if operator == b"Do" and operands
+    ]
+    resources = _copy_entry(owner, "/Resources")
+    forms = _copy_entry(resources, "/XObject")
+    originals = DictionaryObject(forms)
+
+    for name in names:
+        # pypdf skips a damaged form whatever the exception, and has already logged a warning for it.
+        with suppress(Exception):
+            form = originals[name]
+            if not isinstance(form, DictionaryObject) or form["/Subtype"] != NameObject("/Form"):
+                continue
+            if id(form) not in copies:
+                copy = _split_stream(form, page)
+                copy.update(form)
+                copies[id(form)] = copy
+                _split_forms(copy, copy, page, copies)
+            forms[name] = copies[id(form)]
+
+
+def _copy_entry(owner: DictionaryObject, key: str) -> DictionaryObject:
+    """Replace the dictionary under ``key`` with a shallow copy, and return the copy."""
+    original = owner.get_inherited(key)
+    copy = DictionaryObject(original if isinstance(original, DictionaryObject) else {})
+    owner[NameObject(key)] = copy
+    return copy
+
+
+def _split_stream(stream: PdfObject, page: PageObject) -> ContentStream:
+    """Return a copy of a content stream with a transformation before each move and each wide gap.
 
     pypdf ends a piece at every transformation, also at one that changes nothing.
     """
     cut = [NumberObject(one) for one in (1, 0, 0, 1, 0, 0)], b"cm"
-    content = ContentStream(page["/Contents"], page.pdf, "bytes")
+    content = ContentStream(stream, page.pdf, "bytes")
     operations: list[tuple[Any, bytes]] = []
     for operands, operator in content.operations:
         if operator != b"TJ":
@@ -161,7 +216,7 @@ def _split_at_gaps(page: PageObject) -> None:
             parts[-1].append(one)
         operations += [each for part in parts for each in (cut, ([part], operator))]
     content.operations = operations
-    page[NameObject("/Contents")] = content
+    return content
 
 
 def _lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:

@@ -19,6 +19,7 @@ from tests.unit.amendments.text_import.test_word_files import OUTLINE
 from tests.unit.amendments.text_import.test_wrapped_lines import RIGHT
 
 PDF = (DATA / "conventions" / "libreoffice.pdf").read_bytes()
+STAMPED = (DATA / "conventions" / "stamped.pdf").read_bytes()
 HEADER = "\n// 示例茶叶协会文件"
 OLD_FORMAT = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 
@@ -153,3 +154,22 @@ def test_a_full_line_that_ends_with_a_semicolon_goes_on():
     file = (DATA / "conventions" / "semicolon-at-line-end.pdf").read_bytes()
     (article,) = (line for line in parse_file(file).text.splitlines() if "第二条" in line)
     assert "；逾期不改正的" in article
+
+
+def test_a_stamped_pdf_has_the_same_text_as_without_the_stamp():
+    assert parse_file(STAMPED).text == parse_file(PDF).text
+
+
+@pytest.mark.parametrize("content", [b"/Fx1 Do", b"/Missing Do", b"BT (cut off"])
+def test_a_broken_stamp_only_causes_a_warning(content):
+    writer = PdfWriter(clone_from=io.BytesIO(STAMPED))
+    for stamped in writer.pages:
+        stamp = stamped["/Resources"]["/XObject"]["/Fx1"]
+        stamp.set_data(content)
+        stamp["/Resources"].update(stamped["/Resources"])
+    file = io.BytesIO()
+    writer.write(file)
+
+    found = parse_file(file.getvalue())
+    assert "所称“茶叶”，不包括“代用茶”。" in found.text
+    assert "repaired" in found.warnings

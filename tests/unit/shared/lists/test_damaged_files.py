@@ -19,6 +19,7 @@ from tests.support.data import read_data_file
 from tests.unit.membership.imports.workbook import with_parts, workbook
 
 AN_XLS = read_data_file("spreadsheets/member-list.xls")
+FROM_PHP = read_data_file("spreadsheets/written-by-php.xls")
 AN_ODS = read_data_file("spreadsheets/member-list.ods")
 CONTENT = zipfile.ZipFile(io.BytesIO(AN_ODS)).read("content.xml")
 
@@ -117,3 +118,16 @@ def test_an_ods_file_that_needs_too_much_memory_is_not_called_damaged():
         open_sheets(with_parts(AN_ODS, {"content.xml": content}), ODS, megabytes=200)
     _, text = explain_problem(refused.value.reason)
     assert "Save it as .xlsx or CSV" in text.en
+
+
+def test_an_xls_file_from_phpspreadsheet_is_read():
+    (grid,) = parse_xls(FROM_PHP)
+    assert len(grid.rows) == 31
+
+
+@pytest.mark.parametrize("next_sector", [2, 12, 26], ids=["loop", "gap", "into the directory"])
+def test_an_xls_file_with_a_broken_chain_of_sectors_is_refused(next_sector):
+    data = bytearray(FROM_PHP)
+    allocation_table = len(data) - 512
+    data[allocation_table + 4 * 10] = next_sector
+    assert parse_xls(bytes(data)) == DAMAGED
