@@ -17,6 +17,17 @@ POINTER = "/document_number"
 _DIGITS = re.compile(r"[0-9]+")
 _YEAR = re.compile(r"(?:19|20|21)[0-9]{2}")
 _JOINED_YEAR = re.compile(r"(20[0-9]{2})[0-9]{2,}")
+_POSSIBLE_YEAR = re.compile(
+    r"""(?x) (?<![0-9]) (?:
+        (?:20)? ([0-9]{2}) (?= [^0-9]+ [0-9] )  # before the serial number: 〔27〕17号
+      | 20 ([0-9]{2})                           # joined to it: SX20271
+      | ([0-9]{2}) [0-9]{2}                     # SX27015
+      | (?<= [0-9][-/] ) ([0-9]{2}) $           # after it: 5/27
+    )"""
+)
+_CHINESE_DIGITS = str.maketrans("〇○零一二三四五六七八九", "000123456789")
+_NEARBY_YEARS = 5
+"""Two digits are taken for a year only if it is at most this far from the document's year."""
 _MAX_SERIAL_DIGITS = 9
 _CHINESE_FORM = re.compile(
     r"([^\x00-\x7f]+?) ?[\[(【〔] ?([0-9]{4}) ?[\])】〕] ?(第?) ?([0-9]+) ?号"
@@ -76,6 +87,22 @@ class DocumentNumber:
         """The year that the number names, even if it is joined to the serial number, as in SX2026015."""
         joined = _JOINED_YEAR.fullmatch(str(self.serial))
         return self.year or (int(joined[1]) if joined else None)
+
+    def can_continue_in(self, year: int) -> bool:
+        """Check whether a number for ``year`` can be derived from this one.
+
+        It cannot if this one may contain another year in a form that ``renumbered`` does not replace, as in 〔27〕17号.
+        """
+        if self.year:
+            return True
+        if self.named_year:
+            return self.named_year == year
+
+        for groups in _POSSIBLE_YEAR.findall(self.text.translate(_CHINESE_DIGITS)):
+            possible_year = 2000 + int("".join(groups))
+            if abs(possible_year - year) <= _NEARBY_YEARS:
+                return possible_year == year
+        return True
 
     def renumbered(self, year: int, serial: int) -> str:
         """Return a number of the same form with another year and serial number. Leading zeros are preserved."""

@@ -56,7 +56,7 @@ class NextNumberOut(View):
     document_number: Annotated[
         str | None,
         Field(
-            description="Null until a first document of this kind has a number, and in a new year if the last number had its year joined to its serial number."
+            description="Null until a first document of this kind has a number, and in a new year if the last number may contain a year that is shortened, in Chinese numerals or joined to its serial number."
         ),
     ]
 

@@ -107,7 +107,7 @@ async def test_search_finds_a_number_only_for_those_who_can_read_the_circular(of
     assert await found(office.secretary, "/v1/circulars", "〔〕") == []
 
 
-async def test_a_later_year_restarts_unless_the_year_is_joined_to_the_serial_number(office):
+async def test_a_later_year_restarts_only_if_the_year_is_recognized(office):
     await office.add_member()
     _, year = await clock(office)
 
@@ -119,3 +119,5 @@ async def test_a_later_year_restarts_unless_the_year_is_joined_to_the_serial_num
     assert await suggestions() == [f"云互协〔{year}〕41号", f"云互协〔{year + 1}〕1号"]
     await issue(office, f"SX{year}015")
     assert await suggestions() == [f"SX{year}016", None]
+    await issue(office, f"电协字〔{year % 100}〕17号")
+    assert await suggestions() == [f"电协字〔{year % 100}〕18号", None]

@@ -37,3 +37,29 @@ def test_other_forms_stay_as_typed(typed, parts, renumbered):
 def test_a_number_needs_a_serial_number(typed):
     with pytest.raises(DocumentNumberIncomplete):
         DocumentNumber.parse(typed)
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "电协字〔27〕17号",
+        "电协字〔27〕26号",
+        "电协字〔27〕28号",
+        "二〇二七年第3号",
+        "SX27015",
+        "SX20271",
+        "SX2027015",
+        "20271105-3",
+        "No. 5/27",
+    ],
+)
+def test_a_number_with_an_unrecognized_year_is_continued_only_in_that_year(typed):
+    number = DocumentNumber.parse(typed)
+    assert [year for year in range(2026, 2031) if number.can_continue_in(year)] == [2027]
+
+
+@pytest.mark.parametrize(
+    "typed", ["Circular 27", "Circular 270", "B2B-27", "三届第27号", "YIA/2027/27"]
+)
+def test_a_number_with_a_recognized_year_or_none_is_continued_in_a_new_year(typed):
+    assert DocumentNumber.parse(typed).can_continue_in(2028)
