@@ -8,7 +8,9 @@ from deploy.demo.association import CONDUCT, NO_CONFLICT
 from deploy.demo.member_list import invented_member_list
 from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
+from tests.integration.amendments.office import a_draft
 from tests.support.cases.violation_case import ANY_VERSION, DECISION, FINDINGS, STATEMENT
+from tests.support.eventually import eventually
 from tests.support.pages.portal_client import page_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -23,6 +25,18 @@ async def go(they, person, path):
 
 async def text_on(they):
     return await they.page.inner_text("main")
+
+
+async def open_ballot(suite, office):
+    secretary = office.with_role(Role.SECRETARY)
+    proposal = await secretary.post("/v1/proposals", a_draft(), expect=201)
+    await suite.advance(16)
+
+    async def is_open():
+        return (await secretary.get(f"/v1/proposals/{proposal['id']}"))["status"] == "open"
+
+    await eventually(is_open)
+    return proposal
 
 
 async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, office):
@@ -42,12 +56,24 @@ async def test_a_wrong_list_is_annulled_and_one_entry_restored(browser, suite, o
         await they.sees("撤销误录入的记录")
         assert await count() == before + 8
 
+        imported = they.page.url.partition("/zh")[2]
+        ballot = await open_ballot(suite, office)
+        await go(they, "registrar", imported)
+        await they.follow("撤销误录入的记录")
+        await they.sees("当前有表决正在进行")
+        await go(they, "registrar", imported)
         await they.do("撤销误录入的记录", {"reason": "误将意向单位名单导入。"})
         await go(they, "registrar-2", they.page.url.partition("/zh")[2])
         await they.sees("撤销误录入的8家单位")
         await they.do("审批通过")
         assert await count() == before
         assert (await office.public().get("/v1/members?status=ceased"))["total"] == 0
+
+        async def ballot_counts_annulments():
+            await go(they, "secretary", f"/proposals/{ballot['id']}")
+            return "有8家单位的记录因误录入被撤销" in await text_on(they)
+
+        await eventually(ballot_counts_annulments)
 
         await go(they, "registrar", "/endings")
         await they.follow_first(".row")

@@ -60,8 +60,9 @@ class FakeRegister:
         self._period[unit] = new_id("per")
         return self._open(unit, AccessionBasis.APPLICATION, sectors)
 
-    def reinstate(self, member_id: str, *sectors: str) -> str:
-        """Reopen a former member's last membership period, as if it had never ended."""
+    def reinstate(self, member_id: str, *sectors: str, period_id: str | None = None) -> str:
+        """Reopen a former member's period, by default its last, as if it had never ended."""
+        self._period[member_id] = period_id or self._period[member_id]
         return self._open(member_id, AccessionBasis.REINSTATED, sectors)
 
     def correct(self, member_id: str, opened_on: date) -> None:

@@ -165,7 +165,7 @@ async def held_contacts(office):
         return [data for data in await find_held_data(tx) if data.place.kind == "contact"]
 
 
-@pytest.mark.parametrize("days_later", [0, 3])
+@pytest.mark.parametrize("days_later", [pytest.param(0, marks=pytest.mark.slow), 3])
 async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_later):
     unit = await office.member()
     await office.withdraw(unit)
@@ -191,7 +191,7 @@ async def test_an_annulled_entry_leaves_a_former_member_as_it_was(office, days_l
     assert (await edition(office, 1))["renamed_count"] == 0
 
 
-@pytest.mark.parametrize("wins_first", [False, True])
+@pytest.mark.parametrize("wins_first", [False, pytest.param(True, marks=pytest.mark.slow)])
 async def test_an_expelled_member_that_wins_its_appeal_is_back_despite_an_annulled_entry(
     office, wins_first
 ):

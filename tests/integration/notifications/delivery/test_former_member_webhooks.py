@@ -77,6 +77,30 @@ async def test_reinstatement_reactivates_only_the_endpoints_of_the_latest_member
         assert owners.received_types("earlier") == [ENDED]
 
 
+async def test_reinstatement_skips_the_endpoints_of_an_annulled_entry(office: Office) -> None:
+    unit = await office.add_member()
+    register = office.register
+    async with owners_of(office) as owners:
+        await owners.endpoint(unit, "real")
+        async with office.database.begin() as tx:
+            register.now = tx.now
+        register.end(unit)
+        real_period = register.changes[-1].period_id
+        await owners.publish_register_changes()
+
+        await office.add_member(former=unit)
+        await owners.endpoint(unit, "mistaken")
+        register.end(unit, entered_by_mistake=True)
+        await owners.publish_register_changes()
+        register.reinstate(unit, period_id=real_period)
+        await owners.publish_register_changes()
+
+        await office.issue()
+        await owners.idle()
+        assert CIRCULAR in owners.received_types("real")
+        assert owners.received_types("mistaken") == [ENDED]
+
+
 async def test_deliveries_pending_at_the_exit_are_still_made(office: Office) -> None:
     unit = await office.add_member()
     async with owners_of(office) as owners:
