@@ -139,3 +139,26 @@ async def test_the_decider_is_asked_to_confirm_the_text_of_a_colleague(office: C
     await set_officer(office, "officer 2", account="wu@association.example")
     await case.as_officer(1, "addendum", MILD)
     assert await emails(office) == [request, request]
+
+
+async def test_erasing_a_file_of_a_dispute_notifies_its_parties(office: CaseOffice) -> None:
+    """Case officers see no disputes, but they see the files that they have uploaded in another capacity."""
+    async with office.database.begin() as tx:
+        await save_rulebook_copy(tx, single_registrar_rulebook(tx.now))
+    await office.appoint(0, "officer 1")
+    representative = office.app.as_("officer 1")
+    file = await representative.post("/v1/documents", content=b"1", expect=201)
+    claim = {
+        "text": "说明。",
+        "parties": [office.units[1]],
+        "documents": [{"id": file["id"], "title": "合同"}],
+    }
+    await representative.post("/v1/disputes", claim, expect=201)
+
+    erased = await office.officer(1).post(
+        f"/v1/documents/{file['id']}/erasure", {"reason": "误传。"}
+    )
+
+    assert erased["erased_at"]
+    _filing, update = await office.published_events("cases.matter.updated.v1")
+    assert update["recipients"] == [{"member_id": unit} for unit in office.units[:2]]
