@@ -1,6 +1,7 @@
 """The event catalogue matches the events that the services publish and consume."""
 
 import ast
+from collections import defaultdict
 
 import pytest
 
@@ -89,3 +90,14 @@ def test_a_publisher_sends_lists_to_exactly_its_consumers(service: str) -> None:
     types = [event.type for event in published_by(service) if not is_bookkeeping(event.type)]
     consumers = {name for name in SERVICES for type in types if is_sent_to(name, type, "any")}
     assert CATALOG[f"{service}.outbox.listed.v1"].listeners == consumers
+
+
+@each_service
+def test_events_about_the_same_id_reach_the_same_consumers(service: str) -> None:
+    """Events are numbered by their id, whatever their aggregate is called. A ``name`` is not an id."""
+    is_sent = defaultdict(set)
+    for type_, entry in CATALOG.items():
+        if entry.event.about != "name":
+            is_sent[entry.publisher, entry.event.about].add(is_sent_to(service, type_, ""))
+
+    assert [about for about, answers in is_sent.items() if len(answers) > 1] == []

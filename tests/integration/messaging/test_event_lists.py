@@ -11,7 +11,8 @@ import pytest
 from deploy.trial.suite import build_services
 from shared.contracts.cases import CasesReplayRequested
 from shared.contracts.catalog import published_examples
-from shared.contracts.membership_officers import OfficerChanged, OfficerCodeReported
+from shared.contracts.membership import BulletinPublished
+from shared.contracts.membership_officers import OfficerChanged
 from shared.kernel.ids import new_id
 from shared.messaging.event_lists import MAX_EVENTS_PER_LIST, list_handlers, send_lists
 from shared.messaging.handler import EventDispatcher
@@ -91,10 +92,10 @@ async def test_the_longest_lists_show_every_missing_event_even_if_a_replay_has_s
 async def test_a_replay_has_only_what_the_asker_subscribes_to(new_database):
     database = await new_database()
     changed = OfficerChanged(**published_examples()[OfficerChanged.type]["data"])
-    reported = example_event(OfficerCodeReported).model_copy(
-        update={"officer_id": changed.officer_id}
+    unsubscribed = example_event(BulletinPublished).model_copy(
+        update={BulletinPublished.about: changed.officer_id}
     )
-    await publish(database, reported, changed)
+    await publish(database, unsubscribed, changed)
     await lists_after(database, 0)
 
     async with database.begin() as tx:
