@@ -1,0 +1,59 @@
+"""Random steps across the four services break no invariant. See "The random walk" in docs/design/development.md."""
+
+import secrets
+from collections.abc import AsyncIterator
+
+import pytest
+import pytest_asyncio
+
+from tests.support.postgres import TestPostgres
+from tests.support.suite_walk.series import run_series
+from tests.support.suite_walk.stack import Stack, driven_stack
+from tests.support.suite_walk.step import Step
+from tests.support.suite_walk.walk import ACTIONS, Walk
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+FIXED_SEEDS = range(1, 6)
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def stack(postgres: TestPostgres) -> AsyncIterator[Stack]:
+    async with driven_stack(postgres) as stack:
+        yield stack
+
+
+@pytest.mark.timeout(900)
+async def test_walks_with_fixed_seeds_take_every_step_and_break_no_rule(stack: Stack) -> None:
+    series = await run_series(stack, FIXED_SEEDS)
+
+    if series.failures:
+        pytest.fail("\n\n".join(series.failures), pytrace=False)
+    succeeded = {action for action, counts in series.outcomes.items() if counts["ok"]}
+    assert {action.partition(".")[0] for action in succeeded} == set(ACTIONS)
+    assert succeeded >= {"cas.publication", "cas.reconsideration", "ballot.promulgation"}
+    assert series.outcomes["final status: dsp"]["settled"]
+
+
+@pytest.mark.parametrize("length", [40, pytest.param(250, marks=pytest.mark.soak)])
+async def test_a_seed_and_its_printed_steps_repeat_the_walk(stack: Stack, length: int) -> None:
+    first = Walk(stack)
+    await first.run(seed=0, length=length)
+
+    second = Walk(stack)
+    await second.run(seed=0, length=length)
+    assert second.steps == first.steps
+
+    replayed = Walk(stack)
+    await replayed.replay([Step.parse(str(step)) for step in first.steps])
+    assert replayed.outcomes == first.outcomes
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("part", range(4))
+async def test_walks_with_new_seeds_break_no_rule(stack: Stack, part: int) -> None:
+    series = await run_series(stack, [secrets.randbits(30) for _ in range(20)])
+
+    if series.failures:
+        pytest.fail("\n\n".join(series.failures), pytrace=False)

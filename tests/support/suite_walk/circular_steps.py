@@ -1,0 +1,35 @@
+"""The step that issues a circular."""
+
+from random import Random
+
+from deploy.demo.caller import path_of
+from tests.support.suite_walk.step import Step
+from tests.support.suite_walk.world import World
+
+
+async def choose_circular(world: World, random: Random) -> Step:
+    named = {"kind": "members", "members": [f"${c}" for c in random.sample(world.companies, 2)]}
+    return Step("secretary1", "circular", body=random.choice([{"kind": "all"}, named]))
+
+
+async def issue_circular(world: World, step: Step) -> None:
+    body = {
+        "category": "self_discipline",
+        "title": {"zh": f"通知{step.number}"},
+        "body": {"zh": "请阅知。"},
+        "audience": step.body,
+    }
+    draft = await world.send(step.actor, "POST", "/v1/circulars", body)
+    issue = {"register_version": world.register_version}
+    await world.send(step.actor, "POST", f"{path_of(draft)}/issue", issue)
+
+    world.ids[f"circular{step.number}"] = draft["id"]
+    world.model.addressees[draft["id"]] = {
+        world.ids[company]
+        for company in world.members
+        if step.body["kind"] == "all" or f"${company}" in step.body["members"]
+    }
+
+
+WEIGHTS = {choose_circular: 1.5}
+ACTIONS = {"circular": issue_circular}

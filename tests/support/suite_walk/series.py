@@ -1,0 +1,52 @@
+"""Runs several walks, prints how often each step succeeded, and describes the failures."""
+
+import time
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from tests.support.suite_walk.shrinking import shrink
+from tests.support.suite_walk.stack import Stack
+from tests.support.suite_walk.walk import Walk
+
+WALK_LENGTH = 250
+
+
+@dataclass(frozen=True)
+class Series:
+    """``failures`` has a text for each broken rule, which ends with the steps that replay it."""
+
+    outcomes: dict[str, Counter[str]]
+    failures: list[str]
+
+
+async def run_series(stack: Stack, seeds: Iterable[int], shrink_seconds: float = 120) -> Series:
+    outcomes = defaultdict(Counter)
+    examples = defaultdict(list)
+    for seed in seeds:
+        started = time.monotonic()
+        cpu_started = time.process_time()
+        walk = Walk(stack)
+        await walk.run(seed, WALK_LENGTH)
+
+        seconds = time.monotonic() - started
+        cpu_seconds = time.process_time() - cpu_started
+        print(f"seed {seed}: {seconds:.1f} s, {cpu_seconds:.1f} s of CPU in Python", flush=True)
+        for action, counts in walk.outcomes.items():
+            outcomes[action] += counts
+        for rule, (violation, steps) in walk.found.items():
+            print(f"  step {len(steps)}: {rule}: {violation.about}", flush=True)
+            examples[rule].append((len(steps), seed, violation, steps))
+
+    for action, counts in sorted(outcomes.items()):
+        others = (f"{code} {count}" for code, count in counts.most_common() if code != "ok")
+        print(f"{action:28}{counts['ok'] or '':>6}  {', '.join(others)}")
+
+    failures = []
+    for rule, found in examples.items():
+        _, seed, violation, steps = min(found)
+        shortened = await shrink(stack, violation, steps, shrink_seconds / len(examples))
+        heading = f"Seed {seed}: {rule}: {violation.about}"
+        hint = "Save these steps, and run: python -m tests.support.suite_walk --replay FILE"
+        failures.append("\n".join([heading, hint, *map(str, shortened)]))
+    return Series(outcomes, failures)

@@ -1,0 +1,56 @@
+"""Steps that advance the clock, and that hold back a service's events."""
+
+from datetime import date, datetime, timedelta
+from random import Random
+
+from deploy.trial.suite import SERVICES
+from tests.support.suite_walk.step import Step
+from tests.support.suite_walk.world import World
+
+DRIFT = timedelta(minutes=5)
+"""Each day of a walk begins this much later than the last. So real time never decides whether whole days have passed."""
+
+
+async def choose_day(world: World, random: Random) -> Step:
+    day = world.today + timedelta(days=random.choice([1, 4, 8, 12, 16]))
+    return Step("clock", "advance", str(day))
+
+
+async def choose_housekeeping(world: World, random: Random) -> Step:
+    return Step("clock", "housekeeping")
+
+
+async def choose_hold(world: World, random: Random) -> Step | None:
+    side = random.choice(["inbox", "outbox"])
+    return (
+        None if world.stack.held else Step("bus", "hold", random.choice(SERVICES), {"side": side})
+    )
+
+
+async def choose_release(world: World, random: Random) -> Step | None:
+    return Step("bus", "release") if world.stack.held else None
+
+
+async def advance(world: World, step: Step) -> None:
+    """Jump to a day. The timers catch up, as they do after an outage."""
+    world.now = datetime.combine(date.fromisoformat(step.target), world.now.timetz()) + DRIFT
+    await world.stack.set_clock(world.now)
+    await world.stack.run_timers()
+
+
+async def run_housekeeping(world: World, step: Step) -> None:
+    for service in world.stack.services.values():
+        await service.run_periodic_timers()
+
+
+async def hold(world: World, step: Step) -> None:
+    world.stack.held = (step.target, step.body["side"])
+
+
+async def release(world: World, step: Step) -> None:
+    world.stack.held = None
+    await world.stack.run_timers(sorted(await world.stack.move_events()))
+
+
+WEIGHTS = {choose_day: 4, choose_housekeeping: 0.7, choose_hold: 1.5, choose_release: 6}
+ACTIONS = {"advance": advance, "housekeeping": run_housekeeping, "hold": hold, "release": release}

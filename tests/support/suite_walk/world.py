@@ -1,0 +1,183 @@
+"""The state of one walk: its callers, what they have done, and the rows that the services have stored."""
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Hashable
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Any
+
+import httpx
+
+from deploy.demo.caller import Caller, path_of
+from shared.kernel.actor import Role
+from tests.support.cases.visibility import KINDS, DatabaseSnapshot
+from tests.support.start_time import DEFAULT_START
+from tests.support.suite import SignedInCaller
+from tests.support.suite_walk.stack import Row, Stack
+from tests.support.suite_walk.step import Refused, Violation
+
+COMPANIES = tuple("ABCDEFGH")
+NAME_PATTERN = r"示例([A-H])(\d+)号有限公司"
+PATHS = {**KINDS, "mem": "members"}
+
+_PERIODS = """
+    SELECT p.*, e.kind, e.case_id, e.successor_id, coalesce(e.entered_by_mistake, false) AS is_annulled,
+           opening.recorded_at, closing.recorded_at AS end_recorded_at
+    FROM periods AS p LEFT JOIN endings AS e ON e.id = p.ending_id
+    JOIN register_changes AS opening ON opening.version = p.opened_version
+    LEFT JOIN register_changes AS closing ON closing.version = p.ended_version
+    ORDER BY p.id
+"""
+
+
+def company_name(company: str, number: int | str = 0) -> str:
+    return f"示例{company}{number}号有限公司"
+
+
+@dataclass
+class Model:
+    """What the callers know from their own successful requests. Matters, ballots and members are given by id."""
+
+    imports: dict[str, str] = field(default_factory=dict)
+    rejected_names: set[str] = field(default_factory=set)
+    first_participants: dict[str, list[str]] = field(default_factory=dict)
+    reported: dict[str, str] = field(default_factory=dict)
+    votes: dict[str, dict[str, str]] = field(default_factory=lambda: defaultdict(dict))
+    addressees: dict[str, set[str]] = field(default_factory=dict)
+    names_on_papers: dict[str, list[tuple[str, str]]] = field(default_factory=dict)
+
+
+class World:
+    """``ids`` maps the names in steps to ids. The stored rows are those of the last ``refresh``."""
+
+    def __init__(self, stack: Stack) -> None:
+        self.stack = stack
+        self.now = DEFAULT_START
+        self.model = Model()
+        self.ids: dict[str, str] = {}
+        self.violations: list[Violation] = []
+        self.checked: dict[Hashable, object] = {}
+
+        self.register_version = 0
+        self.periods: list[Row] = []
+        self.past_mergers: set[tuple[str, str]] = set()
+        self.proposals: list[Row] = []
+        self.cases = DatabaseSnapshot(defaultdict(list))
+        self.dockets: dict[str, list[Row]] = defaultdict(list)
+        self.participants: dict[str, list[Row]] = defaultdict(list)
+        self._callers: dict[str, Caller] = {}
+
+    @property
+    def today(self) -> date:
+        return self.now.date()
+
+    @property
+    def companies(self) -> list[str]:
+        """The companies that have ever been entered."""
+        return [company for company in COMPANIES if company in self.ids]
+
+    @property
+    def members(self) -> list[str]:
+        running = {period.member_id for period in self.periods if period.ending_id is None}
+        return [company for company in self.companies if self.ids[company] in running]
+
+    def periods_of(self, member_id: str) -> list[Row]:
+        return [period for period in self.periods if period.member_id == member_id]
+
+    def has_access(self, company: str) -> bool:
+        """Check whether the company has really been a member. A walk is shorter than a former member's access."""
+        return any(not period.is_annulled for period in self.periods_of(self.ids[company]))
+
+    def id_of(self, name: str) -> str:
+        if name not in self.ids:
+            raise Refused("does_not_exist")
+        return self.ids[name]
+
+    def name_of(self, id: str) -> str:
+        return next((name for name, known in self.ids.items() if known == id), id)
+
+    def path(self, name: str) -> str:
+        id = self.id_of(name)
+        return f"/v1/{PATHS.get(id[:3], 'proposals')}/{id}"
+
+    def caller(self, actor: str) -> Caller:
+        """Return the client of a company's representative, or of an officer such as ``registrar2``."""
+        if actor not in self._callers:
+            member = self.id_of(actor) if actor in COMPANIES else None
+            roles = [] if member else [Role(actor.rstrip("0123456789"))]
+            sub = f"dev:{member}" if member else actor
+            self._callers[actor] = SignedInCaller(self.stack.http, sub, roles, member)
+        return self._callers[actor]
+
+    async def send(self, actor: str | Caller, method: str, path: str, body=None, **options) -> Any:
+        """Send a request, and return the response body or raise ``Refused``. A colleague gives any approval."""
+        caller = self.caller(actor) if isinstance(actor, str) else actor
+        resolved = re.sub(r"\$(\w+)", lambda match: self.id_of(match[1]), json.dumps(body))
+        options.setdefault("headers", {} if method == "GET" else {"If-Match": "*"})
+        response = await caller.request(method, path, json.loads(resolved), **options)
+        self.note_server_error(response)
+        if response.is_error:
+            raise Refused(response.json()["code"])
+
+        answer = response.json() if response.content else {}
+        if response.status_code == 202 and answer["object"] == "pending_act":
+            colleague = actor.rstrip("0123456789") + "99"
+            return await self.send(colleague, "POST", f"{path_of(answer)}/agreement")
+        return answer
+
+    async def find(self, actor: str, path: str) -> dict[str, Any]:
+        """Read a resource. The result is empty if the actor may not."""
+        try:
+            return await self.send(actor, "GET", path)
+        except Refused:
+            return {}
+
+    async def find_all(self, actor: str, path: str) -> list[dict[str, Any]]:
+        page = await self.find(actor, f"{path}?limit=200")
+        if page.get("next_cursor"):
+            return await self.caller(actor).list_all(path)
+        return page.get("items", [])
+
+    async def rows(self, service: str, query: str, *values: Any) -> list[Row]:
+        return await self.stack.services[service].rows(query, *values)
+
+    async def refresh(self) -> None:
+        (head,) = await self.rows("membership", "SELECT max(version) FROM register_changes")
+        self.register_version = head.max
+        self.periods = await self.rows("membership", _PERIODS)
+        self.past_mergers |= {(p.member_id, p.successor_id) for p in self.periods if p.successor_id}
+        self.proposals = await self.rows(
+            "amendments", "SELECT id, status, seal FROM proposals ORDER BY id"
+        )
+
+        tables = defaultdict(list)
+        for table in ("matters", "participants", "results"):
+            tables[table] = await self.rows("cases", f"SELECT * FROM {table} ORDER BY 1, 2")
+        for matter in tables["matters"]:
+            known = self.cases.matters.get(matter.id)
+            if known is None or known.head != matter.head:
+                query = "SELECT * FROM docket_entries WHERE matter_id = $1 ORDER BY number"
+                self.dockets[matter.id] = await self.rows("cases", query, matter.id)
+            tables["docket_entries"] += self.dockets[matter.id]
+        self.cases = DatabaseSnapshot(tables)
+
+        self.participants.clear()
+        for participant in tables["participants"]:
+            self.participants[participant.matter_id].append(participant)
+
+    def has_changed(self, key: Hashable, state: object) -> bool:
+        """Check whether ``state`` is new since the last call with ``key``. Costly checks run only then."""
+        is_new = key not in self.checked or self.checked[key] != state
+        self.checked[key] = state
+        return is_new
+
+    def report(self, rule: str, *about: object) -> None:
+        text = " ".join(map(str, about))
+        named = re.sub(r"[a-z]{3}_[0-9a-f]{32}", lambda match: self.name_of(match[0]), text)
+        self.violations.append(Violation(rule, named))
+
+    def note_server_error(self, response: httpx.Response) -> None:
+        if response.is_server_error:
+            self.report("a server error", response.request.method, response.url.path)
