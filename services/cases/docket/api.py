@@ -26,6 +26,7 @@ from services.cases.docket.domain.lifecycle import (
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
+from services.cases.docket.schemas.callers import find_callers
 from services.cases.docket.schemas.details import details_schemas
 from services.cases.docket.schemas.documents import DocumentOut
 from services.cases.docket.schemas.views import RESULT_READER_SCOPE, EntryOut, MatterOut
@@ -125,6 +126,9 @@ ANYONE_IN_A_MATTER = AccessWithOutsiders(
     former=True,
     persons=True,
 )
+
+CALLERS = find_callers
+"""Tells the API reference who may take each action in a matter."""
 
 SCHEMAS = details_schemas
 """Returns the schemas that the API reference has in addition to those of the routes."""
