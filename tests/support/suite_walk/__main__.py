@@ -1,13 +1,14 @@
 """Runs walks with any seeds, or replays a printed sequence."""
 
 import argparse
-import asyncio
-import gc
 import secrets
 import sys
 from pathlib import Path
 
+import uvloop
+
 from shared import logs
+from shared.garbage_collection import freeze_gc
 from tests.support.postgres import TestPostgres
 from tests.support.suite_walk.series import WALK_LENGTH, run_series
 from tests.support.suite_walk.stack import driven_stack
@@ -17,7 +18,7 @@ from tests.support.suite_walk.walk import Walk
 
 async def find_failures(postgres: TestPostgres, options: argparse.Namespace) -> list[str]:
     async with driven_stack(postgres) as stack:
-        gc.freeze()  # as a server does after its start
+        freeze_gc()
         if options.replay:
             lines = options.replay.read_text("utf-8").strip().splitlines()
             walk = Walk(stack)
@@ -40,7 +41,7 @@ def main() -> int:
     postgres = TestPostgres()
     postgres.server.start()
     try:
-        failures = asyncio.run(find_failures(postgres, options))
+        failures = uvloop.run(find_failures(postgres, options))
     finally:
         postgres.stop()
 

@@ -21,7 +21,7 @@ async def entitled_voters(world: World, proposal_id: str) -> set[str]:
     voters = set()
     for member_id, period_id in (await roll_of(world, proposal_id)).items():
         real = [p for p in world.periods_of(member_id) if p.id >= period_id and not p.is_annulled]
-        if real and real[0].ending_id is None:
+        if real and real[0].ending_id is None and real[0].has_mandate:
             voters.add(world.name_of(member_id))
     return voters
 

@@ -50,7 +50,7 @@ async def choose_action(world: World, random: Random) -> Step | None:
         "vote": {"choice": random.choice([*["for"] * 10, "against", "abstain"])},
         "extension": {
             "last_day": str(world.today + timedelta(days=32)),
-            "reason": {"zh": "故障。"},
+            "reason": "故障。",
         },
         "promulgation": {},
     }

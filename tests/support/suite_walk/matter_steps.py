@@ -1,9 +1,10 @@
 """Steps that open disputes, reports and cases, and take their ``allowed_actions``."""
 
-from datetime import timedelta
+from datetime import date, timedelta
 from random import Random
 from typing import Any
 
+from tests.support.cases.docket_invariants import CaseState
 from tests.support.cases.visibility import KINDS
 from tests.support.cases.walk import AFTERWARDS, FORWARD
 from tests.support.cases.walk_bodies import (
@@ -21,16 +22,18 @@ OFFICERS = [f"case_officer{number}" for number in range(1, 13)]
 MEDIATORS = [f"mediator{number}" for number in range(1, 4)]
 CONDUCT = {"facts": "事实。", "from_on": "2026-01-01", "to_on": "2199-12-31"}
 ALLEGED = [{"provision": provision, **CONDUCT} for provision in PROVISIONS]
-MAX_OPEN = {"dsp": 2, "rpt": 1, "cas": 2}
-"""No matter is filed while this many of its kind are open, so that they finish."""
+MAX_OPEN = {"dsp": 2, "rpt": 3, "cas": 2}
+"""No matter is filed while this many of its kind are open, so that they finish. Reports and cases count together."""
 
 
 async def choose_filing(world: World, random: Random) -> Step | None:
     kind = random.choice(["dsp", "dsp", "rpt", "cas"])
-    unfinished = [
-        m for m in world.cases.matters.values() if m.id[:3] == kind and m.status in FORWARD
-    ]
-    if len(unfinished) >= MAX_OPEN[kind] or len(world.members) < 3:
+    is_dispute = kind == "dsp"
+    unfinished = [id for id, matter in world.cases.matters.items() if matter.status in FORWARD]
+    if (
+        sum(id.startswith("dsp") == is_dispute for id in unfinished) >= MAX_OPEN[kind]
+        or len(world.members) < 3
+    ):
         return None
 
     filer, *others = random.sample(world.members, random.choice([2, 3]))
@@ -41,6 +44,8 @@ async def choose_filing(world: World, random: Random) -> Step | None:
     accused = [ids[0] for id, ids in world.model.first_participants.items() if id[:3] == "cas"]
     respondent = random.choice([others[0], *map(world.name_of, accused[-1:])])
     actor = filer if kind == "rpt" else OFFICERS[0]
+    if actor == respondent:
+        return None  # a member that reports itself is not a reported company
     return Step(actor, f"file.{kind}", body={"respondent": f"${respondent}"})
 
 
@@ -62,6 +67,8 @@ async def choose_action(world: World, random: Random) -> Step | None:
         actions = allowed if is_any else [a for a in _advancing(world, matter) if a in allowed]
         if actions:
             action = random.choice(actions)
+            if action == "joining" and not _related_cases(world, matter):
+                return None
             body = _body(world, matter, action, random)
             if actor in OFFICERS and body == STATEMENT and random.random() < 0.3:
                 body = {"text": "陈述。" + "".join(map(company_name, reporters_in(world, matter)))}
@@ -109,24 +116,25 @@ def _advancing(world: World, matter: Row) -> list[str]:
     present = {row.capacity for row in world.participants[matter.id] if row.until is None}
     if matter.status in REQUIRED_CAPACITY and REQUIRED_CAPACITY[matter.status] not in present:
         actions.append("assignment")
-    return [*actions, "confirmation", "rejection", *["acceptance"] * 4]
+    actions += ["confirmation", "rejection", *["acceptance"] * 6]
+    if matter.id[:3] == "dsp" and len(matter.units) > 2:
+        actions.append("withdrawal")
+
+    latest = world.dockets[matter.id][-1]
+    is_repeated = latest.action == "offer" or (latest.details or {}).get("complete")
+    return [action for action in actions if not (is_repeated and action == latest.action)]
 
 
 def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, Any] | None:
     """Return a request body. Compared with the walk over cases alone, more cases end in a cancellation."""
     docket = world.dockets[matter.id]
     offers = [entry.number for entry in docket if entry.action == "offer"]
-    cases = [
-        f"${world.name_of(other.id)}"
-        for other in world.cases.matters.values()
-        if other.id[:3] == "cas" and other.id != matter.id and {*other.units} & {*matter.units}
-    ]
     body = RandomBodies(
         random=random,
         today=world.today,
         matter_id=matter.id,
         status=matter.status,
-        cases=cases[-2:],
+        cases=_related_cases(world, matter),
         promises=[
             e.number for e in docket if PROMISE in (e.text or "") or "settlement" in e.action
         ],
@@ -143,19 +151,17 @@ def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, A
             findings = [
                 {**random.choice(body["findings"]), "allegation": a["number"]} for a in served[-1]
             ]
-            return {**body, "findings": findings, "intended": random.choice([None, "cancellation"])}
-        case "decision" if random.random() < 0.6:
-            day = random.choice([None, *(str(world.today + timedelta(days=n)) for n in (5, 35))])
-            return {**STATEMENT, "measure": "cancellation", "effective_on": day}
+            return {
+                **body,
+                "findings": findings,
+                "intended": random.choice([None, *["cancellation"] * 4]),
+            }
+        case "extension" if matter.status == "consultation":
+            return {**body, "deadline": "dispute.answer_term"}
+        case "decision" if random.random() < 0.8:
+            return STATEMENT | _decision(CaseState.from_entries(docket), world.today, random)
         case "reconsideration" if random.random() < 0.7:
-            annulled = {"outcome": "annulled"}
-            outcomes = [
-                {"outcome": "confirmed"},
-                annulled,
-                {**annulled, "cancellation": "never_ceased"},
-                {**annulled, "cancellation": "readmitted", "readmitted_from": str(world.today)},
-            ]
-            return STATEMENT | random.choice(outcomes)
+            return STATEMENT | _outcome(CaseState.from_entries(docket), world.today, random)
         case "incoming-letter":
             return {
                 **STATEMENT,
@@ -163,6 +169,36 @@ def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, A
                 "received_on": str(world.today),
             }
     return body
+
+
+def _decision(state: CaseState, today: date, random: Random) -> dict[str, Any]:
+    if not state.has_harm:
+        return {"measure": None}
+    later = [str(today + timedelta(days=days)) for days in (5, 35)]
+    return {"measure": "cancellation", "effective_on": random.choice([None, None, *later])}
+
+
+def _outcome(state: CaseState, today: date, random: Random) -> dict[str, Any]:
+    if random.random() < 0.3:
+        return {"outcome": "confirmed"}
+    if state.measure != "cancellation":
+        return {"outcome": "annulled"}
+    if random.random() < 0.75:
+        return {"outcome": "annulled", "cancellation": "never_ceased"}
+    return {"outcome": "annulled", "cancellation": "readmitted", "readmitted_from": str(today)}
+
+
+def _related_cases(world: World, matter: Row) -> list[str]:
+    """Return the other undecided cases against the same company."""
+    first = world.model.first_participants
+    accused = world.model.reported.get(matter.id) or first[matter.id][0]
+    return [
+        f"${world.name_of(case.id)}"
+        for case in world.cases.matters.values()
+        if case.status in ("investigation", "hearing")
+        and case.id != matter.id
+        and first[case.id] == [accused]
+    ]
 
 
 async def file_matter(world: World, step: Step) -> None:

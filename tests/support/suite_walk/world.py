@@ -24,10 +24,9 @@ PATHS = {**KINDS, "mem": "members"}
 
 _PERIODS = """
     SELECT p.*, e.kind, e.case_id, e.successor_id, coalesce(e.entered_by_mistake, false) AS is_annulled,
-           opening.recorded_at, closing.recorded_at AS end_recorded_at
+           opening.recorded_at, EXISTS (SELECT FROM mandates WHERE period_id = p.id) AS has_mandate
     FROM periods AS p LEFT JOIN endings AS e ON e.id = p.ending_id
     JOIN register_changes AS opening ON opening.version = p.opened_version
-    LEFT JOIN register_changes AS closing ON closing.version = p.ended_version
     ORDER BY p.id
 """
 
@@ -87,8 +86,12 @@ class World:
         return [period for period in self.periods if period.member_id == member_id]
 
     def has_access(self, company: str) -> bool:
-        """Check whether the company has really been a member. A walk is shorter than a former member's access."""
-        return any(not period.is_annulled for period in self.periods_of(self.ids[company]))
+        """Check whether the company has a mandate from its latest real period. A readmitted company has none.
+
+        A walk is shorter than a former member's access.
+        """
+        real = [period for period in self.periods_of(self.ids[company]) if not period.is_annulled]
+        return bool(real) and real[-1].has_mandate
 
     def id_of(self, name: str) -> str:
         if name not in self.ids:
