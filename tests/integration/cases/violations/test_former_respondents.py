@@ -1,0 +1,53 @@
+"""What remains of a case for a respondent that has merged into another member."""
+
+import pytest
+
+from services.cases.overview.usecases import replace_by_successor
+from shared.contracts.membership import Ending
+from shared.kernel.actor import Scope
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import COMPLETE_RESPONSE, STATEMENT, C, Case
+
+SUCCESSOR = 6
+
+pytestmark = pytest.mark.slow
+
+
+async def case_taken_over(office: CaseOffice) -> Case:
+    case = await Case.open(office)
+    await office.end_membership(office.units[C], Ending.MERGED)
+    async with office.database.begin() as tx:
+        await replace_by_successor(tx, office.units[C], office.units[SUCCESSOR])
+    case.unit = office.unit(SUCCESSOR)
+    return case
+
+
+async def test_a_respondent_that_left_before_service_never_sees_the_case(
+    office: CaseOffice,
+) -> None:
+    case = await case_taken_over(office)
+
+    await case.serve()
+
+    await case.unit.get(case.path)
+    await office.unit(C).get(case.path, expect=404)
+    assert await office.unit(C).list_all("/v1/violation-cases") == []
+
+
+@pytest.mark.parametrize("has_rejoined", [False, True])
+async def test_a_cancellation_is_annulled_for_the_accused(
+    office: CaseOffice, has_rejoined: bool
+) -> None:
+    case = await case_taken_over(office)
+    await case.decide("cancellation")
+    if has_rejoined:
+        await office.add_member(scope=Scope.CASES, former=office.units[C])
+        await office.execute("DELETE FROM outgoing_events")  # as after 90 days
+
+    await case.do(case.unit, "reconsideration-request", COMPLETE_RESPONSE)
+    await case.assign(3, "reviewer")
+    outcome = {**STATEMENT, "outcome": "annulled", "cancellation": "never_ceased"}
+    await case.as_officer(3, "reconsideration", outcome)
+
+    (annulled,) = await office.published_events("cases.measure.annulled.v1")
+    assert annulled["member_id"] == office.units[C]
