@@ -75,6 +75,7 @@ participants = Table(
     Column("since", Instant, nullable=False),
     Column("until", Instant),
     Column("place", ValueJson(Place)),
+    Column("merged_period_id", IdText),
     comment="By its key, a unit or person has only one capacity in a matter",
 )
 Index("ix_participants_holder", participants.c.holder, participants.c.matter_id)

@@ -71,13 +71,13 @@ async def apply_to_matters(
     ``period_id`` is the membership period concerned. A retry does not know it.
     """
     if event.change == "reversal":
-        await restore_respondent(tx, event.member_id, event.effective_on)
         reversal = Reversal(
             unit=event.member_id,
             period_id=period_id,
             period_start=start_of(event.effective_on, tx.zone),
             at=tx.now,
         )
+        await restore_respondent(tx, reversal)
         await hand_back_matters(tx, reversal)
     if event.ground_case_id is not None:
         effect = Effect("ended", effective_on=event.effective_on)

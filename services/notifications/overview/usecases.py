@@ -26,6 +26,7 @@ from services.notifications.petitions import store as petitions
 from shared.contracts.amendments import DaysEntered
 from shared.contracts.base import Event
 from shared.contracts.cases import ResultPublished
+from shared.contracts.membership_contacts import ContactsRestored
 from shared.contracts.membership_deletions import DataDeleted
 from shared.contracts.notifications import (
     NotificationsActAdvanced,
@@ -128,6 +129,15 @@ async def delete_copies(tx: Transaction, event: DataDeleted) -> None:
     await store.delete_contacts(tx, event.last_contacts)
     await store.erase_former_contacts(tx, [*event.former_contacts, *event.last_contacts])
     await store.erase_personal_texts(tx, event.application_ids, event.representative_ids)
+
+
+async def restore_last_contacts(tx: Transaction, event: ContactsRestored) -> None:
+    """Replace the contact addresses of annulled entries with those of the former members."""
+    for contact in event.contacts:
+        if contact.email:
+            await store.replace_last_contact(tx, contact.member_id, contact.email)
+        else:
+            await store.delete_contacts(tx, [contact.member_id])
 
 
 async def list_petitioners(tx: Transaction) -> int:

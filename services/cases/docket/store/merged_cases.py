@@ -1,4 +1,4 @@
-"""Queries for the respondent's statements in the cases that were merged into a violation case.
+"""Queries for the cases that were merged into a violation case, and for the respondent's statements in them.
 
 The statements stay in their own dockets. A caller can read them as if they were entries of the case that continues.
 """
@@ -7,14 +7,14 @@ from sqlalchemy import ColumnElement, Text, and_, any_, bindparam, func, select
 
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action
 from services.cases.docket.tables import docket_entries, matters
-from shared.db.transaction import Reader
+from shared.db.transaction import Reader, Transaction
 
 
 def is_merged_statement(parameter: str) -> ColumnElement[bool]:
     """Return the SQL condition that a docket entry is a statement in a case that was merged into another.
 
-    ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because a merged case
-    keeps its ``file_id`` when the case that absorbed it is merged in turn.
+    ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because releases up
+    to 0.4.0 leave chains of files until ``refile_merged_cases`` runs.
     """
     absorbed = matters.alias("absorbed")
     merged_cases = select(absorbed.c.id).where(
@@ -41,3 +41,16 @@ _CASES_WITH_STATEMENTS = (
 async def merged_cases_with_statements(db: Reader, case_id: str) -> list[str]:
     """Return the ids of the cases merged into this one in which the respondent made a statement."""
     return [row.matter_id for row in await db.rows(_CASES_WITH_STATEMENTS, id=case_id)]
+
+
+async def refile_merged_cases(tx: Transaction) -> None:
+    """Move the cases that releases up to 0.4.0 left in the file of a case that was merged in turn."""
+    while await tx.rows(  # one link of each chain at a time
+        """
+        UPDATE matters AS stranded SET file_id = merged.file_id, units = merged.units
+        FROM matters AS merged
+        WHERE stranded.file_id = merged.id AND merged.file_id <> merged.id AND merged.id LIKE 'cas%'
+        RETURNING stranded.id
+        """
+    ):
+        pass

@@ -374,10 +374,12 @@ async def join(tx: Transaction, matter: Matter, holder: str, capacity: Capacity)
     return replace(matter, participants=[*matter.participants, participant])
 
 
-async def leave(tx: Transaction, matter: Matter, holder: str) -> Matter:
+async def leave(
+    tx: Transaction, matter: Matter, holder: str, *, merged_period_id: str | None = None
+) -> Matter:
     """End a holder's participation in a matter. The holder can still see the earlier entries."""
     left = [
-        replace(participant, until=tx.now)
+        replace(participant, until=tx.now, merged_period_id=merged_period_id)
         for participant in matter.participants
         if participant.holder == holder and participant.until is None
     ]
@@ -391,7 +393,7 @@ async def leave(tx: Transaction, matter: Matter, holder: str) -> Matter:
 
 async def rejoin(tx: Transaction, matter: Matter, participant: Participant) -> Matter:
     """Restore a former participant to a matter."""
-    back = replace(participant, until=None)
+    back = replace(participant, until=None, merged_period_id=None)
     await matters.save_participant(tx, matter.id, back)
     others = [p for p in matter.participants if p.holder != back.holder]
     return replace(matter, participants=[*others, back])

@@ -11,8 +11,9 @@ from services.membership.imports.domain.annulment import (
     detach_earlier_membership,
 )
 from services.membership.imports.errors import NothingToAnnul
+from services.membership.register.domain.period import AccessionBasis
 from services.membership.register.store import members
-from services.membership.register.usecases import lock_register
+from services.membership.register.usecases import lock_register, publish_restored_contacts
 from shared.db.pending import require_approval
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Role, Subject
@@ -45,8 +46,19 @@ async def annul_entries(
         at = replace(at, register_version=at.register_version + 1)
     await register.record_changes(*changes)
 
+    former_members = [unit for unit in units.values() if unit.memberships]
+    await publish_restored_contacts(tx, former_members)
+
     for unit in continuing:
         await register.record_changes((unit, unit.reinstate(unit.latest_period, register.moment)))
+
+    for unit in former_members:
+        if readmitted_on := unit.latest_period.readmitted_on:
+            day = min(readmitted_on, tx.today)
+            facts = unit.accede(
+                new_id("per"), AccessionBasis.READMITTED, register.moment, from_day=day
+            )
+            await register.record_changes((unit, facts))
 
     in_file_order = (units[entry.member_id] for entry in entries)
     await publish_annulment_errata(tx, [unit for unit in in_file_order if not unit.is_member])

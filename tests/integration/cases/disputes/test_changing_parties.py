@@ -11,6 +11,7 @@ from shared.contracts.cases import MatterUpdated
 from shared.contracts.membership import Ending
 from tests.support.cases.office import CaseOffice
 from tests.support.cases.pages import CasePages
+from tests.support.cases.violation_case import Case
 
 A, B, C, D, E = range(5)
 STATEMENT = {"text": TEXT}
@@ -169,3 +170,19 @@ async def test_inherited_commitments_return_to_the_member(office: CaseOffice) ->
         assert await remind_of_days(tx, path.rpartition("/")[2])
     reminder = (await office.published_events(MatterUpdated.type))[-1]
     assert {unit["member_id"] for unit in reminder["recipients"]} == set(office.units[:2])
+
+
+async def test_a_violation_case_returns_only_if_its_own_merger_is_reversed(
+    office: CaseOffice,
+) -> None:
+    case = await Case.open(office, respondent=B)
+    await case.serve()
+    await merge(office, B, into=D)
+    await reverse(office, B)
+    await case.do(office.unit(B), "response")
+
+    await merge(office, B, into=D)
+    for change in (office.register.accede, office.register.end, office.register.reinstate):
+        change(office.units[B])
+        await apply_latest_change(office)
+    await case.do(office.unit(D), "response")
