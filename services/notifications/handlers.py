@@ -47,6 +47,7 @@ from services.notifications.overview.usecases import (
     delete_copies,
     email_former_members,
     follow_days,
+    restore_last_contacts,
     with_successors,
 )
 from shared.contracts.amendments import (
@@ -70,6 +71,7 @@ from shared.contracts.membership import (
     MemberEndingRetracted,
     RepresentativeAppointed,
 )
+from shared.contracts.membership_contacts import ContactsRestored
 from shared.contracts.membership_deletions import DataDeleted
 from shared.contracts.membership_officers import (
     MandatesDisclaimed,
@@ -290,6 +292,7 @@ def handlers(
         MemberEndingAnnounced: [_WEBHOOKS],
         MemberEndingRetracted: [_WEBHOOKS],
         ContactsAnnounced: [save_contacts(sender)],
+        ContactsRestored: [each(restore_last_contacts)],
         DataDeleted: [each(delete_copies)],
         MatterStepNamed: [EventHandler(_keep, at_once=True)],
         MatterExplained: [EventHandler(_keep, at_once=True)],

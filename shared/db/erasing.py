@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from shared.contracts.membership import ContactsAnnounced
+from shared.contracts.membership_contacts import ContactsRestored
 from shared.contracts.membership_deletions import DataDeleted
 from shared.db.event_tables import LOST_SOURCE
 from shared.db.transaction import Transaction
@@ -60,12 +61,13 @@ async def _replace(tx: Transaction, old: str, event: Any) -> None:
 def _remove_contacts(
     events: Sequence[Any], members: set[str], remove_all_of: Sequence[str], lost_ids: set[str]
 ) -> None:
-    """Remove the contact entries of ``members`` from ``ContactsAnnounced`` events, in place.
+    """Remove the contact entries of ``members`` from ``ContactsAnnounced`` and ``ContactsRestored`` events, in place.
 
     Each member's latest entry is retained, because a replay must still deliver the current address. Members in
     ``remove_all_of`` lose that entry too. An event that its publisher has lost is never the latest.
     """
-    lists = [event for event in events if event["type"] == ContactsAnnounced.type]
+    types = (ContactsAnnounced.type, ContactsRestored.type)
+    lists = [event for event in events if event["type"] in types]
     latest = {
         contact["member_id"]: event["id"]
         for event in sorted(lists, key=lambda event: event["sequence"])

@@ -121,6 +121,7 @@ periods = Table(
     Column("ended_at", Instant),
     Column("ended_version", Integer),
     Column("is_joined", Boolean, nullable=False, server_default=text("false")),
+    Column("readmitted_on", Date),
     CheckConstraint("(ending_id IS NULL) = (ended_on IS NULL)", name="ended_whole"),
     CheckConstraint("ended_on >= opened_on", name="ends_after_it_opens"),
 )

@@ -148,6 +148,7 @@ async def test_the_service_handles_exactly_these_events(service: Service) -> Non
         "membership.representative.removed.v1",
         "membership.bulletin.published.v1",
         "membership.contacts.announced.v1",
+        "membership.contacts.restored.v1",
         "membership.deletion.made.v1",
         "membership.officer.changed.v1",
         "amendments.rulebook.days_entered.v1",

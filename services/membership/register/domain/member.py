@@ -350,6 +350,7 @@ class Member:
                 self._restore_particulars(period.ended.effective_on, at)
             self.settled.append(SettledEnding(period.ended, EndingOutcome.ANNULLED, at.now))
         period.ended = period.ended_version = None
+        period.readmitted_on = None
         self.version += 1
         opened = period.application_id, period.opened_on, at.register_version
         return (PeriodOpened(period.id, AccessionBasis.REINSTATED, *opened),)

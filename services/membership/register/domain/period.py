@@ -221,6 +221,9 @@ class Period:
     ``is_joined`` is True if the period was merged into the next one, because its cancellation was annulled after the
     unit had rejoined. The period then covers no dates, but is retained because its mandates refer to it and must not
     become valid again.
+
+    ``readmitted_on`` is the day from which an appeal readmitted the unit, if it had already rejoined by the time of the
+    ruling. The readmission gets its own period if that later entry is annulled.
     """
 
     id: str
@@ -232,6 +235,7 @@ class Period:
     ended: AnnouncedEnding | None = None
     ended_version: int | None = None
     is_joined: bool = False
+    readmitted_on: date | None = None
 
     @property
     def entered_by_mistake(self) -> bool:

@@ -7,6 +7,7 @@ import pytest
 from services.membership.imports.usecases.imports import run_imports
 from services.membership.personal_data.store.held import find_held_data
 from shared.contracts.membership import EntryAnnulled, MemberEnded
+from shared.contracts.membership_contacts import ContactsRestored
 from shared.kernel.actor import Role
 from tests.integration.membership.bulletins.test_bulletins import advance_to_next_month, edition
 from tests.integration.membership.imports.test_imports import member_list_csv
@@ -220,3 +221,33 @@ async def test_retention_of_an_annulled_entry_counts_from_the_annulment(office):
     path, _ = await imported(office, 1)
     await office.registrar.post(f"{path}/annulment", REASON)
     assert [contact.over_on for contact in await held_contacts(office)] == [await office.today()]
+
+
+async def test_a_readmission_outlasts_the_annulment_of_the_entry_that_covered_it(office):
+    unit = await office.member()
+    await office.skip(DAY)
+    won = office.annulment_of(await office.cancel(unit, deciders=[]), "readmitted")
+    await office.skip(2 * DAY)
+    path = await brought_back(office, unit)
+    day = await office.today() - DAY
+    await office.deliver(office.cases, won.model_copy(update={"readmitted_from": day}))
+    await office.registrar.post(f"{path}/annulment", REASON)
+
+    shown = await office.read(unit)
+    assert (shown["status"], shown["member_since"]) == ("member", str(day))
+    assert shown["legal_name_zh"] == unit.name
+
+    await office.cancel(unit, deciders=[])
+    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+    assert (await office.read(unit))["status"] == "ceased"
+
+
+async def test_an_annulment_publishes_the_address_with_which_a_former_member_left(office):
+    unit = await office.member()
+    await office.withdraw(unit)
+    await office.registrar.post(f"{await brought_back(office, unit)}/annulment", REASON)
+
+    (event,) = await office.published_events(ContactsRestored)
+    assert event.data["contacts"] == [
+        {"member_id": unit.member_id, "email": "liaison@unit.example"}
+    ]
