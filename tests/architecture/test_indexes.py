@@ -25,6 +25,10 @@ UNINDEXED_FOREIGN_KEYS = {
     "mandates.period_id": "queries name the member too, and periods are never deleted",
 }
 
+OUTER_COLUMNS = {
+    "electors.period_id": "the value by which a correlated subquery looks up a period",
+}
+
 COMPARISONS = {operators.eq, operators.lt, operators.le, operators.gt, operators.ge}
 
 
@@ -80,7 +84,7 @@ def test_queries_look_up_ids_through_an_index() -> None:
         if isinstance(value, ClauseElement)
         for lookup in unindexed_lookups(value)
     }
-    assert found == {}
+    assert found.keys() == OUTER_COLUMNS.keys(), found
 
 
 def test_lookup_without_an_index_is_detected() -> None:

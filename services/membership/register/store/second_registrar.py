@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
+from sqlalchemy import text
+
 from services.membership.register.store.periods import is_superseded
 from shared.db.disclaimers import disclaimed_by
 from shared.db.rows import from_rows
@@ -64,6 +66,45 @@ class WaitingEntry:
     legal_name_en: str | None
 
 
+_WAITING_ENTRIES = text(
+    f"""
+    WITH entries AS (
+        SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,
+               concat(correction #>> '{{entered_by,issuer}}', ' ', correction #>> '{{entered_by,sub}}') AS entered_by
+        FROM members WHERE correction IS NOT NULL
+      UNION ALL
+        SELECT 'members/' || u.id || '/representatives/' || m.id, u.updated_at, ARRAY[u.id::text], u.id,
+               concat(m.revocation #>> '{{entered_by,issuer}}', ' ', m.revocation #>> '{{entered_by,sub}}')
+        FROM mandates m JOIN periods p ON p.id = m.period_id JOIN members u ON u.id = m.member_id
+        WHERE m.revocation IS NOT NULL AND p.ending_id IS NULL
+          AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > procedure_now()
+      UNION ALL
+        SELECT 'endings/' || e.id, e.announced_at, ARRAY[e.member_id, e.successor_id]::text[], e.member_id,
+               concat(who ->> 'issuer', ' ', who ->> 'sub')
+        FROM endings e LEFT JOIN periods p ON p.ending_id = e.id,
+             LATERAL coalesce(e.reversal -> 'entered_by', e.entered_by) AS who
+        WHERE e.outcome IS NULL AND CASE
+            WHEN p.id IS NULL THEN e.confirmed_by IS NULL AND (e.entered_by IS NOT NULL OR json_array_length(e.objections) > 0)
+            ELSE e.reversal IS NOT NULL
+                 AND NOT {is_superseded("p")}
+                 AND NOT EXISTS (SELECT FROM endings moot WHERE moot.member_id = e.member_id AND moot.kind = 'cancelled'
+                                 AND moot.outcome = 'moot' AND moot.settled_at >= p.ended_at)
+        END
+      UNION ALL
+        SELECT 'claim-codes/' || batch_id, min(issued_at), array_agg(member_id::text),
+               CASE WHEN count(*) = 1 THEN min(member_id) END, min(issued_by)
+        FROM claim_codes c
+        WHERE released_by IS NULL AND superseded_at IS NULL AND expires_at > procedure_now()
+        GROUP BY batch_id HAVING EXISTS (SELECT FROM claim_codes opened WHERE opened.id = c.batch_id)
+    )
+    SELECT entries.*, names.* FROM entries LEFT JOIN LATERAL (
+        SELECT legal_name_zh, legal_name_en FROM particulars WHERE member_id = named AND NOT is_pending
+        ORDER BY valid_from DESC, entered_version DESC LIMIT 1
+    ) names ON true
+    """  # noqa: S608 - only constants are inserted
+)
+
+
 async def waiting_entries(db: Reader) -> list[WaitingEntry]:
     """Return all register entries that are pending a second registrar's approval.
 
@@ -72,41 +113,5 @@ async def waiting_entries(db: Reader) -> list[WaitingEntry]:
     """
     return from_rows(
         WaitingEntry,
-        await db.rows(
-            f"""
-        WITH entries AS (
-            SELECT 'members/' || id AS path, updated_at AS since, ARRAY[id, correction ->> 'exchanged_with']::text[] AS units, id AS named,
-                   concat(correction #>> '{{entered_by,issuer}}', ' ', correction #>> '{{entered_by,sub}}') AS entered_by
-            FROM members WHERE correction IS NOT NULL
-          UNION ALL
-            SELECT 'members/' || u.id || '/representatives/' || m.id, u.updated_at, ARRAY[u.id::text], u.id,
-                   concat(m.revocation #>> '{{entered_by,issuer}}', ' ', m.revocation #>> '{{entered_by,sub}}')
-            FROM mandates m JOIN periods p ON p.id = m.period_id JOIN members u ON u.id = m.member_id
-            WHERE m.revocation IS NOT NULL AND p.ending_id IS NULL
-              AND coalesce(least(m.valid_until, m.removed_at), 'infinity') > procedure_now()
-          UNION ALL
-            SELECT 'endings/' || e.id, e.announced_at, ARRAY[e.member_id, e.successor_id]::text[], e.member_id,
-                   concat(who ->> 'issuer', ' ', who ->> 'sub')
-            FROM endings e LEFT JOIN periods p ON p.ending_id = e.id,
-                 LATERAL coalesce(e.reversal -> 'entered_by', e.entered_by) AS who
-            WHERE e.outcome IS NULL AND CASE
-                WHEN p.id IS NULL THEN e.confirmed_by IS NULL AND (e.entered_by IS NOT NULL OR json_array_length(e.objections) > 0)
-                ELSE e.reversal IS NOT NULL
-                     AND NOT {is_superseded("p")}
-                     AND NOT EXISTS (SELECT FROM endings moot WHERE moot.member_id = e.member_id AND moot.kind = 'cancelled'
-                                     AND moot.outcome = 'moot' AND moot.settled_at >= p.ended_at)
-            END
-          UNION ALL
-            SELECT 'claim-codes/' || batch_id, min(issued_at), array_agg(member_id::text),
-                   CASE WHEN count(*) = 1 THEN min(member_id) END, min(issued_by)
-            FROM claim_codes c
-            WHERE released_by IS NULL AND superseded_at IS NULL AND expires_at > procedure_now()
-            GROUP BY batch_id HAVING EXISTS (SELECT FROM claim_codes opened WHERE opened.id = c.batch_id)
-        )
-        SELECT entries.*, names.* FROM entries LEFT JOIN LATERAL (
-            SELECT legal_name_zh, legal_name_en FROM particulars WHERE member_id = named AND NOT is_pending
-            ORDER BY valid_from DESC, entered_version DESC LIMIT 1
-        ) names ON true
-        """  # noqa: S608 - only constants are inserted
-        ),
+        await db.rows(_WAITING_ENTRIES),
     )
