@@ -67,7 +67,7 @@ async def choose_action(world: World, random: Random) -> Step | None:
         actions = allowed if is_any else [a for a in _advancing(world, matter) if a in allowed]
         if actions:
             action = random.choice(actions)
-            if action == "joining" and not _related_cases(world, matter):
+            if _is_premature(world, matter, action):
                 return None
             body = _body(world, matter, action, random)
             if actor in OFFICERS and body == STATEMENT and random.random() < 0.3:
@@ -186,6 +186,14 @@ def _outcome(state: CaseState, today: date, random: Random) -> dict[str, Any]:
     if random.random() < 0.75:
         return {"outcome": "annulled", "cancellation": "never_ceased"}
     return {"outcome": "annulled", "cancellation": "readmitted", "readmitted_from": str(today)}
+
+
+def _is_premature(world: World, matter: Row, action: str) -> bool:
+    """Check whether an action should wait: for a case to join, or for the full hearing that a cancellation needs."""
+    if action == "decision":
+        found_at = max(e.entered_at for e in world.dockets[matter.id] if e.action == "findings")
+        return world.now - found_at < timedelta(days=14, hours=12)
+    return action == "joining" and not _related_cases(world, matter)
 
 
 def _related_cases(world: World, matter: Row) -> list[str]:
