@@ -76,6 +76,7 @@ participants = Table(
     Column("until", Instant),
     Column("place", ValueJson(Place)),
     Column("merged_period_id", IdText),
+    Column("history", ARRAY(Instant, as_tuple=True)),
     comment="By its key, a unit or person has only one capacity in a matter",
 )
 Index("ix_participants_holder", participants.c.holder, participants.c.matter_id)

@@ -393,7 +393,10 @@ async def leave(
 
 async def rejoin(tx: Transaction, matter: Matter, participant: Participant) -> Matter:
     """Restore a former participant to a matter."""
-    back = replace(participant, until=None, merged_period_id=None)
+    stored = next((p for p in matter.participants if p.holder == participant.holder), participant)
+    history = stored.history_after_return(tx.now)
+
+    back = replace(participant, until=None, merged_period_id=None, history=history)
     await matters.save_participant(tx, matter.id, back)
     others = [p for p in matter.participants if p.holder != back.holder]
     return replace(matter, participants=[*others, back])

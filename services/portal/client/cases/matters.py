@@ -28,6 +28,17 @@ class Participant(Named):
     since: datetime
     until: datetime | None
     handovers: list[Handover] | None = None
+    history: list[datetime] | None = None
+
+    @property
+    def first_joined_at(self) -> datetime:
+        return self.history[0] if self.history else self.since
+
+    def took_part_at(self, at: datetime) -> bool:
+        if self.until and self.until <= at:
+            return False
+        arrivals_and_departures = [time for time in self.history or [self.since] if time <= at]
+        return len(arrivals_and_departures) % 2 == 1
 
     @property
     def holder(self) -> str | None:

@@ -42,7 +42,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     respondents = [
         one.member_id
         for one in case.participants
-        if one.member_id and one.capacity == "respondent" and one.since <= at
+        if one.member_id and one.capacity == "respondent" and one.first_joined_at <= at
     ]
     standing, office, members = await asyncio.gather(
         api.standing(id, number), office_at(page, at), members_at(page, respondents, at)
@@ -55,7 +55,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     current = [
         one.member_id
         for one in case.participants
-        if one.member_id in respondents[1:] and not (one.until and one.until <= at)
+        if one.member_id in respondents[1:] and one.took_part_at(at)
     ]
     letter = CaseLetter(
         office,

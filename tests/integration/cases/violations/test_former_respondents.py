@@ -1,8 +1,12 @@
 """What remains of a case for a respondent that has merged into another member."""
 
+from datetime import timedelta
+
 import pytest
 
-from services.cases.overview.usecases import replace_by_successor
+from services.cases.docket.domain.place import Reversal
+from services.cases.overview.usecases import replace_by_successor, restore_respondent
+from services.portal.client.cases.matters import Participant
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Scope
 from tests.support.cases.office import CaseOffice
@@ -51,3 +55,24 @@ async def test_a_cancellation_is_annulled_for_the_accused(
 
     (annulled,) = await office.published_events("cases.measure.annulled.v1")
     assert annulled["member_id"] == office.units[C]
+
+
+async def test_later_mergers_do_not_change_who_was_the_respondent_before(office):
+    """A paper names the respondent at the time of its issue."""
+    case = await case_taken_over(office)
+    first = office.units[SUCCESSOR]
+    second = office.units[SUCCESSOR - 1]
+    respondent_at = {}
+
+    for _ in range(2):
+        async with office.database.begin() as tx:
+            await replace_by_successor(tx, first, second)
+            respondent_at[tx.now] = second
+        async with office.database.begin() as tx:
+            await restore_respondent(tx, Reversal(first, None, tx.now - timedelta(days=1), tx.now))
+            respondent_at[tx.now] = first
+
+    shown = (await office.officer(1).get(case.path))["participants"]
+    respondents = [Participant(**row) for row in shown if row["capacity"] == "respondent"]
+    for time, member_id in respondent_at.items():
+        assert [p.member_id for p in respondents if p.took_part_at(time)] == [member_id]
