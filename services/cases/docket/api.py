@@ -377,7 +377,7 @@ async def upload_document(
 
     A document filed in a dispute cannot be used in a report or a violation case. If a party to the dispute uploads the
     same bytes again, that copy is rejected as well. This check only prevents mistakes: a file with one changed byte
-    passes.
+    passes. In a violation case or a self-assessment, the member that first filed the file can use a copy.
     """
     row = await documents.upload_document(
         ctx.tx,

@@ -307,7 +307,10 @@ class DocumentOfDispute(Conflict):
     """A document from a dispute cannot be used in a complaint or a case, and vice versa (Art. 21).
 
     If a document predates the dispute, upload it with ``existing=true`` before filing it in the dispute. You can then
-    upload it again for a report.
+    upload it again for a report. In a violation case or a self-assessment, a member can also use a file that it was the
+    first to file, by uploading it again.
+
+    ``errors`` identifies the rejected documents in the request body.
     """
 
     zh = "争议调解的文件不得用于投诉或案件，反之亦然（第二十一条）。"

@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from hashlib import sha256
 from http import HTTPStatus
+from itertools import pairwise
 from typing import Any
 
 from starlette.datastructures import UploadFile
@@ -139,6 +140,13 @@ class UploadsField(FileField):
             else:
                 if all(one.id != stored.id for one in self.uploaded):
                     self.uploaded.append(Attachment(id=stored.id, title=file.name))
+
+    def with_file_name(self, message: str, pointer: Sequence[str]) -> str:
+        """Add the file's name to an API error whose JSON pointer leads to one of the uploaded files."""
+        for index, file in enumerate(self.uploaded):
+            if (self.short_name, str(index)) in pairwise(pointer):
+                return _("%(file)s cannot be attached. %(reason)s", file=file.title, reason=message)
+        return message
 
     @property
     def entered(self) -> list[list[str]]:

@@ -104,6 +104,7 @@ def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[s
     """
     case, step = file.case, file.next_step
     hidden = {step.action if step else None, None if any(map(can_absorb, others)) else "joining"}
+    hidden.add("response")  # its button is always beside the next step
     names = [name for name in ACTIONS if name in case.allowed_actions and name not in hidden]
     rare = {*RARE_ACTIONS}
     if all(one.status == "done" for one in case.watched_days):
