@@ -59,7 +59,13 @@ from shared.contracts.amendments import (
     RulebookInForce,
 )
 from shared.contracts.base import Event
-from shared.contracts.cases import MatterExplained, MatterStepNamed, MatterUpdated, ResultPublished
+from shared.contracts.cases import (
+    LetterSetAside,
+    MatterExplained,
+    MatterStepNamed,
+    MatterUpdated,
+    ResultPublished,
+)
 from shared.contracts.catalog import CATALOG
 from shared.contracts.membership import (
     BulletinPublished,
@@ -295,6 +301,7 @@ def handlers(
         ContactsRestored: [each(restore_last_contacts)],
         DataDeleted: [each(delete_copies)],
         MatterStepNamed: [EventHandler(_keep, at_once=True)],
+        LetterSetAside: [EventHandler(_keep, at_once=True)],
         MatterExplained: [EventHandler(_keep, at_once=True)],
         OfficerChanged: [notify_of_officer_change(issuer), each(follow_officer)],
         RulebookInForce: [each(save_rulebook_copy)],

@@ -233,6 +233,14 @@ async def record_case_letter(world: World) -> Request:
     return Request("POST", path, Who.CASE_OFFICER, {**await _a_letter(world), "action": "response"})
 
 
+async def mark_letter_in_error(world: World) -> Request:
+    path = path_of(await served_by_officer(world))
+    letter = {**await _a_letter(world), "action": "response"}
+    case = await world.as_(Who.CASE_OFFICER).post(f"{path}/incoming-letter", letter)
+    body = {"entry": case["version"], "reason": "系另一案件的来函。"}
+    return Request("POST", f"{path}/letter-in-error", Who.CASE_OFFICER, body)
+
+
 async def record_inspection_letter(world: World) -> Request:
     path = f"{path_of(await an_inspection(world))}/incoming-letter"
     return Request(
@@ -357,6 +365,7 @@ CASE_REQUESTS = (
     open_inspection,
     file_assessment,
     record_case_letter,
+    mark_letter_in_error,
     record_inspection_letter,
     upload_document,
     download_document,

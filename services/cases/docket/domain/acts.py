@@ -6,7 +6,7 @@ entries set it.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from typing import Literal
 
 from services.cases.docket.domain.lifecycle import (
@@ -261,6 +261,19 @@ class Statement(ActionInput):
 
     complete: bool = False
     received_on: date | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class ErrorMark(ActionInput):
+    """Payload of the ``reminder`` that marks the recorded letter number ``letter_in_error`` as entered in error.
+
+    The other fields describe the letter to the respondent, which can no longer read its entry.
+    """
+
+    letter_in_error: int
+    letter_action: Action
+    letter_received_on: date
+    letter_recorded_at: datetime
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,6 +16,7 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
     Statement,
 )
+from services.cases.docket.domain.error_marks import letters_in_error
 from services.cases.docket.domain.lifecycle import (
     OPTIONAL_ACTION_DEADLINES,
     OPTIONAL_DEADLINES,
@@ -209,13 +210,17 @@ def entries_since(matter: Matter, rule: str) -> list[Entry[Any]]:
 def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
     """Check whether the unit has submitted a statement since the deadline ``rule`` started.
 
-    A letter counts from the day of its receipt.
+    A letter counts from the day of its receipt. A statement that was entered in error does not count, but such an
+    appeal does, because its review goes on.
     """
     rules, since = matter.procedure.rules, entries_since(matter, rule)
+    in_error = letters_in_error(matter)
     return any(
         (_received_on(e.payload) or date.max) >= civil_day(since[0].entered_at, zone)
         for e in since
-        if isinstance(e.payload, Statement) and rule in rules[e.action].meets
+        if isinstance(e.payload, Statement)
+        and rule in rules[e.action].meets
+        and not (e.action is Action.RESPONSE and e.number in in_error)
     )
 
 

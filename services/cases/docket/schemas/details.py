@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
 from pydantic import TypeAdapter
@@ -22,6 +22,9 @@ class Common:
     ``present_parties`` lists the parties to a dispute at the time of an offer. After a merger, ``party_order`` lists
     them in the order of their labels (Party A, Party B).
     ``merged_cases`` lists the merged cases whose statements a ``decision`` or ``reconsideration`` quotes.
+
+    A ``reminder`` with ``letter_in_error`` marks the recorded letter with that entry number as entered in error.
+    ``letter_action``, ``letter_received_on`` and ``letter_recorded_at`` describe the letter.
     """
 
     document_number: str | None = None
@@ -35,6 +38,10 @@ class Common:
     is_in_time: bool | None = None
     merged_cases: Sequence[str] = ()
     party_order: Sequence[str] = ()
+    letter_in_error: int | None = None
+    letter_action: str | None = None
+    letter_received_on: date | None = None
+    letter_recorded_at: datetime | None = None
 
 
 def _reference(kind: type) -> dict[str, str]:

@@ -10,6 +10,7 @@ from services.cases.docket.domain.acts import (
     Answer,
     Conduct,
     Decision,
+    ErrorMark,
     Offer,
     Reconsideration,
     Statement,
@@ -18,7 +19,7 @@ from services.cases.docket.domain.lifecycle import Action, procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")
-_JSON = {kind: ValueJson(kind) for kind in (ActionInput, Conduct, *INPUT_TYPES.values())}
+_JSON = {kind: ValueJson(kind) for kind in (ActionInput, Conduct, ErrorMark, *INPUT_TYPES.values())}
 _OMIT_IF_EMPTY: Mapping[type[ActionInput], tuple[str, ...]] = {
     Answer: ("provisions", "measure"),
     Decision: ("findings",),
@@ -47,6 +48,8 @@ def action_in(stored: str, details: Mapping[str, Any] | None) -> Action:
 def payload_in(matter_id: str, action: Action, details: Mapping[str, Any] | None) -> ActionInput:
     """Deserialize the stored ``details`` of a docket entry into the payload class of its action."""
     kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
+    if details and "letter_in_error" in details:
+        kind = ErrorMark
     payload: ActionInput = _JSON[kind].value_of(details or {})
     return payload
 

@@ -6,12 +6,15 @@ The statements stay in their own dockets. A caller can read them as if they were
 from sqlalchemy import ColumnElement, Text, and_, any_, bindparam, func, select
 
 from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action
+from services.cases.docket.store.error_marks import IS_ERROR_MARK
 from services.cases.docket.tables import docket_entries, matters
 from shared.db.transaction import Reader, Transaction
 
 
 def is_merged_statement(parameter: str) -> ColumnElement[bool]:
     """Return the SQL condition that a docket entry is a statement in a case that was merged into another.
+
+    The mark of a letter that was entered in error counts as a statement, because it takes the letter's place.
 
     ``parameter`` names the bind parameter with the id of that other case. The query is recursive, because releases up
     to 0.4.0 leave chains of files until ``refile_merged_cases`` runs.
@@ -26,7 +29,7 @@ def is_merged_statement(parameter: str) -> ColumnElement[bool]:
 
     return and_(
         docket_entries.c.matter_id == any_(func.array(select(chain.c.id).scalar_subquery())),
-        docket_entries.c.action == Action.RESPONSE,
+        (docket_entries.c.action == Action.RESPONSE) | IS_ERROR_MARK,
     )
 
 

@@ -11,6 +11,8 @@ from shared.contracts.cases import (
     CaseDelayed,
     Delay,
     DelayReported,
+    LetterMarked,
+    LetterMarkReported,
     MatterKind,
     OfficerAddressed,
     OfficersAlerted,
@@ -45,17 +47,36 @@ async def report_delay(tx: Transaction, case_id: str, by: Actor, how: Delay) -> 
     """Tell the other case officers that ``by`` has delayed a case in a way that needs no approval."""
     if not await is_hidden_from_an_officer(tx, [case_id]):
         await tx.publish(CaseDelayed(turn_id=new_id("trn"), how=how))
+    for address in await _addresses_of_colleagues(tx, case_id, by):
+        await tx.publish(
+            DelayReported(turn_id=new_id("trn"), email=address, how=how, matter_id=case_id)
+        )
+
+
+async def report_error_mark(tx: Transaction, case_id: str, by: Actor) -> None:
+    """Tell the other case officers that ``by`` has marked a letter as entered in error, which needs no approval."""
+    if not await is_hidden_from_an_officer(tx, [case_id]):
+        await tx.publish(LetterMarked(turn_id=new_id("trn")))
+    for address in await _addresses_of_colleagues(tx, case_id, by):
+        await tx.publish(
+            LetterMarkReported(turn_id=new_id("trn"), email=address, matter_id=case_id)
+        )
+
+
+async def _addresses_of_colleagues(tx: Transaction, case_id: str, by: Actor) -> list[str]:
+    """Return the e-mail addresses of the case officers other than ``by`` who can see the case."""
     # Roles from an identity provider are unknown here, so those colleagues are found by their part in the case.
     case = await get_matter(tx, case_id, by)
     people = {holder for capacity in HANDLERS for holder in case.holders_of(capacity)}
     people |= {str(officer.subject) for officer in await known_officers(tx)}
+
+    addresses = []
     for person in sorted(people - {str(by.subject)}):
         colleague = Actor(Subject.parse(person), frozenset({Role.CASE_OFFICER}))
         address = await _address_of(tx, colleague)
         if address and await _can_see(tx, colleague, case_id):
-            await tx.publish(
-                DelayReported(turn_id=new_id("trn"), email=address, how=how, matter_id=case_id)
-            )
+            addresses.append(address)
+    return addresses
 
 
 async def _address_of(tx: Transaction, person: Actor) -> str | None:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast, get_args
 
-from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
+from services.cases.docket.domain.acts import NOTHING, ActionInput, Due, ErrorMark
 from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
 from services.cases.docket.domain.docket import content_digest, head_after
 from services.cases.docket.domain.letters import Letter
@@ -46,6 +46,7 @@ from services.cases.docket.usecases.expulsions import sync_cancellation
 from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.contracts.cases import (
     DocketSealed,
+    LetterSetAside,
     MatterExplained,
     MatterStepNamed,
     MatterUpdated,
@@ -339,7 +340,9 @@ async def notify_units(
 
     Events with the step's name, and with its outcome or deadline, are published first.
     """
-    if step in get_args(Step):
+    if isinstance(payload, ErrorMark):
+        await tx.publish(LetterSetAside(matter_id=matter.id))
+    elif step in get_args(Step):
         await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
     outcome, term = outcome_of(payload), deadline_name_of(changed, reminder)

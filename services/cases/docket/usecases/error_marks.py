@@ -1,0 +1,38 @@
+"""Marks a recorded letter in a violation case as entered in error."""
+
+from services.cases.docket.domain.error_marks import mark_for
+from services.cases.docket.domain.lifecycle import Action, Capacity, Rule
+from services.cases.docket.domain.matter import Matter
+from services.cases.docket.errors import WrongCapacity
+from services.cases.docket.store.matters import lock_matter
+from services.cases.docket.usecases.alerts import report_error_mark
+from services.cases.docket.usecases.docket import Content, capacities_of, record_action
+from shared.db.transaction import Transaction
+from shared.kernel.actor import Actor
+
+_MARK_RULE = Rule(
+    by=frozenset({Capacity.ORGAN}),
+    visible_to=frozenset({Capacity.ORGAN, Capacity.RESPONDENT}),
+    starts=(),
+    meets=(),
+)
+
+
+async def mark_letter(
+    tx: Transaction, case_id: str, actor: Actor, number: int, reason: str
+) -> Matter:
+    """Mark the letter with this entry number, whatever the status of the case.
+
+    The mark is a ``reminder``, which changes no status or deadline. The reason may name another member, so it follows
+    in an internal note, which earlier releases also hide from the respondent.
+    """
+    matter = await lock_matter(tx, case_id, actor)
+    if Capacity.ORGAN not in capacities_of(matter, actor):
+        raise WrongCapacity
+    mark = Content(payload=mark_for(matter, number))
+
+    matter = await record_action(tx, matter, Action.REMINDER, actor, mark, instead=_MARK_RULE)
+    matter = await record_action(tx, matter, Action.NOTE, actor, Content(reason))
+
+    await report_error_mark(tx, case_id, actor)
+    return matter
