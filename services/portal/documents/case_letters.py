@@ -6,6 +6,7 @@ can read, so an officer's copy can be handed over as it is.
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import datetime
 from itertools import takewhile
 
 from services.portal.client.cases.violation_cases import (
@@ -250,6 +251,13 @@ class CaseLetter:
                     _("The association reopened it on %(date)s, for these reasons:", date=day)
                 )
                 yield from written(review.text)
+            elif review.details.marked_at:
+                yield Paragraph(
+                    _(
+                        "The review began on %(date)s, when a letter was recorded as an appeal.",
+                        date=day,
+                    )
+                )
             else:
                 day = self.office.day(review.details.received_on or review.entered_at)
                 yield Paragraph(_("The respondent appealed on %(date)s.", date=day))
@@ -259,7 +267,8 @@ class CaseLetter:
         paragraphs = []
         for one in self.docket:
             day = self.office.day(one.entered_at)
-            if one.member_id and one.action in ("response", "reconsideration-request"):
+            is_statement = one.member_id and one.action in ("response", "reconsideration-request")
+            if is_statement or one.details.marked_at:
                 paragraphs += written(self._quotation(one))
             elif one.action == "session":
                 paragraphs.append(
@@ -284,7 +293,27 @@ class CaseLetter:
                 if statement.case_id == case_id:
                     yield from written(self._quotation(statement.entry))
 
+    def _error_notice(self, letter: CaseEntry, marked_at: datetime) -> str:
+        """Replace the quotation of a marked letter. Only a decision made after the mark can say that it was set aside."""
+        days = {
+            "received": self.office.day(letter.details.received_on or letter.entered_at),
+            "date": self.office.day(marked_at),
+        }
+        if marked_at > self.entry.entered_at:
+            return _(
+                "The letter received on %(received)s was marked as entered in error on %(date)s, after this decision. "
+                "Its quotation has been removed.",
+                **days,
+            )
+        return _(
+            "A letter received on %(received)s was marked as entered in error on %(date)s, and was set aside.",
+            **days,
+        )
+
     def _quotation(self, entry: CaseEntry) -> str:
+        if entry.details.marked_at:
+            return self._error_notice(entry, entry.details.marked_at)
+
         name = pgettext("in a sentence", "the respondent")
         if self.successor and entry.member_id:
             name = self.names.get(entry.member_id) or name

@@ -96,7 +96,7 @@ class Redaction(Model):
 
 
 class Details(Receipt):
-    """The fields of a docket entry that depend on its action."""
+    """The fields of a docket entry that depend on its action. ``with_marked_letters`` sets ``marked_at``."""
 
     allegations: list[Allegation] = []
     findings: list[Finding] = []
@@ -125,6 +125,11 @@ class Details(Receipt):
     is_done: bool = False
     document_number: str | None = None
     merged_cases: list[str] = []
+    letter_in_error: int | None = None
+    letter_action: str | None = None
+    letter_received_on: date | None = None
+    letter_recorded_at: datetime | None = None
+    marked_at: datetime | None = None
 
 
 CaseEntry = Entry[Details]
@@ -291,6 +296,10 @@ class ViolationCasesApi(Endpoints):
             "is_verbatim": is_verbatim,
         }
         await self._request("POST", CASES, id, "incoming-letter", body=body)
+
+    async def mark_letter_in_error(self, id: str, entry: int, reason: str) -> None:
+        body = {"entry": entry, "reason": reason}
+        await self._request("POST", CASES, id, "letter-in-error", body=body)
 
     async def record_findings(
         self, id: str, statement: Statement, findings: Sequence[NewFinding], intended: str | None

@@ -5,6 +5,7 @@ from fastapi import APIRouter
 from services.portal.views.cases import (
     cases,
     erasure,
+    error_marks,
     incoming_letters,
     opening,
     procedure,
@@ -17,6 +18,7 @@ ROUTERS: list[APIRouter] = [
     cases.router,
     rulings.router,
     incoming_letters.router,
+    error_marks.router,
     procedure.router,
     erasure.router,
     results.router,

@@ -113,7 +113,9 @@ class CaseFile:
             (
                 e
                 for e in letters
-                if due_on and asked_on <= (e.details.received_on or date.max) <= due_on
+                if due_on
+                and not e.details.marked_at
+                and asked_on <= (e.details.received_on or date.max) <= due_on
             ),
             None,
         )
@@ -155,6 +157,10 @@ class CaseFile:
     def event_of(self, entry: CaseEntry, entered_on: date) -> str:
         """Return the entry's key in ``labels.EVENTS``. The API records several kinds of event under one action."""
         details = entry.details
+        if details.letter_in_error:
+            return "error-mark"
+        if details.marked_at:
+            return "letter-in-error"
         if details.watched_day:
             return "commitment-done" if details.is_done else "commitment-open"
         if details.deadline == SUSPENSION and details.until:

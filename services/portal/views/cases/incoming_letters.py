@@ -1,7 +1,10 @@
 """Recording a member's letter in a case, or as its answer to an inspection."""
 
+from dataclasses import replace
+
 from fastapi import APIRouter, Response
 
+from services.portal.client.models import Text
 from services.portal.views.cases.actions import LETTER, letter_wording
 from services.portal.views.cases.forms import EntryForm
 from services.portal.views.cases.loading import load_case, render_form
@@ -14,8 +17,8 @@ from services.portal.web.fields import (
     TextAreaField,
 )
 from services.portal.web.file_fields import UploadsField
-from services.portal.web.forms import FORM
-from services.portal.web.i18n import _, _l, pgettext
+from services.portal.web.forms import FORM, Action
+from services.portal.web.i18n import _, _l, localized, pgettext
 from services.portal.web.page import Back, CurrentPage
 from services.portal.web.refusals import ActionUnavailable
 
@@ -96,7 +99,10 @@ async def record_case_letter(page: CurrentPage, id: str) -> Response:
         ]
     elif not form.is_verbatim.value:
         form.omit(form.is_verbatim)
-    return await render_form(page, file, form, letter_wording(actions))
+
+    sender = file.holder_of("respondent")
+    wording = _naming_sender(letter_wording(actions), sender.name if sender else None)
+    return await render_form(page, file, form, wording)
 
 
 @router.api_route("/inspections/{id}/incoming-letter", methods=FORM)
@@ -116,8 +122,15 @@ async def record_inspection_letter(page: CurrentPage, id: str, member: str = "")
             return page.redirect(f"assessments/{assessment.id}", LETTER["answer"].done)
     return await page.render_form(
         form,
-        LETTER["answer"],
+        _naming_sender(LETTER["answer"], names.get(form.about.value)),
         Back(f"inspections/{id}", pgettext("matter", "Inspection")),
         "inspections/letter.html",
         sender=names.get(form.about.value),
     )
+
+
+def _naming_sender(wording: Action, sender: Text | None) -> Action:
+    """Put the member's name on the button, so that an officer notices a letter in the wrong file."""
+    if sender is None:
+        return wording
+    return replace(wording, button=_("Record the letter from %(name)s", name=localized(sender)))

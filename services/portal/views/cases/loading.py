@@ -7,6 +7,7 @@ from typing import Any
 
 from fastapi import Response
 
+from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
 from services.portal.client.cases.violation_cases import (
     Case,
     CaseFilter,
@@ -37,10 +38,17 @@ class LoadedCase(CaseFile):
     def measure(self) -> str | None:
         return self.standing.measure if self.standing else None
 
+    @property
+    def letters_in_error(self) -> list[CaseEntry]:
+        """The marked letters, including those of merged cases."""
+        entries = [*self.docket, *(statement.entry for statement in self.merged_statements)]
+        return [entry for entry in entries if entry.details.marked_at]
+
 
 async def load_case(page: Page, id: str) -> LoadedCase:
     api = page.api.violation_cases
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    docket = with_marked_letters(docket)
     file = CaseFile(case, docket, page.visitor.sub or "")
     standing = await api.standing(id) if file.last("findings") else None
     charges = await page.site.texts.charges(file.allegations, standing)
@@ -56,7 +64,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
         account=file.account,
         standing=standing,
         charges=charges,
-        merged_statements=tuple(merged),
+        merged_statements=tuple(with_marked_statements(merged)),
     )
 
 

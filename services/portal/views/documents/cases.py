@@ -6,6 +6,7 @@ from functools import partial
 
 from fastapi import APIRouter, Response
 
+from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
 from services.portal.client.cases.results import Result
 from services.portal.client.cases.violation_cases import CaseEntry, MergedStatement
 from services.portal.client.endpoints import all_pages
@@ -34,6 +35,7 @@ router = APIRouter()
 async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     api = page.api.violation_cases
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    docket = with_marked_letters(docket)
     so_far = [one for one in docket if one.number <= number]
     if not (so_far and so_far[-1].number == number and so_far[-1].action in TITLES):
         raise not_found()
@@ -90,7 +92,8 @@ async def _quoted_statements(page: Page, id: str, entry: CaseEntry) -> list[Merg
     """Read the statements of merged cases if the entry quotes any. Decisions up to release 0.4.0 quote none."""
     if not entry.details.merged_cases:
         return []
-    return await all_pages(partial(page.api.violation_cases.merged_statements, id))
+    statements = await all_pages(partial(page.api.violation_cases.merged_statements, id))
+    return with_marked_statements(statements)
 
 
 async def _basis_of_sanctions(page: Page, version: int) -> Applied | None:

@@ -109,6 +109,7 @@ HEADLINES = {
     "effect": _l("The membership has ended"),
     "publication": _lp("case event", "Result published"),
     "letter": _l("Your letter has been recorded"),
+    "letter-in-error": _l("Letter marked as entered in error"),
     "missed": _l("Deadline missed"),
     "filing": _l("A dispute has been opened"),
     "response": _l("A statement has been added"),

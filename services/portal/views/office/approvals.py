@@ -11,6 +11,7 @@ from services.portal.client.models import Service, Text
 from services.portal.client.personal_data import DeletionRequest
 from services.portal.views.convention.months import Month, months_of_request
 from services.portal.views.office import approval_changes as changes
+from services.portal.views.office.erasure_approvals import read_pending_erasures
 from services.portal.views.office.register_approvals import read_register_approvals
 from services.portal.views.personal_data.places import PLACES, PlaceEntry, place_entries
 from services.portal.web.citations import Citation
@@ -95,12 +96,16 @@ async def approval_list(page: CurrentPage) -> Response:
     lists = await asyncio.gather(*map(page.optional.items, calls))
     is_registrar = page.has_role("registrar")
     in_register = await read_register_approvals(page, MAX_PAGE_SIZE) if is_registrar else []
+    is_case_officer = page.has_role("case_officer")
+    erasures = await page.optional(read_pending_erasures(page)) if is_case_officer else None
+
     found = {one.id: one for approvals in lists for one in approvals}
     newest = sorted(found.values(), key=lambda one: one.created_at, reverse=True)
     return await page.render(
         "approvals/list.html",
         waiting=[one for one in newest if one.status == "waiting"],
         in_register=in_register,
+        erasures=erasures or [],
         decided=[one for one in newest if one.status != "waiting"],
         officers=await page.officer_names(one.entered_by.sub for one in newest),
         changed_rules=changes.changed_rules,

@@ -78,6 +78,7 @@ _LABELS = {
     "addendum correct_result": _lp("activity", "Corrected the result of a case"),
     "block_case_result": _lp("activity", "Withdrew the text of a result"),
     "reconsideration-request request_reconsideration": _lp("activity", "Appealed"),
+    "mark_letter_in_error": _lp("activity", "Marked a letter as entered in error"),
     "record_case_letter record_inspection_letter": _lp("activity", "Recorded a member’s letter"),
     "reopening reopen_case": _lp("activity", "Reopened a case"),
     "reconsideration reconsider_case": _lp("activity", "Decided an appeal"),
