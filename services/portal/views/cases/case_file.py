@@ -157,10 +157,8 @@ class CaseFile:
     def event_of(self, entry: CaseEntry, entered_on: date) -> str:
         """Return the entry's key in ``labels.EVENTS``. The API records several kinds of event under one action."""
         details = entry.details
-        if details.letter_in_error:
-            return "error-mark"
-        if details.marked_at:
-            return "letter-in-error"
+        if details.letter_in_error or details.marked_at:
+            return "letter-in-error" if details.marked_at else "error-mark"
         if details.watched_day:
             return "commitment-done" if details.is_done else "commitment-open"
         if details.deadline == SUSPENSION and details.until:

@@ -10,6 +10,7 @@ from fastapi import Response
 from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
 from services.portal.client.cases.violation_cases import (
     Case,
+    CaseEntry,
     CaseFilter,
     MergedStatement,
     Standing,
