@@ -133,6 +133,34 @@ async def find_represented_members(
     return list(dict.fromkeys(members))
 
 
+_PERIOD_WITH_MANDATE = (
+    select(_periods.left_at, TODAY.label("today"))
+    .join(roster_mandates, _periods.period_id == _mandates.period_id)
+    .where(
+        _mandates.member_id == _member_id,
+        grants_scope(roster_mandates),
+        is_valid_at(roster_mandates, NOW),
+        _periods.entered_version == latest_real_version(_member_id),
+    )
+    .limit(1)
+)
+
+
+async def has_representative(db: Reader, member_id: str, scope: Scope, after_exit: str) -> bool:
+    """Check whether anyone holds a valid mandate with ``scope`` from the unit's latest membership.
+
+    A former member's mandates count for the period that the rulebook defines under the key ``after_exit``.
+    """
+    period = await db.row(_PERIOD_WITH_MANDATE, member_id=member_id, **grant_params(scope))
+    if period is None:
+        return False
+    if period.left_at is None:
+        return True
+
+    term = (await rulebook_in_force(db)).term(after_exit)
+    return bool(term.last_day(civil_day(period.left_at, db.zone)) >= period.today)
+
+
 def represented_lookup(
     after_exit: str | None = None, concerned: OpenBusinessFilter | None = None
 ) -> Represented:

@@ -144,6 +144,17 @@ watched_days = Table(
     comment="The lines that begin with a day, by the number of their entry",
 )
 
+postings = Table(
+    "postings",
+    metadata,
+    Column("matter_id", IdText, ForeignKey("matters.id"), primary_key=True),
+    Column("number", Integer, primary_key=True, autoincrement=False),
+    Column("addressee", IdText, nullable=False),
+    Column("posted_on", Date),
+    Column("marked_after", Integer),
+    comment="The docket entries that must reach the respondent by post",
+)
+
 unit_identifiers = Table(
     "unit_identifiers",
     metadata,

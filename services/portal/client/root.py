@@ -12,6 +12,7 @@ from services.portal.client.approvals import ApprovalsApi
 from services.portal.client.cases.disputes import DisputesApi
 from services.portal.client.cases.inspections import InspectionsApi
 from services.portal.client.cases.oversight import OversightApi
+from services.portal.client.cases.postings import PostingsApi
 from services.portal.client.cases.recusals import RecusalsApi
 from services.portal.client.cases.reports import ReportsApi
 from services.portal.client.cases.results import ResultsApi
@@ -76,6 +77,7 @@ class Client:
         self.oversight = OversightApi(api)
         self.personal_data = PersonalDataApi(api)
         self.petitions = PetitionsApi(api)
+        self.postings = PostingsApi(api)
         self.proposal_drafts = ProposalDraftsApi(api)
         self.proposals = ProposalsApi(api)
         self.public_log = PublicLogApi(api)

@@ -1,4 +1,4 @@
-"""The letters to the respondent in a case: the notice of investigation (调查通知书) and the decisions (决定书).
+"""The letters to the respondent in a case: the notices (调查通知书, 调查结论告知书) and the decisions (决定书).
 
 Each belongs to a docket entry, and shows the case as it was then. It uses only the kinds of entry that the respondent
 can read, so an officer's copy can be handed over as it is.
@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from itertools import takewhile
 
+from services.portal.client.cases.postings import Posting
 from services.portal.client.cases.violation_cases import (
     Allegation,
     CaseEntry,
@@ -27,16 +28,21 @@ from services.portal.documents.office import (
     title_of,
     written,
 )
+from services.portal.documents.postal_service import extension_note, posting_record
 from services.portal.web.citations import Applied, Charge
 from services.portal.web.i18n import _, _l, localized, pgettext
 from shared.kernel.ids import short_id
 
 TITLES = {
     "service": _l("Notice of investigation"),
+    "findings": _l("Notice of findings"),
     "decision": _l("Decision on the case"),
     "reconsideration": _l("Decision on reconsideration"),
 }
 """The actions that issue a letter, with its title."""
+
+POSTAL_TITLES = TITLES | {"reconsideration-request": _l("Notice of reopening")}
+"""A member that is reached by post also gets a letter if its case is reopened."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +56,8 @@ class CaseLetter:
         docket: The entries up to and including the letter's own.
         later: The entries after it.
         basis: The provision that allows sanctions, if the convention has one.
+        postings: The papers that go by post, by the number of their entry.
+        address: The lines of the postal address, if this letter goes by post.
         merged_statements: The statements from merged cases that a decision quotes.
     """
 
@@ -64,29 +72,54 @@ class CaseLetter:
     charges: Sequence[Charge]
     standing: Standing
     basis: Applied | None
+    postings: Mapping[int, Posting]
+    address: Sequence[str]
     merged_statements: Sequence[MergedStatement]
 
     @property
     def entry(self) -> CaseEntry:
         return self.docket[-1]
 
+    @property
+    def _addressee(self) -> str:
+        return localized((self.successor or self.respondent).name)
+
+    @property
+    def _goes_by_post(self) -> bool:
+        return self.entry.number in self.postings
+
     def document(self) -> Document:
         entry = self.entry
-        body = self._investigation() if entry.action == "service" else self._decision()
+        notices = {
+            "service": self._investigation,
+            "findings": self._findings,
+            "reconsideration-request": self._reopening,
+        }
+        body = notices.get(entry.action, self._decision)()
         number = entry.details.document_number or _("Case %(reference)s", reference=self.reference)
         files = [
             Link(f.title, f"/files/documents/{f.id}") for f in entry.documents if not f.erased_at
         ]
-        letter = self.office.letter(str(TITLES[entry.action]), entry.entered_at, body, number)
-        return replace(letter, enclosures=enclosures(files), remark=self._remark())
+        letter = self.office.letter(
+            str(POSTAL_TITLES[entry.action]), entry.entered_at, body, number
+        )
+        return replace(
+            letter,
+            enclosures=enclosures(files),
+            remark=self._remark(),
+            address=[*self.address, self._addressee] if self.address else (),
+            note=extension_note(self.office, entry, self.later) if self._goes_by_post else "",
+        )
 
     def _remark(self) -> str:
         """Mark a letter that no longer applies."""
         actions = {one.action for one in self.later}
-        if self.entry.action != "service":
+        if self.entry.details.reopens:
+            return ""
+        if self.entry.action not in ("service", "findings"):
             is_changed = any(one.details.outcome in ("replaced", "annulled") for one in self.later)
             return _("Changed or set aside by a later decision") if is_changed else ""
-        if "service" in actions:
+        if actions & {"service", self.entry.action}:
             return _("Replaced by a later notice")
         if "joining" in actions:
             return _("This case has been merged into another")
@@ -109,7 +142,7 @@ class CaseLetter:
     # The notice of investigation
 
     def _investigation(self) -> Iterator[Block]:
-        yield salutation(localized((self.successor or self.respondent).name))
+        yield salutation(self._addressee)
         yield from self._succession()
         yield Paragraph(
             _(
@@ -133,7 +166,25 @@ class CaseLetter:
         )
 
     def _deadline(self) -> Iterator[Paragraph]:
-        if due_on := self.standing.due_on:
+        due_on = self.standing.due_on
+        if due_on and self._goes_by_post:
+            yield Paragraph(
+                _(
+                    "Please send us your statement and evidence in writing. Your letter must arrive by %(date)s. If "
+                    "you do not respond, the case continues.",
+                    date=self.office.day(due_on),
+                )
+            )
+        elif due_on and self.entry.action == "findings":
+            yield self.office.with_site(
+                _(
+                    "You can comment on these findings until %(date)s. To do so, sign in at %(site)s and open the "
+                    "case. If you do not respond, the case continues.",
+                    date=self.office.day(due_on),
+                    site=self.office.site,
+                )
+            )
+        elif due_on:
             yield self.office.with_site(
                 _(
                     "Please submit your response and evidence by %(date)s. To do so, sign in at %(site)s and open "
@@ -145,7 +196,11 @@ class CaseLetter:
         yield from self._by_post()
 
     def _by_post(self) -> Iterator[Paragraph]:
-        if self.standing.due_on and self.office.association.office_address:
+        if (
+            self.standing.due_on
+            and self.office.association.office_address
+            and not self._goes_by_post
+        ):
             yield Paragraph(_("You can also write to us. Your letter must arrive by that date."))
         yield from self.office.contact_details()
 
@@ -159,6 +214,53 @@ class CaseLetter:
         )
         yield Paragraph(
             _("You can ask for more time, and object to an officer who has a conflict of interest.")
+        )
+
+    # The notices of findings and of a reopening
+
+    def _findings(self) -> Iterator[Block]:
+        yield salutation(self._addressee)
+        yield from self._succession()
+        yield Paragraph(
+            _(
+                "The investigation in case %(reference)s under the %(convention)s has led to the findings below. No "
+                "decision has been made. A different officer will decide the case.",
+                convention=title_of(self.convention),
+                reference=self.reference,
+            )
+        )
+
+        proposals = {
+            "circular": _(
+                "The investigator proposes a reprimand in an internal circular to all members."
+            ),
+            "cancellation": _("The investigator proposes to cancel the membership."),
+        }
+        proposal = proposals.get(
+            self.entry.details.intended or "", _("The investigator proposes no sanction.")
+        )
+        yield from sections(
+            (pgettext("document", "Facts and findings"), list(self._facts())),
+            (_("Summary of the investigation"), written(self.entry.text)),
+            (pgettext("document", "Provisions concerned"), self._provisions()),
+            (_("Proposed sanction"), [Paragraph(proposal)]),
+            (pgettext("document", "Your comments"), list(self._deadline())),
+        )
+
+    def _reopening(self) -> Iterator[Block]:
+        yield salutation(self._addressee)
+        yield from self._succession()
+        yield Paragraph(
+            _(
+                "The association has reopened case %(reference)s. The decision stands until an officer who has had no "
+                "part in the case reviews it. The outcome can be milder or harsher.",
+                reference=self.reference,
+            )
+        )
+        yield from sections(
+            (pgettext("document", "Reasons for reopening"), written(self.entry.text)),
+            (pgettext("document", "Facts and findings"), list(self._facts())),
+            (pgettext("document", "Your comments"), list(self._deadline())),
         )
 
     # The parts that all letters have
@@ -223,20 +325,38 @@ class CaseLetter:
         later = self.docket[self.docket.index(ruling) :] if ruling else []
         return next((one for one in later if one.action == "reconsideration-request"), None)
 
-    def _background(self, review: CaseEntry | None) -> Iterator[Paragraph]:
-        service, ruling = (
-            self._last("service"),
-            self._last("decision", "discontinuance", "reconsideration"),
-        )
-        yield Paragraph(
+    def _postings(self) -> Iterator[Paragraph]:
+        for paper in self.docket[:-1]:
+            if posting := self.postings.get(paper.number):
+                title = str(POSTAL_TITLES[paper.action])
+                yield posting_record(self.office, title, paper, posting, self.entry)
+
+    def _introduction(self) -> Paragraph:
+        service = self._last("service") or self.entry
+        if service.number in self.postings:
+            return Paragraph(
+                _(
+                    "The association has investigated whether the respondent breached the %(convention)s "
+                    "(case %(reference)s).",
+                    convention=title_of(self.convention),
+                    reference=self.reference,
+                )
+            )
+        return Paragraph(
             _(
                 "The association has investigated whether the respondent breached the %(convention)s "
                 "(case %(reference)s). The allegations were served on %(date)s.",
                 convention=title_of(self.convention),
                 reference=self.reference,
-                date=self.office.day((service or self.entry).entered_at),
+                date=self.office.day(service.entered_at),
             )
         )
+
+    def _background(self, review: CaseEntry | None) -> Iterator[Paragraph]:
+        yield self._introduction()
+        yield from self._postings()
+
+        ruling = self._last("decision", "discontinuance", "reconsideration")
         if review and ruling:
             decided, day = self.office.day(ruling.entered_at), self.office.day(review.entered_at)
             if number := ruling.details.document_number:
@@ -381,15 +501,24 @@ class CaseLetter:
         if self.standing.due_on is None:
             yield Paragraph(_("There is no further appeal against this decision."))
             return
-        yield self.office.with_site(
-            _(
-                "The respondent can appeal against this decision until %(date)s. To do so, sign in at %(site)s, open "
-                "the case and choose “Appeal against the decision”. An officer who has had no part in the case "
-                "decides the appeal.",
-                date=self.office.day(self.standing.due_on),
-                site=self.office.site,
+        if self._goes_by_post:
+            yield Paragraph(
+                _(
+                    "The respondent can appeal against this decision in writing. Its letter must arrive by %(date)s. "
+                    "An officer who has had no part in the case decides the appeal.",
+                    date=self.office.day(self.standing.due_on),
+                )
             )
-        )
+        else:
+            yield self.office.with_site(
+                _(
+                    "The respondent can appeal against this decision until %(date)s. To do so, sign in at %(site)s, open "
+                    "the case and choose “Appeal against the decision”. An officer who has had no part in the case "
+                    "decides the appeal.",
+                    date=self.office.day(self.standing.due_on),
+                    site=self.office.site,
+                )
+            )
         yield from self._by_post()
         if self.standing.measure == "cancellation":
             yield Paragraph(

@@ -53,7 +53,7 @@ def word_file(documents: Sequence[Document], language: str) -> bytes:
     for document in documents:
         writer.add(document)
     if not any(
-        one.address for one in documents
+        document.address and not document.heading for document in documents
     ):  # each recipient's copy would start at another number
         writer.number_pages()
     return writer.save(documents[0])

@@ -43,6 +43,7 @@ from services.cases.docket.store.watched_days import watch_lines
 from services.cases.docket.usecases.alerts import notify_officers
 from services.cases.docket.usecases.documents import check_exhibits
 from services.cases.docket.usecases.expulsions import sync_cancellation
+from services.cases.docket.usecases.postings import track_posting
 from services.cases.docket.usecases.secrecy import check_secrecy
 from shared.contracts.cases import (
     DocketSealed,
@@ -251,6 +252,7 @@ async def record_action(
         deadlines={**matter.deadlines, **{d.rule: d for d in changed}},
     )
     await matters.save_matter(tx, matter)
+    await track_posting(tx, matter)
     await sync_cancellation(tx, before, matter, rulebook, action)
     if in_dispute and DISPUTE.is_final(matter.status):
         await matters.delete_participant(tx, matter.id, matters.POOL)

@@ -12,10 +12,11 @@ from services.portal.client.cases.violation_cases import Case, CaseFilter
 from services.portal.client.models import Subject
 from services.portal.documents.case_letters import TITLES
 from services.portal.views.cases import labels
-from services.portal.views.cases.actions import ACTIONS, APPROVAL, actions_in, letter_wording
+from services.portal.views.cases.actions import ACTIONS, APPROVAL, letter_wording
 from services.portal.views.cases.case_file import CaseFile
 from services.portal.views.cases.loading import can_absorb, load_case, other_cases
 from services.portal.views.cases.opening import OPENING
+from services.portal.views.documents.addresses import read_address
 from services.portal.web.page import CurrentPage
 from services.portal.web.params import OptionalBool
 
@@ -79,6 +80,7 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         page.proof_link(f"docket/{id}/{file.case.version}"),
     )
     usual, rare = other_actions(file, others)
+    unsent = file.unsent_papers
     can_record_letter = page.has_role("case_officer") and file.letter_actions
     return await page.render(
         "cases/case.html",
@@ -89,11 +91,12 @@ async def case_page(page: CurrentPage, id: str) -> Response:
         proof=proof,
         usual=usual,
         rare=rare,
-        actions=actions_in(file.case.status),
+        actions=file.actions,
         approval=APPROVAL,
         letter=letter_wording(file.letter_actions) if can_record_letter else None,
         labels=labels,
         letter_titles=TITLES,
+        address=await read_address(page, unsent[-1].posting) if unsent else None,
     )
 
 

@@ -145,11 +145,18 @@ def findings_field() -> RowsField[FindingRow]:
     return RowsField(FindingRow, _l("Allegation"), max_rows=200, min_entries=0)
 
 
+def _despite_unsent_field() -> CheckboxField:
+    return CheckboxField(
+        _l("Continue although a letter to the member has not been posted"), required=True
+    )
+
+
 class FindingsForm(EntryForm):
     findings = findings_field()
     intended = RadioField(_l("Proposed sanction"), choices=SANCTIONS)
     text = TextAreaField(_l("Summary of the investigation"))
     documents = files_field()
+    despite_unsent = _despite_unsent_field()
 
 
 def _effective_on_field() -> DateField:
@@ -172,6 +179,7 @@ class DecisionForm(EntryForm):
     documents = files_field()
     document_number = case_number_field()
     findings = findings_field()
+    despite_unsent = _despite_unsent_field()
 
 
 class AppealDecisionForm(EntryForm):
@@ -202,6 +210,7 @@ class AppealDecisionForm(EntryForm):
     documents = files_field()
     document_number = case_number_field()
     findings = findings_field()
+    despite_unsent = _despite_unsent_field()
 
 
 class CorrectionForm(Form):
@@ -255,6 +264,7 @@ class PublicationForm(CorrectionForm):
         required=False,
     )
     document_number = result_number_field()
+    despite_unsent = _despite_unsent_field()
 
     @property
     def omissions(self) -> list[NewRedaction]:

@@ -1,13 +1,14 @@
 """Reads a case for its page and its forms."""
 
 import asyncio
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
 from fastapi import Response
 
 from services.portal.client.cases.error_marks import with_marked_letters, with_marked_statements
+from services.portal.client.cases.postings import Postings
 from services.portal.client.cases.violation_cases import (
     Case,
     CaseEntry,
@@ -17,8 +18,10 @@ from services.portal.client.cases.violation_cases import (
 )
 from services.portal.client.endpoints import all_pages
 from services.portal.views.cases import labels
-from services.portal.views.cases.actions import ACTIONS
+from services.portal.views.cases.actions import actions_in
 from services.portal.views.cases.case_file import CaseFile
+from services.portal.views.cases.postal_actions import POSTAL_ACTIONS
+from services.portal.views.cases.postal_papers import PostalPaper
 from services.portal.web.citations import Charge
 from services.portal.web.forms import Action, Form
 from services.portal.web.i18n import _, localized
@@ -34,6 +37,17 @@ class LoadedCase(CaseFile):
     standing: Standing | None = None
     charges: tuple[Charge, ...] = ()
     merged_statements: tuple[MergedStatement, ...] = ()
+    needs_posting: bool = False
+    postal_papers: dict[int, PostalPaper] = field(default_factory=dict)
+
+    @property
+    def unsent_papers(self) -> list[PostalPaper]:
+        return [paper for paper in self.postal_papers.values() if paper.is_unsent]
+
+    @property
+    def actions(self) -> dict[str, Action]:
+        """The words of the actions, for this status and for the way in which papers reach the member."""
+        return actions_in(self.case.status) | (POSTAL_ACTIONS if self.needs_posting else {})
 
     @property
     def measure(self) -> str | None:
@@ -59,6 +73,7 @@ async def load_case(page: Page, id: str) -> LoadedCase:
         joined.startswith("cas_") for joined in case.reports
     )
     merged = await all_pages(partial(api.merged_statements, id)) if may_have_merged else []
+    postings = await page.api.postings.of_case(id) if file.allegations else None
     return LoadedCase(
         case=case,
         docket=docket,
@@ -66,7 +81,18 @@ async def load_case(page: Page, id: str) -> LoadedCase:
         standing=standing,
         charges=charges,
         merged_statements=tuple(with_marked_statements(merged)),
+        needs_posting=bool(postings and postings.needs_posting),
+        postal_papers=_postal_papers(page, file, postings) if postings else {},
     )
+
+
+def _postal_papers(page: Page, file: CaseFile, postings: Postings) -> dict[int, PostalPaper]:
+    by_number = {posting.number: posting for posting in postings.papers}
+    return {
+        entry.number: PostalPaper(file, entry, posting, postings.as_of, page.formats)
+        for entry in file.docket
+        if (posting := by_number.get(entry.number))
+    }
 
 
 async def other_cases(page: Page, case: Case) -> list[Case]:
@@ -101,7 +127,7 @@ async def render_form(
         title = f"{localized(file.case.respondent.name)} {short_id(file.case.id)}"
     return await page.render_form(
         form,
-        ACTIONS[action] if isinstance(action, str) else action,
+        file.actions[action] if isinstance(action, str) else action,
         Back(file.path, title),
         f"cases/{template}.html",
         file=file,

@@ -55,7 +55,7 @@ async def serve_allegations(page: CurrentPage, id: str) -> Response:
             await api.violation_cases.serve(
                 id, form.statement, conduct if is_amended else None, form.document_number.value
             )
-            return page.redirect(file.path, ACTIONS["service"].done)
+            return page.redirect(file.path, file.actions["service"].done)
     return await _render_issuing_form(page, file, form, "service", "service")
 
 
@@ -64,13 +64,14 @@ async def record_findings(page: CurrentPage, id: str) -> Response:
     file = await load_case(page, id)
     form = await page.form(FindingsForm, file.case, "findings", findings=_finding_rows(file))
     await offer_provisions_in(page, (row.provision for row in form.findings.all_rows))
+    _confirm_unsent(form, file)
     if await form.is_valid():
         findings = [row.finding for row in form.findings.rows]
         with form.sending() as api:
             await api.violation_cases.record_findings(
                 id, form.statement, findings, _measure(form.intended.value)
             )
-            return page.redirect(file.path, ACTIONS["findings"].done)
+            return page.redirect(file.path, file.actions["findings"].done)
     return await render_form(page, file, form, "findings", "findings")
 
 
@@ -84,6 +85,7 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
     )
     form.measure.choices = _sanctions_for_decision(page, file)
     form.omit(*(row.provision for row in form.findings.all_rows))
+    _confirm_unsent(form, file)
     if await form.is_valid():
         with form.sending() as api:
             await api.violation_cases.decide(
@@ -94,7 +96,7 @@ async def decide_case(page: CurrentPage, id: str) -> Response:
                 _changes(form.findings),
                 form.document_number.value,
             )
-            return page.redirect(file.path, ACTIONS["decision"].done)
+            return page.redirect(file.path, file.actions["decision"].done)
     return await _render_issuing_form(page, file, form, "decision", "ruling")
 
 
@@ -112,6 +114,7 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
     form.cancellation.required = form.readmitted_from.required = False
     if "reconsideration" in file.case.allowed_actions:  # not so after a double click
         _restrict_outcomes(form, file, is_lifted=is_lifted)
+    _confirm_unsent(form, file)
     if await form.is_valid():
         decision = AppealDecision(
             outcome=form.outcome.value,
@@ -124,7 +127,7 @@ async def decide_appeal(page: CurrentPage, id: str, each: str = "") -> Response:
         )
         with form.sending() as api:
             await api.violation_cases.decide_appeal(id, form.statement, decision)
-            return page.redirect(file.path, ACTIONS["reconsideration"].done)
+            return page.redirect(file.path, file.actions["reconsideration"].done)
     return await _render_issuing_form(page, file, form, "reconsideration", "ruling")
 
 
@@ -145,6 +148,7 @@ async def publish_result(page: CurrentPage, id: str) -> Response:
     form = await page.form(
         PublicationForm, file.case, "publication", **initial, document_number=number
     )
+    _confirm_unsent(form, file)
     if await form.is_valid():
         with form.sending() as api:
             case = await api.violation_cases.publish(
@@ -193,6 +197,18 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
             form.entry.data = number
             form.add_error(_("The text was changed while you had this page open. Read it again."))
     return await _render_issuing_form(page, file, form, APPROVAL, "approval", entry=latest)
+
+
+def _confirm_unsent(
+    form: FindingsForm | DecisionForm | AppealDecisionForm | PublicationForm, file: LoadedCase
+) -> None:
+    """Ask for confirmation while a paper is unsent.
+
+    An outdated form is left to the API: after a double click, the unsent paper is the form's own.
+    """
+    if not file.unsent_papers:
+        form.omit(form.despite_unsent)
+    form.despite_unsent.required = form.etag.value == file.case.etag
 
 
 async def _render_issuing_form(

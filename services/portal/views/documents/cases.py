@@ -13,6 +13,7 @@ from services.portal.client.endpoints import all_pages
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
 from services.portal.documents.sanction_notice import SanctionNotice
+from services.portal.views.documents.addresses import read_address
 from services.portal.views.documents.responses import (
     is_staff,
     members_at,
@@ -37,7 +38,9 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     case, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
     docket = with_marked_letters(docket)
     so_far = [one for one in docket if one.number <= number]
-    if not (so_far and so_far[-1].number == number and so_far[-1].action in TITLES):
+    postings = {paper.number: paper for paper in (await page.api.postings.of_case(id)).papers}
+    posting = postings.get(number)
+    if not (so_far and so_far[-1].number == number and (posting or so_far[-1].action in TITLES)):
         raise not_found()
     entry, later = so_far[-1], docket[len(so_far) :]
     at = entry.entered_at
@@ -59,6 +62,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         for one in case.participants
         if one.member_id in respondents[1:] and one.took_part_at(at)
     ]
+    address = await read_address(page, posting)
     letter = CaseLetter(
         office,
         await page.optional(page.site.texts.convention(version)),
@@ -71,6 +75,8 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         charges=charges,
         standing=standing,
         basis=await _basis_of_sanctions(page, version) if standing.measure else None,
+        postings=postings,
+        address=address.lines,
         merged_statements=await _quoted_statements(page, id, entry),
     )
     has_moved = any(one.action in ("extension", "extension-request") for one in later)
@@ -85,6 +91,9 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         Back(f"violation-cases/{id}", _("Case %(reference)s", reference=short_id(id))),
         offers_word=handles_case,
         warnings=[warning] if has_moved else [],
+        template="documents/case_letter.html",
+        posting=posting,
+        address=address,
     )
 
 

@@ -11,6 +11,7 @@ from services.portal.client.endpoints import path_of
 from services.portal.client.lookups import Convention, OwnMandate
 from services.portal.client.models import Listing, Service, Text
 from services.portal.client.root import Client
+from services.portal.documents.case_letters import POSTAL_TITLES
 from services.portal.views.home.tasks import Principal, Task, overflow, task_of, tasks_in
 from services.portal.views.office.operations import problems_of, read_gauges
 from services.portal.views.office.register_approvals import (
@@ -45,6 +46,7 @@ async def read_tasks(page: Page, text: Convention | None) -> list[Task]:
         ({"secretary"}, _for_secretaries),
         ({"registrar"}, _for_registrars),
         ({"case_officer"}, _for_case_officers),
+        ({"case_officer"}, _unposted_papers),
         ({"authority"}, _for_the_authority),
         ({"operator"}, _for_operators),
     ]
@@ -211,6 +213,25 @@ async def _for_case_officers(page: Page) -> list[Task]:
         tasks += [_matter_task(one, label) for one in (matters.items if matters else ())]
         if matters and matters.next_cursor:
             tasks.append(overflow(path))
+    return tasks
+
+
+async def _unposted_papers(page: Page) -> list[Task]:
+    papers = await page.optional(page.api.postings.unposted(50))
+    if papers is None:
+        return []
+
+    tasks = []
+    for paper in papers.items:
+        title = POSTAL_TITLES.get(paper.action, "")
+        label = pgettext("task", "Print and post: %(title)s", title=title)
+        if paper.expulsion_on and paper.action in ("decision", "reconsideration"):
+            day = page.formats.day(paper.expulsion_on)
+            label += " · " + _("End of membership: %(date)s", date=day)
+        path = f"violation-cases/{paper.case_id}/letters/{paper.number}"
+        tasks.append(Task(path, label, paper.name))
+    if papers.next_cursor:
+        tasks.append(overflow("violation-cases"))
     return tasks
 
 

@@ -1,0 +1,1 @@
+"""Papers that are sent by post, because nobody can open cases for the respondent."""

@@ -1,0 +1,86 @@
+"""Routes for the papers of violation cases that are sent by post."""
+
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Path
+
+from services.cases.docket.api import UNITS_ORGAN_AND_OUTSIDERS, CaseId, CurrentContext
+from services.cases.docket.store.visibility import CallerTraits
+from services.cases.docket.usecases.postings import needs_posting
+from services.cases.postings import store, usecases
+from services.cases.postings.errors import PostingOutOfRange
+from services.cases.postings.schemas import (
+    CasePostingOut,
+    CasePostingsOut,
+    PostCasePaper,
+    UnpostedPaperOut,
+)
+from shared.http.access import role
+from shared.http.declarations import declares
+from shared.http.paging import CurrentPager, Page
+from shared.http.route import ServiceRoute
+from shared.kernel.actor import Role
+
+CASE_OFFICER = role(Role.CASE_OFFICER)
+router = APIRouter(
+    prefix="/v1/violation-cases", tags=["Handle a violation case"], route_class=ServiceRoute
+)
+
+
+@router.get(
+    "/unposted",
+    dependencies=[Depends(CASE_OFFICER)],
+    summary="List the case papers that wait to be posted",
+)
+async def list_unposted_papers(ctx: CurrentContext, pager: CurrentPager) -> Page[UnpostedPaperOut]:
+    """Lists the papers to print and post in the cases that you can see, oldest case first. A paper leaves the list when
+    it is marked as posted or replaced, or when its case ends without a decision.
+    """
+    query = store.unposted_papers(CallerTraits.of(ctx.actor))
+    page = await pager.page(ctx.db, query, lambda row: row, **store.case_params(ctx.actor))
+    days = await usecases.expulsion_days(ctx.db, [row.matter_id for row in page.items], ctx.actor)
+
+    papers = [
+        UnpostedPaperOut.from_row(row, case_id=row.matter_id, expulsion_on=days.get(row.matter_id))
+        for row in page.items
+    ]
+    return Page(items=papers, next_cursor=page.next_cursor)
+
+
+@router.get(
+    "/{id}/postings",
+    dependencies=[Depends(UNITS_ORGAN_AND_OUTSIDERS)],
+    summary="Get the papers of a case that go by post",
+)
+async def read_case_postings(id: CaseId, ctx: CurrentContext) -> CasePostingsOut:
+    """Returns the allegations, findings, reopenings and decisions that were served while no representative could open
+    cases for the respondent. Available to officers and the respondent.
+
+    An unposted paper blocks no action and stops no deadline. Papers served by releases up to 0.4.0 are not listed.
+    """
+    respondent = await store.get_respondent(ctx.db, id, ctx.actor)
+    rows = await store.list_postings(ctx.db, id, ctx.actor)
+    return CasePostingsOut(
+        as_of=await ctx.db.read_today(),
+        needs_posting=await needs_posting(ctx.db, respondent),
+        papers=[CasePostingOut.from_row(row) for row in rows],
+    )
+
+
+@router.post(
+    "/{id}/letters/{number}/posting",
+    dependencies=[Depends(CASE_OFFICER)],
+    summary="Record that a case paper was posted",
+)
+@declares(PostingOutOfRange)
+async def post_case_paper(
+    id: CaseId,
+    number: Annotated[int, Path(ge=1, lt=2**31)],
+    body: PostCasePaper,
+    ctx: CurrentContext,
+) -> CasePostingsOut:
+    """Records the day on which the paper of docket entry `number` was posted. Later decisions state this day, so it
+    cannot be changed: another request has no effect. No deadline moves.
+    """
+    await usecases.post_paper(ctx.tx, id, ctx.actor, number, body.posted_on)
+    return await read_case_postings(id, ctx)

@@ -1,0 +1,89 @@
+"""Request and response models for papers that are sent by post."""
+
+from datetime import date
+from typing import Annotated
+
+from pydantic import Field
+
+from services.cases.docket.schemas.views import CASE, UNIT
+from shared.http.strict import Body, Day
+from shared.http.views import View, request_example, response_example
+
+
+class PostCasePaper(Body):
+    """The day on which a printed paper was posted."""
+
+    model_config = request_example({"posted_on": "2026-10-09"})
+
+    posted_on: Day
+
+
+class CasePostingOut(View):
+    """A paper that must be posted to the member `addressee`. `number` is that of its docket entry."""
+
+    number: int
+    addressee: str
+    posted_on: date | None
+    marked_after: Annotated[
+        int | None,
+        Field(description="The number of the last docket entry when the posting was recorded."),
+    ]
+    is_obsolete: Annotated[
+        bool,
+        Field(description="Whether the paper was replaced, or the case ended without a decision."),
+    ]
+
+
+class CasePostingsOut(View):
+    """The papers of a violation case that the respondent could not open when they were served."""
+
+    model_config = response_example(
+        {
+            "as_of": "2026-10-13",
+            "needs_posting": True,
+            "papers": [
+                {
+                    "number": 3,
+                    "addressee": UNIT,
+                    "posted_on": "2026-10-09",
+                    "marked_after": 3,
+                    "is_obsolete": False,
+                }
+            ],
+        }
+    )
+
+    as_of: date
+    needs_posting: Annotated[
+        bool, Field(description="Whether a paper that is served now would have to be posted.")
+    ]
+    papers: list[CasePostingOut]
+
+
+class UnpostedPaperOut(View):
+    """A paper that waits to be posted. `number` and `action` are those of its docket entry."""
+
+    model_config = response_example(
+        {
+            "case_id": CASE,
+            "number": 9,
+            "action": "decision",
+            "addressee": UNIT,
+            "legal_name_zh": "北京示例网络科技有限公司",
+            "legal_name_en": "Beijing Example Network Technology Co., Ltd.",
+            "expulsion_on": "2026-11-13",
+        }
+    )
+
+    case_id: str
+    number: int
+    action: str
+    addressee: str
+    legal_name_zh: str | None
+    legal_name_en: str | None
+    expulsion_on: Annotated[
+        date | None,
+        Field(
+            description="The day on which the case ends or ended the membership. Null if it does not, or if that is on hold."
+        ),
+    ]

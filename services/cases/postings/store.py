@@ -1,0 +1,140 @@
+"""SQL queries for the papers that must be sent by post."""
+
+from collections.abc import Sequence
+from datetime import date
+from functools import cache
+from typing import Any
+
+from sqlalchemy import Row, Select, and_, any_, bindparam, exists, or_, select
+
+from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.work_reminders import OpenWork
+from services.cases.docket.store.allowed_actions import matter_from_row
+from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters
+from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
+from services.cases.docket.tables import docket_entries, matters, participants, postings
+from services.cases.officers.store import IS_DECLARED
+from services.cases.officers.tables import recusals
+from shared.db.pagination import paginated
+from shared.db.roster import roster_particulars
+from shared.db.transaction import Reader, Transaction
+from shared.kernel.actor import Actor
+from shared.kernel.errors import NotFound
+
+_later = docket_entries.alias("later")
+_IS_OBSOLETE = exists().where(
+    _later.c.matter_id == postings.c.matter_id,
+    _later.c.number > postings.c.number,
+    or_(
+        _later.c.action.in_((Action.SERVICE, Action.JOINING, Action.DISCONTINUANCE)),
+        and_(_later.c.action == Action.FINDINGS, docket_entries.c.action == Action.FINDINGS),
+    ),
+)
+"""SQL condition: the paper has been replaced, or its case has ended without a decision."""
+
+_IS_PENDING = and_(postings.c.posted_on.is_(None), ~_IS_OBSOLETE)
+_WITH_ENTRIES = postings.join(matters).join(
+    docket_entries,
+    and_(
+        docket_entries.c.matter_id == postings.c.matter_id,
+        docket_entries.c.number == postings.c.number,
+    ),
+)
+
+
+def case_params(actor: Actor) -> dict[str, Any]:
+    """Return the bind parameters that limit a query to the violation cases that ``actor`` can see."""
+    return kind_params(VIOLATION_CASE) | caller_params(actor, VIOLATION_CASE.prefix)
+
+
+@cache
+def _respondent(traits: CallerTraits) -> Select[Any]:
+    holder = select(participants.c.holder).where(
+        IS_CURRENT_PARTICIPANT, participants.c.capacity == Capacity.RESPONDENT
+    )
+    return (
+        select(holder.scalar_subquery())
+        .select_from(matters.join(docket_entries))
+        .where(
+            matters.c.id == bindparam("id"),
+            docket_entries.c.action.in_((Action.OPENING, Action.SERVICE)),
+            visible_to(traits, docket_entries),
+        )
+        .limit(1)
+    )
+
+
+async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
+    """Return the id of a case's current respondent. Raises ``NotFound`` unless ``actor`` can read the allegations."""
+    query = _respondent(CallerTraits.of(actor))
+    member_id: str | None = await db.value(query, id=case_id, **case_params(actor))
+    if member_id is None:
+        raise NotFound
+    return member_id
+
+
+@cache
+def _of_case(traits: CallerTraits) -> Select[Any]:
+    return (
+        select(postings, _IS_OBSOLETE.label("is_obsolete"))
+        .select_from(_WITH_ENTRIES)
+        .where(matters.c.id == bindparam("id"), visible_to(traits, docket_entries))
+        .order_by(postings.c.number)
+    )
+
+
+async def list_postings(db: Reader, case_id: str, actor: Actor) -> Sequence[Row[Any]]:
+    """Return the postings of the docket entries that ``actor`` can see in a case, oldest first."""
+    return await db.rows(_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor))
+
+
+@cache
+def unposted_papers(traits: CallerTraits) -> Select[Any]:
+    """Build the query for the papers that wait to be posted, with the names of their addressees."""
+    names = roster_particulars.c
+    return paginated(
+        select(postings, docket_entries.c.action, names.legal_name_zh, names.legal_name_en)
+        .select_from(_WITH_ENTRIES)
+        .outerjoin(
+            roster_particulars,
+            and_(names.member_id == postings.c.addressee, names.until_version.is_(None)),
+        )
+        .where(_IS_PENDING, visible_to(traits)),
+        *postings.c["matter_id", "number"],
+    )
+
+
+async def load_cases(db: Reader, ids: Sequence[str], actor: Actor) -> list[Matter]:
+    """Load several violation cases with one statement."""
+    query = visible_matters(CallerTraits.of(actor), frozenset({"ids"}))
+    rows = await db.rows(query, ids=ids, **case_params(actor)) if ids else ()
+    return [matter_from_row(row, VIOLATION_CASE) for row in rows]
+
+
+async def mark_posted(tx: Transaction, case: Matter, number: int, posted_on: date) -> None:
+    """Store the day on which a paper was posted, unless it already has one."""
+    await tx.run(
+        """
+        UPDATE postings SET posted_on = :posted_on, marked_after = :version
+        WHERE matter_id = :id AND number = :number AND posted_on IS NULL
+        """,
+        id=case.id,
+        number=number,
+        posted_on=posted_on,
+        version=case.version,
+    )
+
+
+_IS_HIDDEN = exists().where(
+    IS_DECLARED, recusals.c.lifted_at.is_(None), recusals.c.unit == any_(matters.c.units)
+)
+_PAPER_WORK = (
+    select(_IS_HIDDEN, docket_entries.c.entered_at).select_from(_WITH_ENTRIES).where(_IS_PENDING)
+)
+
+
+async def unposted_paper_work(tx: Transaction) -> list[OpenWork]:
+    """Return the unposted papers as stuck work for the officers' morning reminder."""
+    rows = await tx.rows(_PAPER_WORK)
+    return [OpenWork(False, is_hidden, tx.today, True, None, at) for is_hidden, at in rows]

@@ -1,0 +1,39 @@
+"""Use cases for papers that are sent by post."""
+
+from collections.abc import Sequence
+from datetime import date
+
+from services.cases.docket.store.matters import lock_matter
+from services.cases.docket.usecases.docket import rulebook_of
+from services.cases.postings import store
+from services.cases.postings.domain import check_posting_day, expulsion_day
+from shared.db.transaction import Reader, Transaction
+from shared.kernel.actor import Actor
+from shared.kernel.errors import NotFound
+from shared.kernel.time_limits import civil_day
+
+
+async def post_paper(
+    tx: Transaction, case_id: str, actor: Actor, number: int, posted_on: date
+) -> None:
+    """Record the day on which a paper was posted. Raises ``NotFound`` or ``PostingOutOfRange``."""
+    case = await lock_matter(tx, case_id, actor)
+    postings = await store.list_postings(tx, case_id, actor)
+    if not any(posting.number == number for posting in postings):
+        raise NotFound
+
+    issued_on = civil_day(case.entries[number - 1].entered_at, tx.zone)
+    check_posting_day(posted_on, issued_on=issued_on, today=tx.today)
+    await store.mark_posted(tx, case, number, posted_on)
+
+
+async def expulsion_days(
+    db: Reader, case_ids: Sequence[str], actor: Actor
+) -> dict[str, date | None]:
+    """Return the day on which each case ends the membership, by case id."""
+    cases = await store.load_cases(db, case_ids, actor)
+    by_version = {case.rulebook_version: case for case in cases}
+    rulebooks = {version: await rulebook_of(db, case) for version, case in by_version.items()}
+    return {
+        case.id: expulsion_day(case, rulebooks[case.rulebook_version], db.zone) for case in cases
+    }

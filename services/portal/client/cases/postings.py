@@ -1,0 +1,52 @@
+"""The papers of a case that go by post, and the address to which they go."""
+
+from datetime import date
+
+from services.portal.client.cases.violation_cases import CASES
+from services.portal.client.endpoints import Endpoints
+from services.portal.client.models import Listing, Model, Named
+
+
+class Posting(Model):
+    """A paper that must be posted. ``marked_after`` is the last docket entry before ``posted_on`` was recorded."""
+
+    number: int
+    addressee: str
+    posted_on: date | None
+    marked_after: int | None
+    is_obsolete: bool
+
+
+class Postings(Model):
+    """``needs_posting`` tells whether the next paper will have to be posted."""
+
+    as_of: date
+    needs_posting: bool
+    papers: list[Posting]
+
+
+class UnpostedPaper(Named):
+    case_id: str
+    number: int
+    action: str
+    expulsion_on: date | None
+
+
+class PostalAddress(Model):
+    postal_address: str | None
+    postcode: str | None
+
+
+class PostingsApi(Endpoints):
+    async def of_case(self, id: str) -> Postings:
+        return await self._get(Postings, CASES, id, "postings")
+
+    async def unposted(self, limit: int) -> Listing[UnpostedPaper]:
+        return await self._get(Listing[UnpostedPaper], CASES, "unposted", limit=limit)
+
+    async def mark_posted(self, id: str, number: int, posted_on: date) -> None:
+        body = {"posted_on": posted_on}
+        await self._request("POST", CASES, id, "letters", number, "posting", body=body)
+
+    async def address(self, member_id: str) -> PostalAddress:
+        return await self._get(PostalAddress, "members", member_id, "postal-address")

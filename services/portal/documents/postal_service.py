@@ -1,0 +1,55 @@
+"""What the letters of a case say about papers that go by post."""
+
+from collections.abc import Sequence
+
+from services.portal.client.cases.postings import Posting
+from services.portal.client.cases.violation_cases import CaseEntry
+from services.portal.documents.model import Paragraph
+from services.portal.documents.office import Office, quoted
+from services.portal.web.i18n import _
+
+DEADLINE_OF = {
+    "service": "violation.response_term",
+    "findings": "violation.hearing_term",
+    "decision": "violation.reconsideration_term",
+    "reconsideration-request": "violation.response_term",
+    "reconsideration": "violation.reconsideration_term",
+}
+"""The member's deadline that each paper starts. A reopening is stored as a ``reconsideration-request``."""
+
+
+def posting_record(
+    office: Office, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
+) -> Paragraph:
+    """State when a paper was posted, as far as that was known at the ruling. A later mark changes no decision."""
+    values = {"title": quoted(title), "date": office.day(paper.entered_at)}
+    if posting.posted_on and posting.marked_after and posting.marked_after < ruling.number:
+        return Paragraph(
+            _(
+                "The %(title)s of %(date)s was posted to the respondent on %(posted)s.",
+                posted=office.day(posting.posted_on),
+                **values,
+            )
+        )
+    return Paragraph(
+        _(
+            "The respondent could not open the %(title)s of %(date)s online when it was issued, and no posting had "
+            "been recorded by the time of this decision.",
+            **values,
+        )
+    )
+
+
+def extension_note(office: Office, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
+    """Return the note that the paper's deadline has been extended, or an empty string."""
+    rule = DEADLINE_OF[paper.action]
+    until = None
+    for entry in later:
+        if DEADLINE_OF.get(entry.action) == rule:
+            break
+        if entry.action == "extension" and entry.details.deadline == rule:
+            until = entry.details.until
+
+    if until is None:
+        return ""
+    return _("(The deadline in this letter has been extended to %(date)s.)", date=office.day(until))

@@ -1,0 +1,42 @@
+"""Marking a paper of a case as posted."""
+
+from fastapi import APIRouter, Response
+
+from services.portal.views.cases.loading import load_case, render_form
+from services.portal.views.documents.responses import not_found
+from services.portal.web.fields import DateField
+from services.portal.web.forms import FORM, Action, Form
+from services.portal.web.i18n import _l
+from services.portal.web.page import CurrentPage
+from services.portal.web.refusals import ActionUnavailable
+
+router = APIRouter(prefix="/violation-cases")
+
+POSTING = Action(
+    _l("Mark as posted"),
+    _l("Later decisions state this day. It moves no deadline, and cannot be changed."),
+    _l("The letter has been marked as posted."),
+)
+
+
+class PostingForm(Form):
+    merges = False
+    posted_on = DateField(_l("Day of posting"))
+
+
+@router.api_route("/{id}/letters/{number}/posting", methods=FORM)
+async def mark_paper_posted(page: CurrentPage, id: str, number: int) -> Response:
+    page.require("case_officer")
+    file = await load_case(page, id)
+    paper = file.postal_papers.get(number)
+    if paper is None:
+        raise not_found()
+
+    form = await page.form(PostingForm, posted_on=paper.today)
+    if paper.posting.posted_on and not form.is_posted:
+        raise ActionUnavailable(None)
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.postings.mark_posted(id, number, form.posted_on.value)
+            return page.redirect(file.path, POSTING.done)
+    return await render_form(page, file, form, POSTING, "posting", paper=paper)

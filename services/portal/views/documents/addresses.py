@@ -1,0 +1,35 @@
+"""Reads the postal address for a letter in a case. Only the membership service stores it."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from services.portal.client.cases.postings import Posting
+from services.portal.web.i18n import _
+from services.portal.web.page import Page
+
+
+@dataclass(frozen=True)
+class Address:
+    """The lines of an address, or the reason why there are none."""
+
+    lines: Sequence[str] = ()
+    warning: str = ""
+
+
+async def read_address(page: Page, posting: Posting | None) -> Address:
+    """Return the address for a paper that goes by post. It is empty for all visitors but case officers."""
+    if not (posting and page.has_role("case_officer")):
+        return Address()
+
+    found = await page.optional(page.api.postings.address(posting.addressee))
+    if found is None:
+        return Address(warning=_("The member’s postal address cannot be read right now."))
+    if not found.postal_address:
+        warning = _(
+            "No postal address is on file for this member. Find one, such as its registered office, and address the "
+            "envelope by hand. If you ask a registrar, do not mention the case."
+        )
+        return Address(warning=warning)
+
+    lines = [found.postcode, *found.postal_address.splitlines()]
+    return Address([line for line in lines if line])
