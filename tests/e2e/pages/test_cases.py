@@ -84,6 +84,7 @@ async def ask_for_time_and_object(they: CoveringVisitor, path: str) -> None:
     await they.do("Record a hearing", {"text": minutes, "documents": "用户名单.pdf"})
     letter = {"received_on": str(today), "text": "详见来函。", "documents": "来函.pdf"}
     await they.do("Record a statement that came by post", letter)
+    await they.do("Mark as entered in error", {"reason": "系另一案件的来函。"})
     await they.do("Add an internal note", {"text": "已向市通信管理局了解情况。"})
     await they.do("Erase “用户名单.pdf”", {"reason": "含第三人个人信息。"})
     suspension = {"deadline": "Suspend", "until": str(today + timedelta(30))}

@@ -74,6 +74,11 @@ class DatabaseSnapshot:
         self.people = rows["participants"]
         self.results = rows["results"]
         self.recusals = [row for row in rows["recusals"] if row.lifted_at is None]
+        self.letters_in_error = {
+            (entry.matter_id, entry.details["letter_in_error"]): entry.number
+            for entry in self.entries
+            if "letter_in_error" in (entry.details or {})
+        }
 
     @classmethod
     async def read(cls, walk: Walk) -> "DatabaseSnapshot":
@@ -103,6 +108,13 @@ class DatabaseSnapshot:
                 and part.capacity in e.visible_to
                 and (part.until is None or e.entered_at <= part.until)
             ]
+            # A member sees the mark instead of its letter, even after it has left the case.
+            marks = self.letters_in_error
+            return {
+                (e.matter_id, marks.get((e.matter_id, e.number), e.number))
+                for e in seen
+                if e.matter_id not in hidden
+            }
         return {(e.matter_id, e.number) for e in seen if e.matter_id not in hidden}
 
     def _outsider_entries(self, reader: Reader) -> list[Any]:

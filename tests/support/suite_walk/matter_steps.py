@@ -162,12 +162,6 @@ def _body(world: World, matter: Row, action: str, random: Random) -> dict[str, A
             return STATEMENT | _decision(CaseState.from_entries(docket), world.today, random)
         case "reconsideration" if random.random() < 0.7:
             return STATEMENT | _outcome(CaseState.from_entries(docket), world.today, random)
-        case "incoming-letter":
-            return {
-                **STATEMENT,
-                "action": random.choice(["response", "reconsideration-request"]),
-                "received_on": str(world.today),
-            }
     return body
 
 
@@ -231,16 +225,7 @@ async def file_matter(world: World, step: Step) -> None:
 
 async def act(world: World, step: Step) -> None:
     action = step.action.partition(".")[2]
-    body = step.body
-    if action == "incoming-letter":
-        content = f"%PDF-1.4 {step.number}".encode()
-        headers = {"Content-Type": "application/octet-stream"}
-        scan = await world.send(
-            step.actor, "POST", "/v1/documents", content=content, headers=headers
-        )
-        body = {**body, "documents": [{"id": scan["id"], "title": "来函"}]}
-
-    matter = await world.send(step.actor, "POST", f"{world.path(step.target)}/{action}", body)
+    matter = await world.send(step.actor, "POST", f"{world.path(step.target)}/{action}", step.body)
     if action == "opening":
         world.ids[f"cas{step.number}"] = matter["case_id"]
         world.model.first_participants[matter["case_id"]] = [world.model.reported[matter["id"]]]

@@ -63,6 +63,11 @@ def _papers(world: World) -> Iterator[tuple[str, str, str | None]]:
 
 async def _names_on(world: World, path: str, reader: str | None) -> list[tuple[str, str]]:
     """Return the company and the number of each name on a paper, in the order of their first appearance."""
+    return list(dict.fromkeys(re.findall(NAME_PATTERN, await read_paper(world, path, reader))))
+
+
+async def read_paper(world: World, path: str, reader: str | None) -> str:
+    """Return the text of a member's copy, or of an officer's. It is empty if the reader has no access."""
     if reader:
         cookie = f"{TOKEN}={token(f'dev:{reader}')}; {MEMBER}={reader}"
     else:
@@ -70,7 +75,7 @@ async def _names_on(world: World, path: str, reader: str | None) -> list[tuple[s
     response = await world.stack.http.get(path, headers={"Cookie": cookie})
     world.stack.http.cookies.clear()
     world.note_server_error(response)
-    return list(dict.fromkeys(re.findall(NAME_PATTERN, printed_text(response.text))))
+    return printed_text(response.text)
 
 
 CHECKS = (check_papers,)

@@ -10,6 +10,8 @@ from tests.support.suite_walk import (
     ballot_rules,
     ballot_steps,
     circular_steps,
+    letter_rules,
+    letter_steps,
     matter_rules,
     matter_steps,
     notice_rules,
@@ -22,8 +24,15 @@ from tests.support.suite_walk.stack import Stack
 from tests.support.suite_walk.step import Refused, Step, Violation
 from tests.support.suite_walk.world import World
 
-STEP_MODULES = (register_steps, matter_steps, ballot_steps, circular_steps, time_steps)
-RULE_MODULES = (register_rules, ballot_rules, matter_rules, paper_rules, notice_rules)
+STEP_MODULES = (
+    letter_steps,
+    register_steps,
+    matter_steps,
+    ballot_steps,
+    circular_steps,
+    time_steps,
+)
+RULE_MODULES = (letter_rules, register_rules, ballot_rules, matter_rules, paper_rules, notice_rules)
 
 WEIGHTS = {choose: weight for module in STEP_MODULES for choose, weight in module.WEIGHTS.items()}
 ACTIONS = {name: perform for module in STEP_MODULES for name, perform in module.ACTIONS.items()}

@@ -45,6 +45,7 @@ class Model:
     reported: dict[str, str] = field(default_factory=dict)
     votes: dict[str, dict[str, str]] = field(default_factory=lambda: defaultdict(dict))
     addressees: dict[str, set[str]] = field(default_factory=dict)
+    letters: dict[tuple[str, int], str] = field(default_factory=dict)  # scans, by case and entry
     names_on_papers: dict[str, list[tuple[str, str]]] = field(default_factory=dict)
 
 

@@ -1,0 +1,118 @@
+"""One member's defence is recorded in another's case, in Chromium on the Chinese pages."""
+
+import pytest
+
+from deploy.demo.association import CONDUCT
+from services.portal.sign_in import MEMBER
+from tests.e2e.pages.visitor import Visitor, visiting
+from tests.support.cases.letters import DEFENCE, REASON
+from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
+from tests.support.eventually import eventually
+from tests.support.pages.documents import read_word
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+READERS = ("case_officer", "member-b")
+
+
+async def read(they, person, path):
+    await they.become(person)
+    await they.page.goto(f"{they.url}/zh{path}")
+    return await they.page.inner_text("main")
+
+
+async def read_decision(they, path, screenshots):
+    """Return the text of a decision, which is the same for the office and the member."""
+    copies = set()
+    for person in READERS:
+        await read(they, person, path)
+        copies.add(await they.page.inner_text(".paper"))
+    if screenshots:
+        file = screenshots / f"letter-in-error-{path.rpartition('/')[2]}.pdf"
+        await they.page.pdf(path=file, prefer_css_page_size=True)
+    (text,) = copies
+    return text
+
+
+async def keep_picture(they, screenshots, name):
+    if screenshots:
+        await they.page.screenshot(path=screenshots / f"letter-in-error-{name}.png", full_page=True)
+
+
+async def test_a_letter_in_the_wrong_case_is_marked_and_erased(browser, suite, office, screenshots):
+    async with visiting(browser, suite, Visitor) as they:
+        await they.become("member-b")
+        cookies = {cookie["name"]: cookie["value"] for cookie in await they.page.context.cookies()}
+        member = await office.public().get(f"/v1/members/{cookies[MEMBER]}")
+        opening = {**STATEMENT, "respondent": member["id"], "allegations": [CONDUCT]}
+        opened = await office.officer(5).post("/v1/violation-cases", opening, expect=201)
+        path = f"/violation-cases/{opened['id']}"
+        case = Case(office, f"/v1{path}")
+        await case.serve()
+
+        await read(they, "case_officer", f"{path}/incoming-letter")
+        letter = {
+            "received_on": str(await they.today()),
+            "text": DEFENCE,
+            "documents": "答辩书.pdf",
+        }
+        await they.do(f"登记{member['legal_name_zh']}的来函", letter)
+        await suite.advance(20)
+        await case.as_officer(1, "findings", FINDINGS)
+        await suite.advance(20)
+        await case.assign(2, "decider")
+        decided = await case.as_officer(2, "decision", DECISION)
+        decision = f"{path}/letters/{decided['version']}"
+        assert DEFENCE in await read(they, "member-b", decision)
+
+        await mark_the_letter(they, path, screenshots)
+        printed = await read_decision(they, decision, screenshots)
+        assert "标记为误登记，此处不再引用" in printed
+        assert "内部通报" in printed
+        assert DEFENCE not in printed
+        await they.become("case_officer")
+        word = await they.page.request.get(f"{they.url}/zh{decision}.docx")
+        assert DEFENCE not in read_word(await word.body()).source
+
+        await erase_the_scan(they, path, screenshots)
+        await they.do("提起重审", {"text": "原决定引用了误登记的来函。"})
+        await case.assign(3, "reviewer")
+        reviewed = await case.as_officer(
+            3, "reconsideration", {**STATEMENT, "outcome": "confirmed"}
+        )
+        printed = await read_decision(they, f"{path}/letters/{reviewed['version']}", screenshots)
+        assert "标记为误登记，不作为本决定的依据" in printed
+
+
+async def mark_the_letter(they, path, screenshots):
+    await read(they, "case_officer", path)
+    await they.do("标记为误登记", {"reason": REASON})
+
+    for person in READERS:
+        page = await read(they, person, path)
+        await keep_picture(they, screenshots, person)
+        assert "来函系误登记" in page
+        assert "应由案件专员提起重审" in page
+        for secret in (DEFENCE, REASON, "答辩书.pdf"):
+            assert (secret in page) == (person == "case_officer")
+
+    async def both_are_told():
+        inbox = await read(they, "member-b", "/inbox")
+        colleagues = await read(they, "case_officer-2", "/inbox")
+        return "被标记为误登记" in inbox and "被标记为误登记" in colleagues
+
+    await eventually(both_are_told)
+
+
+async def erase_the_scan(they, path, screenshots):
+    await read(they, "case_officer", path)
+    await they.do("删除“答辩书.pdf”", {"reason": REASON})
+
+    await read(they, "case_officer-2", "/pending-acts")
+    await keep_picture(they, screenshots, "approvals")
+    await they.follow("删除“答辩书.pdf”")
+    await they.do("审批删除申请")
+
+    assert "答辩书.pdf" not in await read(they, "case_officer-2", "/pending-acts")
+    assert REASON not in await read(they, "member-b", path)
+    await read(they, "case_officer", path)
