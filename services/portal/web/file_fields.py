@@ -76,6 +76,12 @@ class FileField(Field):
         return None
 
     @property
+    def drops_files(self) -> bool:
+        """Whether showing the form again loses a usable file."""
+        is_rejected = bool(self.errors) and not self.multiple
+        return self.kind == "file" and self.is_active and bool(self.files) and not is_rejected
+
+    @property
     def limit(self) -> str:
         """The sentence that states the limit."""
         if self.multiple:
