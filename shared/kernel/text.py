@@ -131,6 +131,17 @@ def around_items(wording: str) -> tuple[list[str], list[str]]:
     return paragraphs[:at], paragraphs[at:]
 
 
+_CLOSING_FORMULA: Final = re.compile(r"(?<![^\s。！])特此(?:通知|更正)(?!如下|[：:])")
+
+
+def split_at_closing(text: str) -> tuple[str, str]:
+    """Split a circular's text before its closing formula, such as 特此通知. Without one, the second part is empty."""
+    start = max((match.start() for match in _CLOSING_FORMULA.finditer(text)), default=None)
+    if start is None:
+        return text, ""
+    return text[:start].rstrip(), text[start:]
+
+
 def quoted_title(title: str, language: str) -> str:
     """Put a title in quotation marks. Within Chinese title marks, those of another title become 〈 and 〉."""
     if language != "zh":

@@ -17,6 +17,7 @@ from services.portal.documents.office import (
     written,
 )
 from services.portal.web.i18n import _, current_language, localized, pgettext
+from shared.kernel.text import split_at_closing
 
 CELL_LENGTH = 18
 """The number of Chinese characters that fit on a line of an answer."""
@@ -27,7 +28,6 @@ MAX_LAST_PARAGRAPH = 200
 POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
 """The register has no field for the postcode, but an office's own column often does."""
 
-CLOSING = "特此通知"
 REPEATED_ROWS = 3
 MAX_COLUMNS = 5
 """With more repeated questions than this, the columns would be too narrow to write in."""
@@ -102,18 +102,22 @@ class CircularPapers:
         else:
             yield Paragraph(_("To the members concerned:"), "flush")
         yield from self._correction()
-        last = text[-1].text if text and isinstance(text[-1], Paragraph) else ""
-        closing = text[-1:] if last.startswith(CLOSING) else []
-        yield from text[: len(text) - len(closing)]
+
         if self.due_on and self.is_answerable:
+            content, closing = _split_blocks_at_closing(text)
+            yield from content
             day = self.office.day(self.due_on)
             if self.circular.reply_slip:
                 yield Paragraph(_("Please return the reply slip by %(date)s.", date=day))
             else:
                 yield Paragraph(_("Please confirm receipt of this circular by %(date)s.", date=day))
-        elif text and not 0 < len(last) <= MAX_LAST_PARAGRAPH:
-            closing.append(Paragraph(_("Thank you for your attention.")))
-        yield from closing
+            yield from closing
+            return
+
+        yield from text
+        last = text[-1].text if text and isinstance(text[-1], Paragraph) else ""
+        if text and not 0 < len(last) <= MAX_LAST_PARAGRAPH:
+            yield Paragraph(_("Thank you for your attention."))
 
     def _correction(self) -> Iterator[Paragraph]:
         if (old := self.corrected) and old.issued_at:
@@ -158,6 +162,20 @@ class CircularPapers:
             if self.attachments
             else pgettext("label", "Attachment"),
         )
+
+
+def _split_blocks_at_closing(blocks: list[Block]) -> tuple[list[Block], list[Block]]:
+    """Split a letter before its closing formula, which may end a paragraph or be followed by contact details."""
+    for index, block in reversed(list(enumerate(blocks))):
+        if not isinstance(block, Paragraph):
+            continue
+        text, closing = split_at_closing(block.text)
+        if closing:
+            content = blocks[:index]
+            if text:
+                content.append(replace(block, text=text))
+            return content, [replace(block, text=closing), *blocks[index + 1 :]]
+    return blocks, []
 
 
 def _title_of_correction(title: str) -> str:

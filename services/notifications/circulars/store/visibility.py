@@ -74,6 +74,16 @@ NOTICE_SUBCATEGORY = (
 )
 """SQL column for the subcategory of the circular that a notice delivers. Null for other notices."""
 
+NOTICE_IS_CORRECTED = (
+    select(circulars.c.corrected_by)
+    .where(_NOTICE_OF_CIRCULAR)
+    .correlate(notices)
+    .scalar_subquery()
+    .is_not(None)
+    .label("is_corrected")
+)
+"""SQL column that is true if a notice delivers a circular that a correction has replaced."""
+
 
 def _received(columns: Iterable[ColumnElement[Any]]) -> Select[Any]:
     """Build a query for the notices addressed to a member, with the member's read and acknowledgement times.
@@ -195,7 +205,7 @@ def select_inbox(columns: Iterable[ColumnElement[Any]], filters: frozenset[str])
 @cache
 def _select_notice(filters: frozenset[str]) -> Select[Any]:
     of_circular = *circulars.c["corrected_by", "blocked"], _SUBCATEGORY.label("subcategory")
-    found = select_inbox((*notices.c, *of_circular, replies.c.reply), filters)
+    found = select_inbox((*notices.c, *of_circular, NOTICE_IS_CORRECTED, replies.c.reply), filters)
     own = (
         replies.c.notice_id == notices.c.id,
         replies.c.member_id == found.selected_columns.member_id,

@@ -18,7 +18,7 @@ from shared.kernel.association import (
     from_header,
     with_signature,
 )
-from shared.kernel.text import Text
+from shared.kernel.text import Text, split_at_closing
 from shared.kernel.time_limits import civil_day
 
 RESULT_PUBLISHED = "cases.matter.result_published.v1"
@@ -147,10 +147,11 @@ def _parts(notice: Notice) -> Iterator[tuple[str, str]]:
     """Yield the notice's title and body in each language."""
     body = Wording("", "") if has_confidential_body(notice) else notice.body
     due = deadline_sentence(notice)
+    text, closing = split_at_closing(body.zh) if due.zh else (body.zh, "")
     if not notice.title.en:
-        yield notice.title.zh, "\n\n".join(filter(None, (body.zh, *due)))
+        yield notice.title.zh, "\n\n".join(filter(None, (text, *due, closing)))
     else:
-        yield notice.title.zh, "\n\n".join(filter(None, (body.zh, due.zh)))
+        yield notice.title.zh, "\n\n".join(filter(None, (text, due.zh, closing)))
         yield notice.title.en, "\n\n".join(filter(None, (body.en, due.en)))
 
 

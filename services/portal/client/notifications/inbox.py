@@ -29,6 +29,7 @@ class Heading(Record):
     issued_at: datetime
     acknowledged_at: datetime | None
     step: str | None = None
+    is_corrected: bool = False
 
 
 class Message(Heading):

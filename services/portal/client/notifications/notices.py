@@ -30,6 +30,7 @@ class SentNotice(Model):
     sector: str | None
     acknowledge_by: Deadline | None
     issued_at: datetime
+    is_corrected: bool = False
 
 
 class Addressee(Named):

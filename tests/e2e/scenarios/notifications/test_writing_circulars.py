@@ -4,6 +4,7 @@ from typing import Any
 
 import httpx
 import pytest
+from lxml import html
 
 from deploy.demo.caller import path_of
 from shared.kernel.actor import Role
@@ -62,6 +63,30 @@ async def test_an_empty_file_is_marked_and_the_input_stays(secretary: PortalClie
     form = HtmlForm(sent)
     assert (form.invalid, form.values["body_zh"]) == ({"files"}, ["请出席。"])
     assert "Choose these files again: 议程.pdf" in text_of(sent)
+
+
+async def test_the_error_summary_names_the_dropped_files(suite: Suite) -> None:
+    applicant = PortalClient(suite, "applicant")
+    sent = await applicant.submit("/applications/new", {"documents": [("执照.pdf", b"%PDF-1.7")]})
+    links = html.fromstring(sent.text).xpath("//*[@role='alert']//a[@href='#documents']/text()")
+    assert links == ["Your files were not saved. Choose them again: 执照.pdf"]
+
+
+async def test_the_deadline_precedes_the_closing_and_lists_mark_a_replaced_circular(
+    suite: Suite, secretary: PortalClient
+) -> None:
+    async with association(suite, 1) as scenario:
+        content = a_circular(body={"zh": "请参加。特此通知。\n联系人：李明"}, reply_slip="姓名")
+        original = await secretary.api.post("/v1/circulars", content, 201)
+        await secretary.api.act(original, "issue")
+        assert "反馈回执。 特此通知。 联系人：李明" in await secretary.text(page_of(original), "zh")
+
+        correction = await secretary.api.act(original, "correction", {}, 201)
+        await secretary.api.act(correction, "issue")
+        for path in ("/", "/circulars", "/notices", "/search?q=用户信息"):
+            assert "Replaced by a correction" in await secretary.text(path), path
+        member = PortalClient.of_unit(suite, scenario.units[0])
+        assert "Replaced by a correction" in await member.text("/inbox")
 
 
 async def test_editing_a_draft_replaces_a_file_and_clears_optional_fields(

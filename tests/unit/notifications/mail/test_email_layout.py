@@ -12,6 +12,7 @@ import pytest
 from services.notifications.mail.domain.email_layout import (
     MailingList,
     add_recipient_headers,
+    deadline_sentence,
     render_notice_email,
 )
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
@@ -50,6 +51,28 @@ def test_email_about_a_case_has_only_title_number_day_and_link() -> None:
     day = "发布日期 Issued on: 2026-03-10"
     assert [*filter(None, text.splitlines())] == ["案件结果", "Result", day, "https://x.example/n"]
     assert "甲公司" not in email.as_string() + text
+
+
+@pytest.mark.parametrize(
+    ("before", "closing"),
+    [
+        ("请参加。\n", "特此通知。"),
+        ("请参加。", "特此通知。"),
+        ("请参加。\n\u3000\u3000", "特此通知\n联系人：李明"),
+        ("日期有误。\n", "特此更正。"),
+        ("特此通知如下：\n请参加。", ""),
+    ],
+)
+def test_the_deadline_comes_before_the_closing_formula(before: str, closing: str) -> None:
+    notice = replace(
+        issue(draft()),
+        title=Wording("通知", "Circular"),
+        body=Wording(before + closing, None),
+    )
+    text = next(email_of(notice).iter_parts()).get_content()
+    expected = before + deadline_sentence(notice).zh + closing
+    assert "确认收悉" in expected
+    assert "".join(expected.split()) in "".join(text.split())
 
 
 def test_html_is_escaped() -> None:

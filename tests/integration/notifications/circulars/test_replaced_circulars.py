@@ -1,0 +1,17 @@
+"""Lists of notices show which circulars were replaced by a correction."""
+
+from tests.integration.notifications.conftest import Office
+
+
+async def test_a_notice_is_marked_once_the_correction_is_issued(office: Office) -> None:
+    member = await office.add_member()
+    original = await office.issue()
+    correction = await office.act(original, "/correction", {}, expect=201)
+    (notice,) = await office.inbox(member)  # also fills the cache of headings
+    assert not notice["is_corrected"]
+
+    await office.act(correction, "/issue")
+
+    for listed in (await office.inbox(member), await office.secretary.list_all("/v1/notices")):
+        assert [heading["id"] for heading in listed if heading["is_corrected"]] == [notice["id"]]
+    assert (await office.as_member(member).get(f"/v1/inbox/{notice['id']}"))["is_corrected"]
