@@ -6,11 +6,12 @@ from collections.abc import Mapping
 from typing import Any
 
 from deploy.demo.amendment_steps import AmendmentScenario
-from deploy.demo.association import NO_CONFLICT, Association
+from deploy.demo.association import CONDUCT, NO_CONFLICT, Association
 from deploy.demo.caller import Caller, path_of
 from deploy.demo.case_steps import EnforcementScenario
 from deploy.demo.meeting import invite
 from deploy.demo.member_list import invented_member_list
+from deploy.demo.postal_member import POSTAL_MEMBER, postal_member_list, revoke_demo_account
 from deploy.demo.scenario import Demo
 from shared.kernel.actor import Role
 
@@ -135,6 +136,7 @@ class Example(Demo):
             application = await self._apply_and_correct()
             await invite(self._secretary, [self._representatives[u] for u in self._units[-6:]])
             await self._send_a_circular()
+            await self._serve_by_post()
             await self._read_the_notices()
         return {
             "vote": proposal["id"],
@@ -178,6 +180,31 @@ class Example(Demo):
         case = await self._people.case(-5)
         await self._people.decide(case, "circular")
         self._print_step("A second case was decided; its result is still to be published")
+
+    async def _serve_by_post(self) -> None:
+        """Add a member without e-mail or an account, and issue a notice of investigation that must be posted."""
+        await self._import(postal_member_list(), "Importing a member without e-mail", dry_run=False)
+        (member,) = (await self._public.get(f"/v1/members?q={POSTAL_MEMBER}"))["items"]
+        people = _SwitchableUsers(self._http, self._issuer, [member["id"]], self._advance)
+
+        async def has_access() -> bool:
+            return (await people.unit(0).request("GET", "/v1/violation-cases")).is_success
+
+        async def has_no_access() -> bool:
+            return not await has_access()
+
+        await self._until(has_access, "an imported member did not reach the cases service")
+        colleague = self._as("dev:registrar-2", Role.REGISTRAR)
+        await revoke_demo_account(member["id"], self._registrar, colleague)
+        await self._until(has_no_access, "a revoked account can still open cases")
+
+        facts = "在广告中贬低同行。Its advertising disparages competitors."
+        case = await people.case(0, allegations=[CONDUCT | {"provision": "art_7", "facts": facts}])
+        await people.assign(1, case, "investigator")
+        await people.officer().act(
+            case, "service", {"text": "请书面说明情况。Please explain in writing."}
+        )
+        self._print_step("A letter to a member without e-mail waits to be posted")
 
     async def _vote_until_one_is_missing(self, proposal: Mapping[str, Any]) -> None:
         """Cast votes until the proposal is one vote short of adoption.

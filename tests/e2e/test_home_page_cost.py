@@ -17,7 +17,7 @@ LIMITS = {
     "member": (9, 22),
     "authority": (10, 23),
     "ballot_officer": (8, 10),
-    "case_officer": (11, 24),
+    "case_officer": (12, 27),
     "mediator": (9, 15),
     "operator": (10, 25),
     "registrar": (20, 52),

@@ -34,6 +34,7 @@ async def test_a_case_from_opening_to_appeal(browser, suite, office, screenshots
         for action in ("session", "review")
     }
     exempt["/inspections/{id}/incoming-letter"] = "Used with the inspections."
+    exempt["/violation-cases/{id}/letters/{number}/posting"] = "Used in test_postal_cases.py."
     async with covering(browser, suite, cases.ROUTERS, screenshots, exempt) as they:
         await they.become("member-b")
         await they.open("/violation-cases")

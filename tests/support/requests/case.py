@@ -21,6 +21,7 @@ from tests.support.cases.stages import (
     a_report,
     an_assessment,
     an_inspection,
+    assign_case,
     case_at_hearing,
     case_in_reconsideration,
     case_with_commitment,
@@ -37,6 +38,7 @@ from tests.support.cases.stages import (
     report_by_letter,
     served_by_officer,
 )
+from tests.support.eventually import eventually
 from tests.support.requests.world import Request, Who, World
 
 DONE = {**STATEMENT, "is_done": True}
@@ -130,6 +132,7 @@ READS: Mapping[str, tuple[Stage, Who, str]] = {
     "read_report_letters": (report_by_letter, Who.CASE_OFFICER, "/letters"),
     "read_violation_case": (served_by_officer, Who.CASE_OFFICER, ""),
     "list_merged_statements": (served_by_officer, Who.CASE_OFFICER, "/merged-statements"),
+    "read_case_postings": (served_by_officer, Who.CASE_OFFICER, "/postings"),
     "read_standing": (decided_case, Who.CASE_OFFICER, "/standing"),
     "read_violation_case_docket": (served_by_officer, Who.CASE_OFFICER, "/docket"),
     "read_inspection": (an_inspection, Who.CASE_OFFICER, ""),
@@ -144,6 +147,7 @@ LISTS = {
     "list_disputes": ("/v1/disputes", Who.FULL),
     "list_reports": ("/v1/reports", Who.FULL),
     "list_unposted_reports": ("/v1/reports/unposted", Who.CASE_OFFICER),
+    "list_unposted_papers": ("/v1/violation-cases/unposted", Who.CASE_OFFICER),
     "list_violation_cases": ("/v1/violation-cases", Who.CASE_OFFICER),
     "list_inspections": ("/v1/inspections", Who.CASE_OFFICER),
     "list_assessments": ("/v1/assessments", Who.CASE_OFFICER),
@@ -239,6 +243,21 @@ async def mark_letter_in_error(world: World) -> Request:
     case = await world.as_(Who.CASE_OFFICER).post(f"{path}/incoming-letter", letter)
     body = {"entry": case["version"], "reason": "系另一案件的来函。"}
     return Request("POST", f"{path}/letter-in-error", Who.CASE_OFFICER, body)
+
+
+async def post_case_paper(world: World) -> Request:
+    investigator = officer(world, 1)
+    opening = {"respondent": await world.imported_member(), **STATEMENT, "allegations": [CONDUCT]}
+
+    async def open_case() -> Matter | None:
+        response = await investigator.request("POST", "/v1/violation-cases", opening)
+        return response.json() if response.is_success else None
+
+    case = await assign_case(investigator, await eventually(open_case), "investigator")
+    case = await do(investigator, case, "service", STATEMENT)
+    today = (await investigator.get(f"{path_of(case)}/postings"))["as_of"]
+    path = f"{path_of(case)}/letters/{case['version']}/posting"
+    return Request("POST", path, Who.CASE_OFFICER, {"posted_on": today})
 
 
 async def record_inspection_letter(world: World) -> Request:
@@ -365,6 +384,7 @@ CASE_REQUESTS = (
     open_inspection,
     file_assessment,
     record_case_letter,
+    post_case_paper,
     mark_letter_in_error,
     record_inspection_letter,
     upload_document,

@@ -183,6 +183,12 @@ async def list_merged_statements(world: World) -> Request:
     return get(f"{path_of(case)}/merged-statements", Who.CASE_OFFICER)
 
 
+async def list_unposted_papers(world: World) -> Request:
+    for _ in range(3):
+        await REQUESTS["cases", "post_case_paper"](world)  # not sent, so the paper stays unposted
+    return get("/v1/violation-cases/unposted", Who.CASE_OFFICER)
+
+
 def _after(action: str, below: str) -> Factory:
     """Return a factory that takes an action on a new matter, and reads the list ``below`` that matter."""
 
@@ -238,6 +244,7 @@ FULLER_REQUESTS: dict[str, Factory] = {
             list_result_editions,
             list_supporters,
             list_unanswered,
+            list_unposted_papers,
             read_functions,
             read_membership_calendar,
         )

@@ -22,6 +22,7 @@ OFFICERS = [f"case_officer{number}" for number in range(1, 13)]
 MEDIATORS = [f"mediator{number}" for number in range(1, 4)]
 CONDUCT = {"facts": "事实。", "from_on": "2026-01-01", "to_on": "2199-12-31"}
 ALLEGED = [{"provision": provision, **CONDUCT} for provision in PROVISIONS]
+PAPERS = ("service", "findings", "decision", "reopening", "reconsideration")
 MAX_OPEN = {"dsp": 2, "rpt": 3, "cas": 2}
 """No matter is filed while this many of its kind are open, so that they finish. Reports and cases count together."""
 
@@ -226,9 +227,26 @@ async def file_matter(world: World, step: Step) -> None:
 async def act(world: World, step: Step) -> None:
     action = step.action.partition(".")[2]
     matter = await world.send(step.actor, "POST", f"{world.path(step.target)}/{action}", step.body)
+    if action in PAPERS and not world.stack.held:
+        await _check_posting(world, matter)
     if action == "opening":
         world.ids[f"cas{step.number}"] = matter["case_id"]
         world.model.first_participants[matter["case_id"]] = [world.model.reported[matter["id"]]]
+
+
+async def _check_posting(world: World, case: dict[str, Any]) -> None:
+    """Check that the paper just served must be posted exactly if the respondent has no access."""
+    query = "SELECT addressee FROM postings WHERE matter_id = $1 AND number = $2"
+    postings = await world.rows("cases", query, case["id"], case["version"])
+    without_access = [
+        row.holder
+        for row in world.participants[case["id"]]
+        if row.capacity == "respondent"
+        and row.until is None
+        and not world.has_access(world.name_of(row.holder))
+    ]
+    if [posting.addressee for posting in postings] != without_access:
+        world.report("a paper goes by post although it can be opened, or the reverse", case["id"])
 
 
 WEIGHTS = {choose_filing: 10, choose_action: 60}

@@ -24,7 +24,8 @@ PATHS = {**KINDS, "mem": "members"}
 
 _PERIODS = """
     SELECT p.*, e.kind, e.case_id, e.successor_id, coalesce(e.entered_by_mistake, false) AS is_annulled,
-           opening.recorded_at, EXISTS (SELECT FROM mandates WHERE period_id = p.id) AS has_mandate
+           opening.recorded_at,
+           EXISTS (SELECT FROM mandates WHERE period_id = p.id AND removed_at IS NULL) AS has_mandate
     FROM periods AS p LEFT JOIN endings AS e ON e.id = p.ending_id
     JOIN register_changes AS opening ON opening.version = p.opened_version
     ORDER BY p.id

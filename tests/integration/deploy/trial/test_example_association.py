@@ -35,7 +35,7 @@ TASKS = {
     "registrar": ("Hangzhou Example 2",),
     "registrar-2": ("needs a second registrar’s approval",),
     "ballot_officer": ("Voting is open",),
-    "case_officer": ("Their installer",),
+    "case_officer": ("Their installer", "Print and post: Notice of investigation Yunchuan"),
     "case_officer-2": ("Publish the result",),
     "case_officer-3": ("Their installer",),
     "mediator": ("copies our product data",),

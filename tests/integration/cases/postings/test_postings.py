@@ -1,0 +1,111 @@
+"""Which papers must be posted, who learns of them, and what the pages offer if they are late."""
+
+import pytest
+
+from shared.kernel.actor import Role, Scope
+from tests.support.cases.postings import expel_in_silence, post_today, postings_of, served_by_post
+from tests.support.cases.violation_case import C, Case
+
+pytestmark = pytest.mark.asyncio(loop_scope="session")
+
+INVESTIGATOR = ("officer 1", Role.CASE_OFFICER)
+
+
+async def unposted(office, officer=1):
+    return await office.officer(officer).list_all("/v1/violation-cases/unposted")
+
+
+async def test_a_paper_needs_posting_only_if_nobody_can_open_cases(office):
+    present, former, readmitted = office.units[:3]
+    voting_only = office.units[3] = await office.add_member(scope=Scope.VOTE)
+    await office.end_membership(former)
+    await office.end_membership(readmitted)
+    office.register.accede(readmitted)
+    await office.sync_roster()
+
+    for unit in (present, former, readmitted, voting_only):
+        await (await Case.open(office, office.units.index(unit))).serve()
+
+    assert {paper["addressee"] for paper in await unposted(office)} == {readmitted, voting_only}
+
+
+async def test_once_a_former_members_access_has_ended_only_new_papers_need_posting(office):
+    case = await Case.open(office)
+    await case.serve()
+    await office.end_membership(office.units[C])
+    await office.execute("UPDATE test_clock SET advance = advance + interval '800 days'")
+    assert await unposted(office) == []
+
+    served = await case.as_officer(1, "service")
+
+    assert [paper["number"] for paper in await unposted(office)] == [served["version"]]
+
+
+async def test_the_first_day_of_posting_stands(office):
+    case = await served_by_post(office)
+    await post_today(case, 2, expect=404)
+    await case.as_officer(1, "letters/3/posting", {"posted_on": "2199-01-01"}, expect=422)
+
+    first = await post_today(case, 3)
+    await office.advance_days(1)
+
+    assert (await post_today(case, 3))["papers"] == first["papers"]
+    assert await unposted(office) == []
+
+
+async def test_a_replaced_paper_and_a_discontinued_case_leave_no_task(office):
+    case = await served_by_post(office)
+    await case.as_officer(1, "service")
+    assert [paper["number"] for paper in await unposted(office)] == [4]
+
+    await case.as_officer(2, "discontinuance")
+    assert await unposted(office) == []
+
+
+async def test_a_recused_officer_learns_nothing_of_the_papers(office):
+    case = await served_by_post(office)
+    conflict = {"unit": office.units[C], "reason": "亲属关系。"}
+    await office.officer(4).post("/v1/recusals", conflict, expect=201)
+
+    assert await unposted(office, officer=4) == []
+    await office.officer(4).request("GET", f"{case.path}/postings", expect=404)
+    await post_today(case, 3, officer=4, expect=404)
+
+
+@pytest.mark.parametrize("day", ["2199-01-01", pytest.param(None, marks=pytest.mark.slow)])
+async def test_unposted_papers_block_nothing_and_give_the_day_of_the_expulsion(office, day):
+    case = await served_by_post(office)
+    await expel_in_silence(case, effective_on=day)
+    await case.publish()
+
+    papers = await unposted(office)
+    assert [paper["action"] for paper in papers] == ["service", "findings", "decision"]
+    assert papers[-1]["expulsion_on"] == (day or (await postings_of(case))["as_of"])
+
+
+@pytest.mark.slow
+async def test_a_paper_posted_after_its_deadline_can_be_issued_again(office, pages):
+    case = await served_by_post(office)
+    await office.advance_days(16)
+    await post_today(case, 3)
+    assert "16 days. Issue the notice again" in await pages.text(INVESTIGATOR, case.path)
+
+    page = await pages.complete(INVESTIGATOR, f"{case.path}/service", {"text": "请答辩。"})
+    assert "the delay in posting" not in page
+
+
+@pytest.mark.slow
+async def test_a_double_click_does_not_ask_about_the_forms_own_paper(office, pages):
+    case = await served_by_post(office)
+    await post_today(case, 3)
+    await office.advance_days(16)
+    form = await pages.open_form(INVESTIGATOR, f"{case.path}/findings")
+    fields = {
+        "findings-0-verdict": "harmful",
+        "findings-0-reasons": "属实。",
+        "intended": "circular",
+        "text": "结论。",
+    }
+
+    for _ in range(2):
+        assert (await pages.send(INVESTIGATOR, form, fields)).status_code == 303

@@ -1,0 +1,34 @@
+"""Helpers for cases against a member for which nobody can open cases."""
+
+from typing import Any
+
+from tests.support.cases.office import CaseOffice
+from tests.support.cases.violation_case import FINDINGS, STATEMENT, C, Case
+
+
+async def served_by_post(office: CaseOffice) -> Case:
+    """Remove a member's only representative, and serve allegations on it as docket entry 3."""
+    unit = office.units[C]
+    office.register.remove(unit, office.mandates[unit])
+    await office.sync_roster()
+    case = await Case.open(office)
+    await case.serve()
+    return case
+
+
+async def postings_of(case: Case) -> Any:
+    return await case.office.officer().get(f"{case.path}/postings")
+
+
+async def post_today(case: Case, number: int, *, officer: int = 1, expect: int = 200) -> Any:
+    body = {"posted_on": (await postings_of(case))["as_of"]}
+    return await case.as_officer(officer, f"letters/{number}/posting", body, expect)
+
+
+async def expel_in_silence(case: Case, **decision: Any) -> None:
+    """Let both of the member's deadlines pass, and cancel its membership."""
+    await case.office.advance_days(16)
+    await case.as_officer(1, "findings", FINDINGS | {"intended": "cancellation"})
+    await case.office.advance_days(15)
+    await case.assign(2, "decider")
+    await case.as_officer(2, "decision", {**STATEMENT, "measure": "cancellation", **decision})
