@@ -273,11 +273,17 @@ class RefuseApplication(Body):
 
 
 class CloseApplication(Body):
-    """The reasons for closing an application whose applicant is not authorized to act for the unit."""
+    """The reasons for closing an application that the unit did not authorize, or that was approved by mistake."""
 
     model_config = request_example({"reasons": "该单位来函称未委托申请人。"})
 
     reasons: Prose
+    approved_by_mistake: Annotated[
+        Flag,
+        Field(
+            description="Set to true if the approval was a mistake. The application must have the status `approved`."
+        ),
+    ] = False
 
 
 class SubmitPaper(Body):
@@ -478,3 +484,9 @@ class ApplicationOut(View):
     paper: Annotated[
         PaperOut | None, Field(description="Null until an instrument on paper is sent or recorded.")
     ]
+    approved_by_mistake: Annotated[
+        bool,
+        Field(
+            description="True if the application was closed because it had been approved by mistake. `closed_because` is then `not_authorised`, but says nothing about the applicant."
+        ),
+    ] = False

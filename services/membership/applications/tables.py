@@ -11,6 +11,7 @@ from sqlalchemy import (
     String,
     Table,
     Text,
+    text,
 )
 
 from services.membership.applications.domain.application import (
@@ -61,6 +62,7 @@ applications = Table(
     Column("retracted_at", Instant),
     Column("signature_due_on", Date),
     Column("closed_because", EnumText(ClosingReason)),
+    Column("approved_by_mistake", Boolean, nullable=False, server_default=text("false")),
     Column("remark", Text),
     Column(
         "earlier_refusals",

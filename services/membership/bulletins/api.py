@@ -11,6 +11,7 @@ from services.membership.bulletins import store, usecases
 from services.membership.bulletins.domain import Edition, Movement
 from services.membership.bulletins.errors import EditionUnknown
 from services.membership.members.api import CurrentContext
+from services.membership.members.schemas import IsNameCorrection
 from services.membership.register.api import REGISTRAR_OF_PUBLIC, VISIBLE
 from services.membership.register.domain.register import empty_register_message
 from services.membership.register.errors import DayInTheFuture
@@ -218,6 +219,7 @@ class MovementLineOut(View):
     former_name_zh: str | None
     former_name_en: str | None
     is_late: bool
+    is_name_correction: IsNameCorrection = False
 
 
 class BulletinSummaryOut(View):
@@ -237,6 +239,10 @@ class BulletinSummaryOut(View):
     register_version: int
     register_head: str
     published_at: datetime
+    name_corrections_count: Annotated[
+        int,
+        Field(description="How many of the changes in `renamed_count` correct a misspelled name."),
+    ] = 0
 
 
 class BulletinOut(BulletinSummaryOut):

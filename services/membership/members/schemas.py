@@ -159,6 +159,13 @@ NameConfirmed = Annotated[
     ),
 ]
 
+IsNameCorrection = Annotated[
+    bool,
+    Field(
+        description="True if a registrar corrected a misspelled name, and the unit was not renamed."
+    ),
+]
+
 
 def _absent() -> Any:
     """Provide the default for a field that may be omitted but does not accept ``null``."""
@@ -382,6 +389,12 @@ class ChangeParticulars(Body):
     unreachable: Flag = Field(default_factory=_absent)
     post_returned: Flag = Field(default_factory=_absent)
     name_confirmed: NameConfirmed = False
+    is_name_correction: Annotated[
+        Flag,
+        Field(
+            description="Set to true if the old name was misspelled and the unit has not been renamed. Later bulletins and the public history call the change a correction, and still show the old name. Only registrars can set this. It has no effect unless a name changes."
+        ),
+    ] = False
 
 
 class TakeoverOut(View):
@@ -402,6 +415,7 @@ class HistoryEntryOut(View):
     legal_name_zh: str
     legal_name_en: str
     sectors: list[SectorKey]
+    is_name_correction: IsNameCorrection = False
 
 
 class MemberHistoryOut(View):

@@ -228,3 +228,13 @@ class MandateOver(Conflict):
 
     zh = "该授权已到期或已解除。"
     title = Text("该授权已终止", "The authorization has ended")
+
+
+class NameCorrectionScheduled(Invalid):
+    """A correction of a name cannot take effect on a future date. If a scheduled name is misspelled, enter the right
+    name for the same date as an ordinary change.
+    """
+
+    zh = "名称更正的生效日期不得晚于今天。尚未生效的新名称有误的，请按普通变更填写正确名称和原定生效日期。"
+    title = Text("名称更正不能延后生效", "A correction of a name cannot be scheduled")
+    places = ("/valid_from",)

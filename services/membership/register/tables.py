@@ -154,6 +154,7 @@ particulars = Table(
     Column("email_refused", Boolean, nullable=False, server_default=text("false")),
     Column("is_pending", Boolean, nullable=False, server_default=text("false")),
     Column("by_registrar", Boolean, nullable=False, server_default=text("false")),
+    Column("is_name_correction", Boolean, nullable=False, server_default=text("false")),
     search_column("searched_names", *NAMES),
     search_column("searched_contacts", "legal_representative", "contact_email", "contact_phone"),
     comment="valid_until: the day from which the next row is valid; null for the latest row",

@@ -45,6 +45,7 @@ def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
         (pgettext("bulletin", "Joined"), _table(office, bulletin, "joined")),
         (pgettext("bulletin", "Left"), _table(office, bulletin, "ceased")),
         (pgettext("bulletin", "Renamed"), _table(office, bulletin, "renamed")),
+        (pgettext("bulletin", "Names corrected"), _table(office, bulletin, "corrected")),
     )
     if any(one.is_late for one in bulletin.movements):
         yield Paragraph(_("Changes with an earlier date were recorded in this period."))
@@ -53,8 +54,8 @@ def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
     yield from closing_formula("特此公告。")
 
 
-def _table(office: Office, bulletin: Bulletin, kind: str) -> list[Table]:
-    listed = [one for one in bulletin.movements if one.kind == kind]
+def _table(office: Office, bulletin: Bulletin, section: str) -> list[Table]:
+    listed = [movement for movement in bulletin.movements if movement.section == section]
     rows = [(str(n), _name_of(one), office.day(one.on)) for n, one in enumerate(listed, start=1)]
     headings = (
         pgettext("row", "No."),
@@ -68,4 +69,6 @@ def _name_of(movement: Movement) -> str:
     name, former = localized(movement.name), movement.former_name
     if not (former.zh or former.en):
         return name
+    if movement.is_name_correction:
+        return f"{name}\n{_('Previously recorded as %(name)s', name=localized(former))}"
     return f"{name}\n{_('Formerly %(name)s', name=localized(former))}"

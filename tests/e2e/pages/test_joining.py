@@ -66,6 +66,28 @@ async def join(they: CoveringVisitor) -> None:
     await they.keep_snapshot("joined")
 
 
+async def apply_again_after_a_mistaken_approval(they: CoveringVisitor, path: str) -> str:
+    await they.refused(
+        "Close the application", {"reasons": "尚未核对营业执照。"}, "Why the application"
+    )
+    await they.keep_snapshot("approved")
+    await they.do("Close the application", {"ground": "It was approved by mistake"})
+    assert not they.page.links("Apply again")
+
+    await they.become("applicant-3")
+    await they.open(path)
+    await they.sees("The application was approved by mistake.")
+    assert "not authorized" not in they.page.text()
+    await they.keep_snapshot("approved by mistake")
+
+    await they.follow("Apply again")
+    await they.keep_snapshot("filled in")
+    await they.do("Submit the application")
+    await they.sees("李敏")
+    assert they.path != path
+    return they.path
+
+
 async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
     await they.become("applicant-3")
     clerk = {"clerk_name": "李敏", "clerk_scopes": "Circulars"}
@@ -74,9 +96,14 @@ async def join_on_paper(they: CoveringVisitor, office: Scenario) -> None:
     await they.become("registrar")
     await they.open(path)
     await they.do("Approve the application")
+    path = await apply_again_after_a_mistaken_approval(they, path)
+    await they.become("registrar")
+    await they.open(path)
+    await they.do("Approve the application")
     await they.become("applicant-3")
     await they.open("/")
     await they.sees("Send the signed and stamped instrument")
+    assert "was closed" not in they.page.text()
     await they.follow(name)
     await they.keep_snapshot("to be signed on paper")
     await they.do("Sign on paper", {"how": "I have posted"})
@@ -110,6 +137,8 @@ async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
     await they.become("applicant-2")
     await apply(they, "云川远帆数据服务有限公司")
     await they.do("Withdraw the application")
+    await they.follow("Apply again")
+    assert they.page.document.xpath("//input[@value='云川远帆数据服务有限公司']")
     path = await apply(they, "云川青禾餐饮管理有限公司")
     await they.become("registrar")
     await they.open(path)
@@ -122,7 +151,7 @@ async def apply_in_vain(they: CoveringVisitor, office: Scenario) -> None:
     await they.do("Revoke the refusal", {"reasons": "该单位已增加互联网信息服务。"})
     await approve_pending(they, office)
     await they.open(path)
-    await they.do("Close as unauthorized", {"reasons": "经电话核实，该单位未委托申请人办理。"})
+    await they.do("Close the application", {"reasons": "经电话核实，该单位未委托申请人办理。"})
     await they.keep_snapshot("closed")
     await they.open("/applications")
     await they.keep_snapshot("filled")

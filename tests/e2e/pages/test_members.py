@@ -27,15 +27,39 @@ async def test_members_and_registrars_keep_the_register(browser, suite, office, 
         await share_the_work(they, office, a)
         await hand_over(they, b)
         await keep_the_register(they, a, listed[1]["identifier"])
+        await correct_a_name(they, b)
         await record_and_cancel_terminations(they, c, listed[0]["legal_name_zh"])
         await contest_a_dissolution(they, c)
         await leave(they, d)
         await restore_a_membership(they, c)
         await read_as_others(they, a, listed[3]["identifier"])
+        await read_the_correction(they, listed[1]["legal_name_zh"])
 
 
 async def open_in_chinese(they: CoveringVisitor, path: str) -> None:
     await they.page.goto(f"{they.url}/zh{path}")
+
+
+async def correct_a_name(they: CoveringVisitor, member: str) -> None:
+    await they.become("registrar")
+    await they.open(member)
+    await they.do(
+        "Edit details", {"legal_name_zh": "云川星河科技有限公司", "is_name_correction": True}
+    )
+    await they.sees("Name corrected")
+    await they.keep_snapshot("name corrected")
+
+
+async def read_the_correction(they: CoveringVisitor, misspelled: str) -> None:
+    await they.become("public")
+    await they.open("/bulletins")
+    bulletin = (await they.suite.http.get("/v1/bulletins/1")).json()
+    await they.sees(f"{bulletin['renamed_count'] - 1} renamed")
+    await they.sees("Names corrected: 1")
+
+    await open_in_chinese(they, "/bulletins/1")
+    await they.sees("名称更正的单位")
+    await they.sees(f"原误登记为：{misspelled}")
 
 
 async def keep_own_details(they: CoveringVisitor, member: str) -> None:

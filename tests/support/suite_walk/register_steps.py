@@ -39,6 +39,7 @@ async def choose_return(world: World, random: Random) -> Step | None:
     steps = [Step(REGISTRAR, "import", company, {"acceded_on": day})] * 2
     if company in world.ids:
         steps.append(Step(company, "rejoin", company))
+        steps.append(Step(REGISTRAR, "approve-by-mistake", company))
         weight = {"cancelled": 0, "merged": 6}.get(world.periods_of(world.ids[company])[-1].kind, 1)
         steps += [Step(REGISTRAR, "reverse", company)] * weight
     return random.choice(steps)
@@ -79,7 +80,8 @@ async def choose_name_change(world: World, random: Random) -> Step | None:
     company = random.choice(world.members)
     day = world.today + timedelta(days=random.choice([-60, -10, 0, 0, 7]))
     actor = random.choice([company, company, REGISTRAR])
-    return Step(actor, "rename", company, {"valid_from": str(day)})
+    action = random.choice(["rename", "correct-name"]) if actor == REGISTRAR else "rename"
+    return Step(actor, action, company, {"valid_from": str(day)})
 
 
 async def set_up(world: World, step: Step) -> None:
@@ -133,6 +135,12 @@ async def rename(world: World, step: Step) -> None:
     await world.send(step.actor, "PATCH", world.path(step.target), body)
 
 
+async def correct_name(world: World, step: Step) -> None:
+    name = company_name(step.target, step.number)
+    body = {"legal_name_zh": name, "is_name_correction": True, **step.body}
+    await world.send(step.actor, "PATCH", world.path(step.target), body)
+
+
 async def confirm_name(world: World, step: Step) -> None:
     await world.send(step.actor, "POST", f"{await _name_path(world, step)}/confirmation")
 
@@ -161,6 +169,23 @@ async def reverse(world: World, step: Step) -> None:
 
 async def rejoin(world: World, step: Step) -> None:
     """Apply, be approved and sign, with the same legal representative as before."""
+    applicant, path = await _approved_application(world, step)
+    await world.send(applicant, "POST", f"{path}/instrument")
+
+
+async def approve_by_mistake(world: World, step: Step) -> None:
+    """Approve a former member's application, and close it again."""
+    applicant, path = await _approved_application(world, step)
+    body = {"reasons": "误批准。", "approved_by_mistake": True}
+    await world.send(step.actor, "POST", f"{path}/closing", body)
+
+    closed = await world.send(applicant, "GET", path)
+    if closed["allowed_actions"] or not closed["approved_by_mistake"]:
+        world.report("a mistaken approval was not closed as such", world.id_of(step.target))
+
+
+async def _approved_application(world: World, step: Step) -> tuple[SignedInCaller, str]:
+    """Return the applicant and the path of a new, approved application."""
     sub = f"dev:{world.id_of(step.target)}"
     applicant = SignedInCaller(world.stack.http, sub, roles=(), member=None)
     body = {
@@ -171,7 +196,7 @@ async def rejoin(world: World, step: Step) -> None:
     }
     path = path_of(await world.send(applicant, "POST", "/v1/applications", body))
     await world.send(REGISTRAR, "POST", f"{path}/approval")
-    await world.send(applicant, "POST", f"{path}/instrument")
+    return applicant, path
 
 
 async def _confirm(world: World, ending_id: str) -> None:
@@ -198,10 +223,12 @@ ACTIONS = {
     "import": import_companies,
     "annul": annul,
     "rename": rename,
+    "correct-name": correct_name,
     "confirm-name": confirm_name,
     "reject-name": reject_name,
     "withdraw": withdraw,
     "merge": merge,
     "reverse": reverse,
     "rejoin": rejoin,
+    "approve-by-mistake": approve_by_mistake,
 }

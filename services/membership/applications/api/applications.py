@@ -323,7 +323,7 @@ async def refuse_application(
 @router.post(
     "/{application_id}/closing",
     dependencies=[Depends(REGISTRAR)],
-    summary="Close an application that the organization did not authorize",
+    summary="Close an application that is unauthorized or was approved by mistake",
 )
 @declares(HandlerDecidedCancellation, HandlerIsParty, NotAllowedNow, ReasonsMissing, etag=True)
 async def close_application(
@@ -332,15 +332,19 @@ async def close_application(
     expected: RequiredIfMatch,
     ctx: CurrentApplicationsContext,
 ) -> ApplicationOut:
-    """Closes the application because the applicant is not authorized to act for the unit. This is not a refusal of the
-    unit (Art. 28).
+    """Closes the application because the applicant is not authorized to act for the unit or, with
+    `approved_by_mistake`, because it should not have been approved. This is not a refusal of the unit (Art. 28).
     """
-    reasons = body.reasons
-    return ctx.application(
-        await applications.close_application(
-            ctx.tx, application_id, ctx.actor, reasons, expected, ctx.issuer
-        )
+    closed = await applications.close_application(
+        ctx.tx,
+        application_id,
+        registrar=ctx.actor,
+        reasons=body.reasons,
+        expected=expected,
+        issuer=ctx.issuer,
+        approved_by_mistake=body.approved_by_mistake,
     )
+    return ctx.application(closed)
 
 
 @router.post(

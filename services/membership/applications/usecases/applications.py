@@ -20,6 +20,7 @@ from services.membership.applications.usecases.notifications import (
     close_applications,
     end_paper_recording,
     notify_applicant,
+    notify_applicant_of_mistake,
     notify_registrars_of_application,
 )
 from services.membership.applications.usecases.rejoining import require_approval_to_rejoin
@@ -225,13 +226,21 @@ async def close_application(
     reasons: str,
     expected: Expected,
     issuer: Issuer | None = None,
+    *,
+    approved_by_mistake: bool = False,
 ) -> Application:
-    """Close an application because the applicant is not authorized to act for the unit."""
+    """Close an application that was approved by mistake, or whose applicant is not authorized to act for the unit."""
     application = await locked_application(tx, application_id, registrar, expected)
     await end_paper_recording(tx, application)
-    application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
+
+    if approved_by_mistake:
+        application.close_as_approved_by_mistake(subject_of(registrar), reasons, tx.now)
+        await notify_applicant_of_mistake(tx, application, issuer)
+    else:
+        application.close_as_not_authorised(subject_of(registrar), reasons, tx.now)
+        await notify_applicant(tx, application, "closed", issuer)
+
     await store.save_application(tx, application)
-    await notify_applicant(tx, application, "closed", issuer)
     return application
 
 

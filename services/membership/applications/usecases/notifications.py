@@ -9,7 +9,12 @@ from typing import Any, Literal
 from services.membership.applications import store
 from services.membership.applications.domain.application import Application, ClosingReason
 from services.membership.members.domain.lifecycle import ApplicationStatus
-from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits, MembershipActAdvanced
+from shared.contracts.membership import (
+    ApplicationAdvanced,
+    ApplicationWaits,
+    ApprovalRevoked,
+    MembershipActAdvanced,
+)
 from shared.contracts.membership_paper import PaperDecided, PaperSubmitted
 from shared.db.pending import lapse_requests_about
 from shared.db.transaction import Transaction
@@ -37,6 +42,14 @@ async def notify_applicant(
                 **_event_fields(application), email=email, stage=stage, due_on=due_on
             )
         )
+
+
+async def notify_applicant_of_mistake(
+    tx: Transaction, application: Application, issuer: Issuer | None
+) -> None:
+    """E-mail the applicant and the signatories that the approval was a mistake, and the application is closed."""
+    for email in addresses_of(application, issuer, application.signatories(tx.now)):
+        await tx.publish(ApprovalRevoked(**_event_fields(application), email=email))
 
 
 async def notify_applicant_of_paper(

@@ -9,6 +9,7 @@ from typing import Any
 
 from services.membership.register.domain.mandate import Mandate, MandateKind
 from services.membership.register.errors import (
+    NameCorrectionScheduled,
     NothingChanged,
     ParticularsBackDated,
     ParticularsNotValid,
@@ -130,6 +131,7 @@ class ParticularsRow:
     - ``is_pending``: True for a scheduled change until its date arrives. A change that was replaced or called off
       before its date stays pending permanently.
     - ``by_registrar``: False if the unit made the change itself, or if the author is unknown.
+    - ``is_name_correction``: True if a registrar corrected a misspelled name. It is in no event, so it is not hashed.
     """
 
     valid_from: date
@@ -137,6 +139,7 @@ class ParticularsRow:
     particulars: Particulars
     is_pending: bool = False
     by_registrar: bool = False
+    is_name_correction: bool = False
 
 
 def particulars_row_on(day: date, history: Sequence[ParticularsRow]) -> ParticularsRow:
@@ -176,25 +179,39 @@ def history_with_changes(
     today: date,
     register_version: int,
     by_registrar: bool = False,
+    is_name_correction: bool = False,
 ) -> list[ParticularsRow]:
     """Return a new history of a unit's details, with ``changes`` applied from ``valid_from``. It is sorted oldest
     first.
 
-    A field's new value carries forward into later rows, up to the first row that itself changed that field. Raises
+    A field's new value carries forward into later rows, up to the first row that itself changed that field.
+    ``is_name_correction`` has no effect unless a name changes. Raises ``NameCorrectionScheduled``,
     ``ParticularsBackDated``, ``NothingChanged`` or ``ParticularsNotValid``.
     """
+    if is_name_correction and valid_from > today:
+        # It could replace a scheduled renaming, which would then be published as a correction.
+        raise NameCorrectionScheduled
     in_order = sorted(history, key=_validity)
     if valid_from < in_order[0].valid_from:
         raise ParticularsBackDated(earliest_on=in_order[0].valid_from.isoformat())
+
     before = particulars_row_on(valid_from, history).particulars
     lacking = [name for name in OPTIONAL_IN_IMPORT if not getattr(before, name)]
     after = Particulars.checked(**{**asdict(before), **changes}, may_lack=lacking)
     if after == before:
         raise NothingChanged
+
     fields = {name: getattr(after, name) for name in changes}
     corrected = [row for row in in_order if row.valid_from <= valid_from]
     corrected.append(
-        ParticularsRow(valid_from, register_version, after, valid_from > today, by_registrar)
+        ParticularsRow(
+            valid_from=valid_from,
+            entered_version=register_version,
+            particulars=after,
+            is_pending=valid_from > today,
+            by_registrar=by_registrar,
+            is_name_correction=is_name_correction and "names" in changed_categories(before, after),
+        )
     )
     for row in in_order[len(corrected) - 1 :]:
         fields = {

@@ -110,10 +110,16 @@ class Application(Record):
     applicant: Subject
     clerk: Clerk | None
     paper: Paper | None
+    approved_by_mistake: bool = False
 
     @property
     def is_paper_sent(self) -> bool:
         return bool(self.paper and self.paper.sent_at)
+
+    def can_be_repeated_by(self, account: str) -> bool:
+        """Check whether ``account`` is offered a new application with these details."""
+        is_repeatable = self.approved_by_mistake or self.status == "retracted"
+        return is_repeatable and account == self.applicant.sub
 
 
 class Document(Model):
@@ -218,10 +224,12 @@ class ApplicationsApi(Endpoints):
         body = {"ground": ground, "reasons": reasons}
         await self._request("POST", "applications", id, action, body=body)
 
-    async def act_with_reasons(
-        self, id: str, action: Literal["closing", "reopening"], reasons: str
-    ) -> None:
-        await self._request("POST", "applications", id, action, body={"reasons": reasons})
+    async def close(self, id: str, reasons: str, *, approved_by_mistake: bool) -> None:
+        body = given(reasons=reasons, approved_by_mistake=approved_by_mistake or None)
+        await self._request("POST", "applications", id, "closing", body=body)
+
+    async def reopen(self, id: str, reasons: str) -> None:
+        await self._request("POST", "applications", id, "reopening", body={"reasons": reasons})
 
     async def send_paper(self, id: str, document_id: str | None) -> None:
         body = {"document_id": document_id}

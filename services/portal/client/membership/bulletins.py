@@ -18,6 +18,7 @@ class BulletinSummary(Model):
     ceased_count: int
     renamed_count: int
     published_at: datetime
+    name_corrections_count: int = 0
 
 
 class Movement(Named):
@@ -29,6 +30,12 @@ class Movement(Named):
     former_name_zh: str | None
     former_name_en: str | None
     is_late: bool
+    is_name_correction: bool = False
+
+    @property
+    def section(self) -> str:
+        """The part of the bulletin that lists this change."""
+        return "corrected" if self.is_name_correction else self.kind
 
     @property
     def former_name(self) -> Text:

@@ -114,6 +114,7 @@ class Names(Named):
 
     valid_from: date
     sectors: list[str]
+    is_name_correction: bool = False
 
 
 class DeclaredName(Named):
@@ -205,6 +206,7 @@ class Changes(Input):
     unreachable: bool = False
     post_returned: bool = False
     name_confirmed: bool = False
+    is_name_correction: bool = False
 
 
 class NewColumn(Input):

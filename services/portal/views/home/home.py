@@ -1,7 +1,7 @@
 """The home page: a dashboard for each role, and an introduction for the public."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from datetime import date, timedelta
 from typing import TypeVar
 
@@ -93,7 +93,7 @@ async def home(page: CurrentPage) -> Response:
         proposals=proposals,
         applications=applications,
         has_applied=any(one.status in IN_PROGRESS for one in applications),
-        decided=[one for one in applications if _is_news(page, one, today)],
+        decided=_recent_decisions(page, applications, today),
         cases=cases,
         case_statuses=CASE_STATUSES,
         disputes=disputes,
@@ -165,6 +165,23 @@ async def _list_for(
     page: Page, roles: set[str], read: Callable[[], Awaitable[Items[T]]]
 ) -> list[T]:
     return await page.optional.items(read()) if page.has_role(*roles) else []
+
+
+def _recent_decisions(
+    page: Page, applications: Sequence[Application], today: date | None
+) -> list[Application]:
+    """Return the applications whose outcome is news. A closed one is not, once the applicant has applied again."""
+    applied_for = [
+        application.particulars.name
+        for application in applications
+        if application.status in (*IN_PROGRESS, "acceded")
+    ]
+    return [
+        application
+        for application in applications
+        if _is_news(page, application, today)
+        and not (application.status == "closed" and application.particulars.name in applied_for)
+    ]
 
 
 def _is_news(page: Page, application: Application, today: date | None) -> bool:

@@ -16,6 +16,7 @@ from services.portal.views.joining.application_forms import (
     AccountField,
     ApplicationForm,
     ApprovalForm,
+    ClosingForm,
     DocumentsForm,
     ReasonsForm,
     RefusalForm,
@@ -37,16 +38,25 @@ MAX_TITLE_LENGTH = 200
 
 
 @router.api_route("/new", methods=FORM)
-async def new_application(page: PublicPage) -> Response:
+async def new_application(page: PublicPage, copy_of: str = "") -> Response:
     page.require("signed-in")
-    form = await page.form(ApplicationForm)
+    earlier = await _application_to_copy(page, copy_of)
+    initial = {}
+    if earlier:
+        initial = initial_values(earlier, page.visitor.sub) | {"identifier": earlier.identifier}
+
+    form = await page.form(ApplicationForm, **initial)
     await _prepare(page, form)
     if await form.is_valid():
         with form.sending() as api:
-            application = await api.applications.submit(form.identifier.value, form.details())
+            application = await api.applications.submit(
+                form.identifier.value, form.details(earlier)
+            )
             return await _attach_and_redirect(page, application.id, form, NEW.done)
     back = Back("join", _("How to join"))
-    return await page.render_form(form, NEW, back, "applications/details.html", application=None)
+    return await page.render_form(
+        form, NEW, back, "applications/details.html", application=None, earlier=earlier
+    )
 
 
 @router.api_route("/{id}/resubmission", methods=FORM)
@@ -181,17 +191,31 @@ async def withdraw_application(page: PublicPage, id: str) -> Response:
     return await render_application_form(page, form, "retraction", application)
 
 
-@router.api_route("/{id}/{action}", methods=FORM)
-async def act_with_reasons(
-    page: PublicPage, id: str, action: Literal["closing", "reopening"]
-) -> Response:
+@router.api_route("/{id}/closing", methods=FORM)
+async def close_application(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
-    form = await page.form(ReasonsForm, application, action)
+    form = await page.form(ClosingForm, application, "closing")
+    # Unlike the status, this date still shows the approval when the second request of a double click arrives.
+    if application.signature_due_on is None:
+        form.omit(form.ground)
+
     if await form.is_valid():
         with form.sending() as api:
-            await api.applications.act_with_reasons(id, action, form.reasons.value)
-            return _done(page, id, action)
-    return await render_application_form(page, form, action, application)
+            is_mistake = form.ground.value == "mistake"
+            await api.applications.close(id, form.reasons.value, approved_by_mistake=is_mistake)
+            return _done(page, id, "closing")
+    return await render_application_form(page, form, "closing", application)
+
+
+@router.api_route("/{id}/reopening", methods=FORM)
+async def revoke_refusal(page: PublicPage, id: str) -> Response:
+    application = await page.api.applications.get(id)
+    form = await page.form(ReasonsForm, application, "reopening")
+    if await form.is_valid():
+        with form.sending() as api:
+            await api.applications.reopen(id, form.reasons.value)
+            return _done(page, id, "reopening")
+    return await render_application_form(page, form, "reopening", application)
 
 
 async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"]) -> Response:
@@ -204,6 +228,13 @@ async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"])
             await api.applications.refuse(id, action, form.ground.value, form.reasons.value)
             return _done(page, id, action)
     return await render_application_form(page, form, action, application)
+
+
+async def _application_to_copy(page: Page, id: str) -> Application | None:
+    if not id:
+        return None
+    application = await page.api.applications.get(id)
+    return application if application.can_be_repeated_by(page.visitor.sub) else None
 
 
 async def _prepare(page: Page, form: ApplicationForm) -> None:

@@ -46,8 +46,8 @@ ACTIONS = {
         _l("Approve the application"),
         _l(
             "You confirm that the organization works in this industry and accepts the convention. It becomes a "
-            "member when it signs the instrument of accession. An approval cannot be undone. The applicant is "
-            "notified."
+            "member when it signs the instrument of accession. An approval cannot be undone, but until then you can "
+            "close the application as approved by mistake. The applicant is notified."
         ),
         _l("The application has been approved. The organization can now sign."),
     ),
@@ -145,13 +145,13 @@ ACTIONS = {
         button=_l("Submit for approval"),
     ),
     "closing": Action(
-        _l("Close as unauthorized"),
+        _l("Close the application"),
         _l(
-            "Use this if the applicant is not authorized to act for the organization. It is not a refusal: the "
-            "organization can still apply. The applicant can read your reasons. This cannot be undone."
+            "Use this if the applicant is not authorized to act for the organization, or if the application was "
+            "approved by mistake. It is not a refusal: the organization can still apply. The applicant can read your "
+            "reasons. This cannot be undone."
         ),
         _l("The application has been closed."),
-        button=_l("Close the application"),
     ),
     "retraction": Action(
         _l("Withdraw the application"),
@@ -270,7 +270,7 @@ class ApplicationForm(Form):
 
 
 def initial_values(application: Application, visitor: str) -> dict[str, Any]:
-    """Fill the form from a returned application. ``visitor`` is the applicant's account."""
+    """Fill the form from an earlier or returned application. ``visitor`` is the applicant's account."""
     particulars, account = application.particulars, application.legal_representative_subject.sub
     has_english_name = particulars.legal_name_en != particulars.legal_name_zh
     clerk = application.clerk
@@ -321,4 +321,18 @@ class RefusalForm(Form):
 
 
 class ReasonsForm(Form):
+    reasons = TextAreaField(_l("Reasons"), rows=4)
+
+
+class ClosingForm(Form):
+    ground = RadioField(
+        _l("Why the application is being closed"),
+        choices={
+            "mistake": Option(
+                _l("It was approved by mistake"),
+                _l("The applicant can apply again, with the form already filled in."),
+            ),
+            "not_authorised": _l("The applicant is not authorized to act for the organization"),
+        },
+    )
     reasons = TextAreaField(_l("Reasons"), rows=4)

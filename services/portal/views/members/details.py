@@ -50,6 +50,12 @@ class DetailsForm(Form):
     postal_address = TextAreaField(_l("Postal address"), required=False, rows=2)
     legal_name_zh = TextField(_l("Registered name"), _l("As on the business licence."))
     legal_name_en = TextField(_l("Name in English"), required=False)
+    is_name_correction = CheckboxField(
+        _l("This corrects a typo in the name"),
+        _l(
+            "It is published as a correction instead of a renaming. The earlier spelling stays visible."
+        ),
+    )
     legal_representative = TextField(
         _l("Legal representative"),
         _l(
@@ -98,6 +104,8 @@ class DetailsForm(Form):
         for name in ("contact_email", "legal_representative", "sectors"):
             if changed.get(name) is None:
                 changed.pop(name, None)
+        if self.is_name_correction.value:
+            changed["is_name_correction"] = True
         return Changes(**changed, name_confirmed=self.name_confirmed.value)
 
 
@@ -177,7 +185,7 @@ async def edit_details(page: CurrentPage, id: str) -> Response:
     for field in (form.contact_email, form.legal_representative):
         field.required = bool(shown.get(field.short_name))
     if not page.has_role("registrar"):
-        form.omit(form.unreachable, form.post_returned)
+        form.omit(form.unreachable, form.post_returned, form.is_name_correction)
     if await form.is_valid():
         with form.sending() as api:
             await api.members.change(id, form.changes(shown))

@@ -86,7 +86,8 @@ def _of_names(
         if old.name != new.name:
             pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
             notes = [f"{before} → {after}" for before, after in pairs if before != after]
-            yield Event(new.valid_from, _("Name changed"), list(dict.fromkeys(notes)), is_scheduled)
+            title = _("Name corrected") if new.is_name_correction else _("Name changed")
+            yield Event(new.valid_from, title, list(dict.fromkeys(notes)), is_scheduled)
         listed = _(", ").join(localized(sectors[key]) for key in new.sectors if key in sectors)
         if listed and old.sectors != new.sectors:
             yield Event(new.valid_from, _("Sectors changed"), [listed], is_scheduled)

@@ -4,7 +4,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from deploy.demo.caller import if_match, path_of
-from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits
+from shared.contracts.membership import ApplicationAdvanced, ApplicationWaits, ApprovalRevoked
 from tests.integration.membership.office import DAY, Office, an_application
 
 APPLICATION_EVENTS = ApplicationAdvanced, ApplicationWaits
@@ -74,3 +74,18 @@ async def test_registrar_sees_other_applications_for_the_same_company(office: Of
     shown = await office.registrar.get(path_of(first))
     assert shown["other_applications"] == [second["id"]]
     assert (await office.liaison(unit).get(path_of(first)))["other_applications"] is None
+
+
+async def test_a_mistaken_approval_is_not_announced_as_a_lack_of_authority(office: Office) -> None:
+    closing = {"reasons": "尚未核对营业执照。", "approved_by_mistake": True}
+    submitted = await office.apply(office.unit())
+    await office.handle(submitted, "closing", closing, expect=409)
+
+    closed = await office.handle(await office.approve(submitted), "closing", closing)
+    await office.handle(closed, "closing", closing, expect=409)
+
+    stored = await office.registrar.get(path_of(closed))
+    assert (stored["closed_because"], stored["approved_by_mistake"]) == ("not_authorised", True)
+    assert await published_stages(office) == ["submitted", "approved"]
+    (event,) = await office.published_events(ApprovalRevoked)
+    assert event.data["email"] == "liaison@unit.example"

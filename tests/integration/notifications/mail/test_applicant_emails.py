@@ -10,7 +10,12 @@ from pydantic import SecretStr
 from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.contracts.base import Envelope, envelope
-from shared.contracts.membership import ApplicationAdvanced, Contact, ContactsAnnounced
+from shared.contracts.membership import (
+    ApplicationAdvanced,
+    ApprovalRevoked,
+    Contact,
+    ContactsAnnounced,
+)
 from shared.contracts.notifications import ApplicantUnreachable
 from shared.kernel.ids import min_id_at, new_id
 from shared.service import Service
@@ -207,3 +212,21 @@ async def test_the_previous_contact_address_is_notified_when_it_is_replaced(
     text, _ = (part.get_content() for part in email.iter_parts())
     assert "no longer be sent to this address" in text
     assert "new@unit.example" not in text
+
+
+@pytest.mark.slow
+async def test_an_applicant_is_told_of_a_mistaken_approval(
+    office: Office, mail_server: Mailbox
+) -> None:
+    await office.go_to_office_hours()
+    event = example_event(ApprovalRevoked, email=ADDRESS)
+    now = await office.scalar("SELECT procedure_now()")
+    sent = envelope(event, id=new_id("evt"), sequence=1, time=now)
+    await consume_events(office.database, office.service.handlers, [sent])
+    await office.run_timer("send_letters")
+
+    (email,) = mail_server.to(ADDRESS)
+    text, _ = (part.get_content() for part in email.iter_parts())
+    assert "误批准" in text
+    assert "approved by mistake" in text
+    assert f"/zh/applications/{event.application_id}" in text

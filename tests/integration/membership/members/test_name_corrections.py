@@ -1,0 +1,75 @@
+"""A registrar's correction of a misspelled name is not published as a renaming."""
+
+from typing import Any
+
+import pytest
+
+from deploy.demo.caller import Caller
+from shared.contracts.membership import MemberParticularsChanged
+from tests.integration.membership.office import DAY, Office, Unit
+
+CORRECTION = {"legal_name_zh": "星河公司", "is_name_correction": True}
+
+
+async def change(caller: Caller, unit: Unit, *, expect: int = 200, **body: Any) -> None:
+    await caller.request("PATCH", unit.path, body, headers={"If-Match": "*"}, expect=expect)
+
+
+async def public_names(office: Office, unit: Unit) -> list[tuple[str, bool]]:
+    history = await office.public.get(f"{unit.path}/history")
+    return [(entry["legal_name_zh"], entry["is_name_correction"]) for entry in history["names"]]
+
+
+async def test_a_correction_is_published_as_such_with_the_earlier_name(office: Office) -> None:
+    unit = await office.member(office.unit("星何公司"))
+    await change(office.registrar, unit, **CORRECTION)
+    await change(office.chair(unit), unit, legal_name_zh="北辰公司")
+    await office.advance(32 * DAY)
+
+    assert await public_names(office, unit) == [
+        ("星何公司", False),
+        ("星河公司", True),
+        ("北辰公司", False),
+    ]
+    bulletin = await office.public.get("/v1/bulletins/1")
+    assert (bulletin["renamed_count"], bulletin["name_corrections_count"]) == (2, 1)
+    assert [
+        (line["kind"], line["former_name_zh"], line["is_name_correction"])
+        for line in bulletin["movements"][1:]
+    ] == [("renamed", "星何公司", True), ("renamed", "星河公司", False)]
+
+    hashed_correction, hashed_renaming = await office.published_events(MemberParticularsChanged)
+    assert "is_name_correction" not in hashed_correction.data
+    assert hashed_correction.data.keys() == hashed_renaming.data.keys()
+
+
+async def test_only_a_registrars_unscheduled_change_of_a_name_is_a_correction(
+    office: Office,
+) -> None:
+    unit = await office.member(office.unit("星何公司"))
+    tomorrow = str(await office.today() + DAY)
+
+    await change(office.chair(unit), unit, **CORRECTION, expect=403)
+    await change(office.registrar, unit, **CORRECTION, valid_from=tomorrow, expect=422)
+    await change(office.registrar, unit, group="星河集团", is_name_correction=True)
+
+    assert await public_names(office, unit) == [("星何公司", False)] * 2
+
+
+@pytest.mark.slow
+async def test_the_annual_report_omits_a_correction_but_not_a_corrected_renaming(
+    office: Office,
+) -> None:
+    misspelled = await office.member(office.unit("星何公司"))
+    renamed = await office.member(office.unit("远帆公司"))
+    await office.advance(DAY)
+
+    await change(office.registrar, misspelled, **CORRECTION)
+    await change(office.registrar, misspelled, group="星河集团")
+    await change(office.registrar, renamed, legal_name_zh="北晨公司")
+    await change(office.registrar, renamed, legal_name_zh="北辰公司", is_name_correction=True)
+
+    today = await office.today()
+    report = await office.registrar.get(f"/v1/register/report?from_day={today}&to_day={today}")
+    (line,) = report["items"]
+    assert (line["former_name_zh"], line["legal_name_zh"]) == ("远帆公司", "北辰公司")
