@@ -41,8 +41,11 @@ TITLES = {
 }
 """The actions that issue a letter, with its title."""
 
-POSTAL_TITLES = TITLES | {"reconsideration-request": _l("Notice of reopening")}
-"""A member that is reached by post also gets a letter if its case is reopened."""
+POSTAL_TITLES = TITLES | {
+    "reconsideration-request": _l("Notice of reopening"),
+    "reminder": _l("Notice of a letter entered in error"),
+}
+"""A member that is reached by post also gets a letter if its case is reopened, or a recorded letter is marked."""
 
 
 @dataclass(frozen=True)
@@ -94,6 +97,7 @@ class CaseLetter:
             "service": self._investigation,
             "findings": self._findings,
             "reconsideration-request": self._reopening,
+            "reminder": self._error_mark,
         }
         body = notices.get(entry.action, self._decision)()
         number = entry.details.document_number or _("Case %(reference)s", reference=self.reference)
@@ -114,7 +118,7 @@ class CaseLetter:
     def _remark(self) -> str:
         """Mark a letter that no longer applies."""
         actions = {one.action for one in self.later}
-        if self.entry.details.reopens:
+        if self.entry.details.reopens or self.entry.details.letter_in_error:
             return ""
         if self.entry.action not in ("service", "findings"):
             is_changed = any(one.details.outcome in ("replaced", "annulled") for one in self.later)
@@ -216,7 +220,7 @@ class CaseLetter:
             _("You can ask for more time, and object to an officer who has a conflict of interest.")
         )
 
-    # The notices of findings and of a reopening
+    # The notices of findings, of a reopening and of a letter entered in error
 
     def _findings(self) -> Iterator[Block]:
         yield salutation(self._addressee)
@@ -262,6 +266,23 @@ class CaseLetter:
             (pgettext("document", "Facts and findings"), list(self._facts())),
             (pgettext("document", "Your comments"), list(self._deadline())),
         )
+
+    def _error_mark(self) -> Iterator[Block]:
+        yield salutation(self._addressee)
+        yield Paragraph(
+            _(
+                "The letter received on %(date)s was entered in error, and no longer counts as the member’s statement.",
+                date=self.office.day(
+                    self.entry.details.letter_received_on or self.entry.entered_at
+                ),
+            )
+        )
+        yield Paragraph(_("If your organization did send it, contact the association at once."))
+
+        review = self._review_request()
+        if review and review.number == self.entry.details.letter_in_error:
+            yield Paragraph(_("The review goes on, and the member can add its own grounds."))
+        yield from self.office.contact_details()
 
     # The parts that all letters have
 

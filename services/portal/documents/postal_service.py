@@ -42,6 +42,9 @@ def posting_record(
 
 def extension_note(office: Office, paper: CaseEntry, later: Sequence[CaseEntry]) -> str:
     """Return the note that the paper's deadline has been extended, or an empty string."""
+    if paper.action not in DEADLINE_OF:
+        return ""
+
     rule = DEADLINE_OF[paper.action]
     until = None
     for entry in later:

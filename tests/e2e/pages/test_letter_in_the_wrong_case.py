@@ -3,7 +3,9 @@
 import pytest
 
 from deploy.demo.association import CONDUCT
+from deploy.demo.postal_member import revoke_demo_account
 from services.portal.sign_in import MEMBER
+from shared.kernel.actor import Role
 from tests.e2e.pages.visitor import Visitor, visiting
 from tests.support.cases.letters import DEFENCE, REASON
 from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
@@ -116,3 +118,32 @@ async def erase_the_scan(they, path, screenshots):
     assert "答辩书.pdf" not in await read(they, "case_officer-2", "/pending-acts")
     assert REASON not in await read(they, "member-b", path)
     await read(they, "case_officer", path)
+
+
+async def test_a_member_without_an_account_is_told_by_post(browser, suite, office, screenshots):
+    registrars = [office.with_role(Role.REGISTRAR) for _ in range(2)]
+    await revoke_demo_account(office.units[0], *registrars)
+
+    async def has_lost_access():
+        return (await office.unit(0).request("GET", "/v1/violation-cases")).is_error
+
+    await eventually(has_lost_access)
+    case = await Case.open(office, respondent=0)
+    await case.serve()
+
+    async with visiting(browser, suite, Visitor) as they:
+        path = case.path.removeprefix("/v1")
+        await read(they, "case_officer", path)
+        letter = {"received_on": str(await they.today()), "text": DEFENCE, "documents": "来函.pdf"}
+        await they.do("登记来函", letter)
+        await they.do("标记为误登记", {"reason": REASON})
+        await suite.advance(1)
+        await case.as_officer(1, "service")
+
+        assert "尚未寄出：来函误登记告知书" in await read(they, "case_officer", path)
+        await they.follow("来函误登记告知书")
+        await keep_picture(they, screenshots, "notice")
+        printed = await they.page.inner_text(".paper")
+        assert "如确系贵单位所寄，请立即联系协会。" in printed
+        assert REASON not in printed
+        await they.do("标记为已寄出")

@@ -1,5 +1,6 @@
 """Notes which papers of a violation case must be sent by post."""
 
+from services.cases.docket.domain.acts import ErrorMark
 from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.tables import postings
@@ -21,7 +22,7 @@ async def needs_posting(db: Reader, member_id: str) -> bool:
 async def track_posting(tx: Transaction, matter: Matter) -> None:
     """Record that the latest docket entry must be posted, if it is a paper that the respondent cannot open."""
     entry = matter.entries[-1]
-    if entry.action not in PAPERS:
+    if entry.action not in PAPERS and not isinstance(entry.payload, ErrorMark):
         return
 
     for member_id in matter.holders_of(Capacity.RESPONDENT):

@@ -15,7 +15,7 @@ MARK = Action(
     _l("Mark as entered in error"),
     _l(
         "The member can no longer read this letter or its scans, and decisions no longer quote it. The member and the "
-        "other case officers are notified; if the member cannot sign in, write to it. Deadlines, decisions and any "
+        "other case officers are notified. Deadlines, decisions and any "
         "appeal stay as they are. The mark cannot be removed."
     ),
     _l("The letter has been marked. If it belongs to another case, record it there."),

@@ -43,6 +43,9 @@ class PostalPaper:
     @property
     def remedy(self) -> str | None:
         """The action that gives the member the time that it lost, or None if there is no need or no way."""
+        if self.entry.action not in DEADLINE_OF:
+            return None
+
         later = (entry for entry in self.file.docket if entry.number > self.entry.number)
         if not self.days_late or self.posting.is_obsolete or any(map(self._makes_up, later)):
             return None

@@ -68,11 +68,9 @@ async def test_the_member_is_asked_for_its_statement_again(office):
     case = await served(office)
     await mark(case, await record_letter(case))
 
-    await office.advance_days(10)
-    reminder = (await case.unit.list_all(f"{case.path}/docket"))[-1]
-    assert reminder["details"]["deadline"] == "violation.response_term"
+    await office.advance_days(20)
+    assert (await case.deadline("response"))[1] == "missed"
 
-    await office.advance_days(10)
     await mark(case, await record_letter(case))
     (task,) = (await case.unit.get("/v1/cases-agenda?mine=true&overdue=true"))["items"]
     assert task["rule"] == "violation.response_term"
