@@ -147,3 +147,7 @@ def quoted_title(title: str, language: str) -> str:
     if language != "zh":
         return f"“{title}”"
     return f"《{title.replace('《', '〈').replace('》', '〉')}》"
+
+
+POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
+"""The names of the custom columns in which a member list has the postcode."""

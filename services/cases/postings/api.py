@@ -36,8 +36,12 @@ async def list_unposted_papers(ctx: CurrentContext, pager: CurrentPager) -> Page
     """Lists the papers to print and post in the cases that you can see, oldest case first. A paper leaves the list when
     it is marked as posted or replaced, or when its case ends without a decision.
     """
-    query = store.unposted_papers(CallerTraits.of(ctx.actor))
-    page = await pager.page(ctx.db, query, lambda row: row, **store.case_params(ctx.actor))
+    page = await pager.page(
+        ctx.db,
+        store.unposted_papers(CallerTraits.of(ctx.actor)),
+        lambda row: row,
+        **store.case_params(ctx.actor),
+    )
     days = await usecases.expulsion_days(ctx.db, [row.matter_id for row in page.items], ctx.actor)
 
     papers = [

@@ -67,8 +67,9 @@ def _respondent(traits: CallerTraits) -> Select[Any]:
 
 async def get_respondent(db: Reader, case_id: str, actor: Actor) -> str:
     """Return the id of a case's current respondent. Raises ``NotFound`` unless ``actor`` can read the allegations."""
-    query = _respondent(CallerTraits.of(actor))
-    member_id: str | None = await db.value(query, id=case_id, **case_params(actor))
+    member_id: str | None = await db.value(
+        _respondent(CallerTraits.of(actor)), id=case_id, **case_params(actor)
+    )
     if member_id is None:
         raise NotFound
     return member_id
@@ -107,8 +108,11 @@ def unposted_papers(traits: CallerTraits) -> Select[Any]:
 
 async def load_cases(db: Reader, ids: Sequence[str], actor: Actor) -> list[Matter]:
     """Load several violation cases with one statement."""
-    query = visible_matters(CallerTraits.of(actor), frozenset({"ids"}))
-    rows = await db.rows(query, ids=ids, **case_params(actor)) if ids else ()
+    if not ids:
+        return []
+    rows = await db.rows(
+        visible_matters(CallerTraits.of(actor), frozenset({"ids"})), ids=ids, **case_params(actor)
+    )
     return [matter_from_row(row, VIOLATION_CASE) for row in rows]
 
 

@@ -23,6 +23,7 @@ from shared.http.validation import KNOWN_SECTORS, Rule
 from shared.http.views import LONG_AGO, MEMBER_ID, URL, View, request_example, response_example
 from shared.http.withheld_actions import WithheldActions
 from shared.kernel.problem import Problem
+from shared.kernel.text import POSTCODE_COLUMNS
 
 
 class ExtraOut(View):
@@ -435,3 +436,19 @@ class MemberHistoryOut(View):
             description="The units that merged into this member. Shown only to the member and to registrars."
         ),
     ]
+
+
+class PostalAddressOut(View):
+    """A member's postal address. `postcode` is set if the association keeps it in a custom column."""
+
+    model_config = response_example(
+        {"postal_address": "北京市海淀区示例路 1 号", "postcode": "100080"}
+    )
+
+    postal_address: str | None
+    postcode: str | None
+
+    @classmethod
+    def of(cls, extras: Mapping[str, str]) -> Self:
+        postcodes = (text for name, text in extras.items() if name.casefold() in POSTCODE_COLUMNS)
+        return cls(postal_address=extras.get("postal_address"), postcode=next(postcodes, None))

@@ -17,7 +17,7 @@ from services.portal.documents.office import (
     written,
 )
 from services.portal.web.i18n import _, current_language, localized, pgettext
-from shared.kernel.text import split_at_closing
+from shared.kernel.text import POSTCODE_COLUMNS, split_at_closing
 
 CELL_LENGTH = 18
 """The number of Chinese characters that fit on a line of an answer."""
@@ -25,7 +25,6 @@ CELL_LENGTH = 18
 MAX_LAST_PARAGRAPH = 200
 """A longer text gets a closing line, because a word processor keeps only whole paragraphs with the signature."""
 
-POSTCODE_COLUMNS = ("邮编", "邮政编码", "postcode", "postal code")
 """The register has no field for the postcode, but an office's own column often does."""
 
 REPEATED_ROWS = 3

@@ -124,6 +124,10 @@ async def change_particulars(world: World) -> Request:
     )
 
 
+async def read_postal_address(world: World) -> Request:
+    return get(f"/v1/members/{world.own}/postal-address", Who.CASE_OFFICER)
+
+
 async def replace_extras(world: World) -> Request:
     unit = await world.create_member_with_representatives()
     member = await world.as_(Who.REGISTRAR).get(f"/v1/members/{unit}")
@@ -386,6 +390,7 @@ MEMBER_REQUESTS = (
     read_member_history,
     read_original_change,
     change_particulars,
+    read_postal_address,
     replace_extras,
     withdraw,
     retract_withdrawal,

@@ -13,7 +13,7 @@ from services.portal.client.endpoints import all_pages
 from services.portal.documents.case_letters import TITLES, CaseLetter
 from services.portal.documents.model import Document
 from services.portal.documents.sanction_notice import SanctionNotice
-from services.portal.views.documents.addresses import read_address
+from services.portal.views.documents.addresses import Address, read_address
 from services.portal.views.documents.responses import (
     is_staff,
     members_at,
@@ -79,12 +79,16 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         address=address.lines,
         merged_statements=await _quoted_statements(page, id, entry),
     )
-    has_moved = any(one.action in ("extension", "extension-request") for one in later)
+    return await _send_letter(page, id, letter, address)
+
+
+async def _send_letter(page: Page, id: str, letter: CaseLetter, address: Address) -> Response:
+    has_moved = any(entry.action in ("extension", "extension-request") for entry in letter.later)
     warning = _(
         "Deadlines may have moved since this letter. The case’s page shows the current ones."
     )
     # Only those who handle the case see its opening. An external decision-maker does, but has no role.
-    handles_case = any(one.action == "opening" for one in docket)
+    handles_case = any(entry.action == "opening" for entry in letter.docket)
     return await send_documents(
         page,
         [letter.document()],
@@ -92,7 +96,7 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
         offers_word=handles_case,
         warnings=[warning] if has_moved else [],
         template="documents/case_letter.html",
-        posting=posting,
+        posting=letter.postings.get(letter.entry.number),
         address=address,
     )
 

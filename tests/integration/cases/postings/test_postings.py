@@ -16,15 +16,16 @@ async def unposted(office, officer=1):
 
 
 async def test_a_paper_needs_posting_only_if_nobody_can_open_cases(office):
-    present, former, readmitted = office.units[:3]
+    former, readmitted = office.units[1:3]
     voting_only = office.units[3] = await office.add_member(scope=Scope.VOTE)
+    cases = [await Case.open(office, place) for place in range(4)]
     await office.end_membership(former)
     await office.end_membership(readmitted)
     office.register.accede(readmitted)
     await office.sync_roster()
 
-    for unit in (present, former, readmitted, voting_only):
-        await (await Case.open(office, office.units.index(unit))).serve()
+    for case in cases:
+        await case.serve()
 
     assert {paper["addressee"] for paper in await unposted(office)} == {readmitted, voting_only}
 
