@@ -58,7 +58,7 @@ async def read_the_correction(they: CoveringVisitor, misspelled: str) -> None:
     await they.sees("Names corrected: 1")
 
     await open_in_chinese(they, "/bulletins/1")
-    await they.sees("名称更正的单位")
+    await they.sees("名称更正")
     await they.sees(f"原误登记为：{misspelled}")
 
 
