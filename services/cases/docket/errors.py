@@ -357,7 +357,7 @@ STATEMENT_ERRORS = (*ACTION_ERRORS, *DOCUMENT_ERRORS)
 
 
 class NotARecordedLetter(Invalid):
-    """The docket entry is not a letter that a case officer recorded. A member's own submission cannot be marked."""
+    """The entry is not a letter that a case officer recorded. A member's own submission cannot be marked."""
 
     zh = "该条记录不是案件专员登记的来函。成员单位自行提交的内容不能标记为误登记。"
     title = Text("该条记录不是登记的来函", "This entry is not a recorded letter")

@@ -26,6 +26,7 @@ _later = docket_entries.alias("later")
 _IS_OBSOLETE = exists().where(
     _later.c.matter_id == postings.c.matter_id,
     _later.c.number > postings.c.number,
+    docket_entries.c.action != Action.REMINDER,  # nothing replaces the notice of a marked letter
     or_(
         _later.c.action.in_((Action.SERVICE, Action.JOINING, Action.DISCONTINUANCE)),
         and_(_later.c.action == Action.FINDINGS, docket_entries.c.action == Action.FINDINGS),

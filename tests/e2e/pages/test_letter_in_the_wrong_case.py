@@ -11,6 +11,7 @@ from tests.support.cases.letters import DEFENCE, REASON
 from tests.support.cases.violation_case import DECISION, FINDINGS, STATEMENT, Case
 from tests.support.eventually import eventually
 from tests.support.pages.documents import read_word
+from tests.support.scenario import scenario_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -121,7 +122,10 @@ async def erase_the_scan(they, path, screenshots):
 
 
 async def test_a_member_without_an_account_is_told_by_post(browser, suite, office, screenshots):
-    registrars = [office.with_role(Role.REGISTRAR) for _ in range(2)]
+    registrars = [
+        office.with_role(Role.REGISTRAR),
+        scenario_of(suite, office.units[1:]).with_role(Role.REGISTRAR),
+    ]
     await revoke_demo_account(office.units[0], *registrars)
 
     async def has_lost_access():
