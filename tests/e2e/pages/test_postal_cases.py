@@ -85,6 +85,7 @@ async def post_the_allegations_late(they: CoveringVisitor, path: str) -> date:
     letter = printed_text(they.page.source)
     assert f"100000{ADDRESS}{POSTAL_MEMBER}" in letter
     assert "登录" not in letter
+    await they.sees("协会尚未登记办公地址")
     await they.follow("标记为已寄出")
     they.keep_response("posting")
     await they.do("标记为已寄出")
@@ -154,7 +155,7 @@ async def publish_and_reopen(they: CoveringVisitor, path: str) -> None:
     await they.do("提起重审", {"text": "调查结论未及时寄出，应听取该单位意见。"})
     await they.sees("尚未寄出：重审通知书")
     await they.follow("重审通知书")
-    await they.sees("寄达本会")
+    await they.sees("寄达协会")
     they.keep_response("reopening")
 
 

@@ -98,6 +98,7 @@ async def _send_letter(page: Page, id: str, letter: CaseLetter, address: Address
         template="documents/case_letter.html",
         posting=letter.postings.get(letter.entry.number),
         address=address,
+        return_address=letter.office.association.office_address,
     )
 
 
