@@ -199,3 +199,8 @@ reasons:
       Only for an offer with `commitments`, which no release had.
     codes:
       commitment_in_past: [make_offer]
+
+  - reason: >-
+      Only for a change with `is_name_correction`, which no release had.
+    codes:
+      name_correction_scheduled: [change_particulars]

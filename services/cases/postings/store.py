@@ -91,6 +91,11 @@ async def list_postings(db: Reader, case_id: str, actor: Actor) -> Sequence[Row[
     return await db.rows(_of_case(CallerTraits.of(actor)), id=case_id, **case_params(actor))
 
 
+async def has_posting(db: Reader, case_id: str, actor: Actor, number: int) -> bool:
+    """Check whether a docket entry that ``actor`` can see is a paper to send by post."""
+    return any(row.number == number for row in await list_postings(db, case_id, actor))
+
+
 @cache
 def unposted_papers(traits: CallerTraits) -> Select[Any]:
     """Build the query for the papers that wait to be posted, with the names of their addressees."""

@@ -18,8 +18,7 @@ async def post_paper(
 ) -> None:
     """Record the day on which a paper was posted. Raises ``NotFound`` or ``PostingOutOfRange``."""
     case = await lock_matter(tx, case_id, actor)
-    postings = await store.list_postings(tx, case_id, actor)
-    if not any(posting.number == number for posting in postings):
+    if not await store.has_posting(tx, case_id, actor, number):
         raise NotFound
 
     issued_on = civil_day(case.entries[number - 1].entered_at, tx.zone)

@@ -123,13 +123,15 @@ class World:
         options.setdefault("headers", {} if method == "GET" else {"If-Match": "*"})
         response = await caller.request(method, path, json.loads(resolved), **options)
         self.note_server_error(response)
-        if response.is_error:
-            raise Refused(response.json()["code"])
 
         answer = response.json() if response.content else {}
-        if response.status_code == 202 and answer["object"] == "pending_act":
+        is_pending = response.status_code == 202 and answer["object"] == "pending_act"
+        if is_pending or (response.is_error and answer["code"] == "awaits_second_officer"):
             colleague = actor.rstrip("0123456789") + "99"
             return await self.send(colleague, "POST", f"{path_of(answer)}/agreement")
+
+        if response.is_error:
+            raise Refused(answer["code"])
         return answer
 
     async def find(self, actor: str, path: str) -> dict[str, Any]:
