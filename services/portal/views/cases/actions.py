@@ -111,7 +111,7 @@ ACTIONS = {
             "The member reads your reasons, and keeps as many days as it had left when it asked. You can still "
             "extend the deadline while it runs."
         ),
-        _l("The request has been refused, and the member has been notified."),
+        _l("The request has been refused."),
     ),
     "review": Action(
         _l("Update a commitment"),
@@ -224,7 +224,7 @@ APPROVAL = Action(
     button=_l("Approve and publish"),
 )
 
-_RECORDED = _l("The letter has been recorded, and the member has been notified.")
+_RECORDED = _l("The letter has been recorded.")
 LETTER = {
     "response": Action(
         _l("Record a statement that came by post"),
