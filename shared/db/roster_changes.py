@@ -6,7 +6,6 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from pydantic_core import to_json
-from sqlalchemy import select
 
 from shared.contracts.base import RegisterChange
 from shared.contracts.membership import (
@@ -47,9 +46,6 @@ _ARRIVAL_TYPES: dict[str, type[RegisterChange]] = {
 ROSTER_EVENTS = tuple(_ARRIVAL_TYPES.values())
 
 
-_ARRIVALS = select(roster_arrivals)
-
-
 async def apply_register_changes(
     tx: Transaction, changes: Sequence[RegisterChange]
 ) -> Sequence[RegisterChange]:
@@ -72,21 +68,16 @@ async def apply_register_changes(
         reached, changes = Watermark(0, EMPTY_HEAD), []
     await _note_fork(tx, [c for c in changes if c.register_version <= reached.version])
 
-    buffered = {
-        row.register_version: _ARRIVAL_TYPES[row.type].model_validate(row.data)
-        for row in await tx.rows(_ARRIVALS)
-    }
-    waiting = {c.register_version: c for c in changes if c.register_version > reached.version}
-    waiting |= buffered
-    next_changes: list[RegisterChange] = []
+    arrived = {c.register_version: c for c in changes if c.register_version > reached.version}
+    next_changes = await _changes_up_to_gap(tx, arrived, after=reached.version)
     version, head = reached.version, reached.head
-    while (change := waiting.pop(version + 1, None)) is not None:
+    for change in next_changes:
         if change.head_after(head) != change.register_head:
             log.error("roster_mismatch", register_version=change.register_version)
             await rebuild_roster(tx)
             return []
         version, head = change.register_version, change.register_head
-        next_changes.append(change)
+
     if next_changes:
         if reached.version == 0:
             await tx.run("""
@@ -103,10 +94,53 @@ async def apply_register_changes(
             version=version,
             head=head,
         )
-    await tx.add(
-        roster_arrivals, *(_arrival(c) for v, c in sorted(waiting.items()) if v not in buffered)
-    )
+
+    await _buffer(tx, [c for c in arrived.values() if c.register_version > version])
     return next_changes
+
+
+async def _changes_up_to_gap(
+    tx: Transaction, arrived: Mapping[int, RegisterChange], *, after: int
+) -> list[RegisterChange]:
+    """Return the consecutive changes that follow the version ``after``, from the buffer or else from ``arrived``.
+
+    The buffer is read in ranges that double in size, so a backlog behind the gap is not loaded for each batch.
+    """
+    changes: list[RegisterChange] = []
+    first = after + 1
+    size = len(arrived) + 1
+    while True:
+        rows = await tx.rows(
+            "SELECT register_version, type, data FROM roster_arrivals WHERE register_version BETWEEN :first AND :last",
+            first=first,
+            last=first + size - 1,
+        )
+        buffered = {row.register_version: row for row in rows}
+
+        for version in range(first, first + size):
+            if row := buffered.get(version):
+                changes.append(_ARRIVAL_TYPES[row.type].model_validate(row.data))
+            elif version in arrived:
+                changes.append(arrived[version])
+            else:
+                return changes
+
+        first += size
+        size *= 2
+
+
+async def _buffer(tx: Transaction, early: Sequence[RegisterChange]) -> None:
+    """Store changes until the versions before them arrive. A version that is already buffered stays unchanged."""
+    if early:
+        await tx.run(
+            """
+            INSERT INTO roster_arrivals (register_version, type, data)
+            SELECT register_version, type, data
+            FROM json_populate_recordset(CAST(NULL AS roster_arrivals), CAST(:rows AS json))
+            ON CONFLICT DO NOTHING
+            """,
+            rows=_as_json([_arrival(change) for change in early]),
+        )
 
 
 async def _note_fork(tx: Transaction, repeated: Sequence[RegisterChange]) -> None:
