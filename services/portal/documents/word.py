@@ -2,13 +2,17 @@
 
 import math
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Hashable, Sequence
+from copy import deepcopy
 from datetime import UTC, datetime, time
 from io import BytesIO
+from typing import Any
 
 import docx
 from docx.enum.table import WD_CELL_VERTICAL_ALIGNMENT
 from docx.enum.text import WD_ALIGN_PARAGRAPH
+from docx.oxml.ns import qn
+from docx.oxml.xmlchemy import BaseOxmlElement
 from docx.shared import Emu, Mm, Pt
 from docx.text.paragraph import Paragraph as WordParagraph
 
@@ -60,14 +64,20 @@ def word_file(documents: Sequence[Document], language: str) -> bytes:
 
 
 class _Writer:
+    """Builds one file. python-docx cannot copy or move paragraphs and tables, so lxml's methods do that."""
+
     def __init__(self, language: str) -> None:
         self._language = language
         self._file = docx.Document(BytesIO(blank_file(language)))
         self._styles = {style.name: style for style in self._file.styles}
+        self._body = self._file.element.find(qn("w:body"))
+        self._finished: list[BaseOxmlElement] = []
+        self._built: dict[Hashable, BaseOxmlElement] = {}
         self._last: WordParagraph | None = None
         self._needs_new_page = False
 
     def save(self, first: Document) -> bytes:
+        self._body[:0] = self._finished
         properties = self._file.core_properties
         properties.title = shortened(_NOT_IN_XML.sub("", first.title), _MAX_PROPERTY_LENGTH)
         properties.author = properties.last_modified_by = properties.comments = ""
@@ -87,6 +97,10 @@ class _Writer:
         self._closing(document)
         self._needs_new_page = True
 
+        # python-docx searches the whole body for each paragraph and table, so only the page settings stay in it.
+        self._finished += self._body[:-1]
+        del self._body[:-1]
+
     def number_pages(self) -> None:
         """Put “— 1 —” at the outer edge of each page."""
         self._file.settings.odd_and_even_pages_header_footer = True
@@ -104,8 +118,24 @@ class _Writer:
             paragraph.paragraph_format.element.append(field)
             paragraph.add_run(" —")
 
+    def _add_block(self, key: Hashable, build: Callable[[], None]) -> Any:
+        """Add a paragraph or a table, and return its element. ``build`` runs once for each ``key``.
+
+        Most blocks are the same for all recipients, and copying is faster than building.
+        """
+        page_settings = self._body[-1]
+        if key in self._built:
+            page_settings.addprevious(deepcopy(self._built[key]))
+        else:
+            build()
+            self._built[key] = deepcopy(page_settings.getprevious())
+        return page_settings.getprevious()
+
     def _write(self, text: str, style: str) -> WordParagraph:
-        paragraph = self._file.add_paragraph(_NOT_IN_XML.sub("", text), self._styles[style])
+        def build() -> None:
+            self._file.add_paragraph(_NOT_IN_XML.sub("", text), self._styles[style])
+
+        paragraph = WordParagraph(self._add_block((text, style), build), self._file)
         if self._needs_new_page:
             paragraph.paragraph_format.page_break_before, self._needs_new_page = True, False
         self._last = paragraph
@@ -170,10 +200,14 @@ class _Writer:
             add_character_property(run.element.get_or_add_rPr(), "w:w", int(100 * width))
 
     def _table(self, table: Table) -> None:
-        rows = [table.headings, *table.rows] if table.headings else table.rows
-        count = len(rows[0])
         if self._last is not None and self._last.text:
             self._last.paragraph_format.space_after = Mm(2.5)
+        self._add_block(repr(table), lambda: self._build_table(table))
+        self._write("", "Gap")  # without it, Word joins two tables
+
+    def _build_table(self, table: Table) -> None:
+        rows = [table.headings, *table.rows] if table.headings else table.rows
+        count = len(rows[0])
         shares = [1 / count] * count if table.headings else [_LABEL_SHARE, 1 - _LABEL_SHARE]
         if table.is_list:
             lengths = [
@@ -198,7 +232,6 @@ class _Writer:
                 paragraph.paragraph_format.keep_with_next = (
                     is_heading if table.is_list else number < len(rows)
                 )
-        self._write("", "Gap")  # without it, Word joins two tables
 
     def _closing(self, document: Document) -> None:
         for number, enclosure in enumerate(document.enclosures):

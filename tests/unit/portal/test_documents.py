@@ -1,9 +1,11 @@
 """The description of a document, and its two renderings: the page and the Word file."""
 
 import re
+from cProfile import Profile
 from dataclasses import replace
 from datetime import date
 from io import BytesIO
+from pstats import Stats
 from zipfile import ZipFile
 from zoneinfo import ZoneInfo
 
@@ -59,6 +61,44 @@ def test_page_and_word_file_show_every_part_as_text(language, text):
     expected = squeezed("".join(f"{number}{text}" for number in range(21)) + "协会通知1号正文")
     assert printed_text(f"<main>{page}</main>") == expected
     assert squeezed(read_word(word_file(documents, language)).text) == expected
+
+
+def body_xml(documents, language):
+    xml = ZipFile(BytesIO(word_file(documents, language))).read("word/document.xml").decode()
+    return xml.partition("<w:body>")[2].partition("<w:sectPr")[0]
+
+
+@pytest.mark.parametrize("language", ["zh", "en"])
+def test_a_document_looks_the_same_alone_and_among_others(language):
+    """The same texts recur with other styles, neighbours and column widths."""
+    letter = with_every_part("长" * 25)
+    table = Table([("单位", "甲")])
+    documents = [
+        letter,
+        replace(letter, remark="", address=["示例路2号"]),
+        letter,
+        replace(PLAIN, body=[Paragraph("正文"), table]),
+        replace(PLAIN, body=[Paragraph("正文", "small"), replace(table, is_list=True)]),
+        replace(PLAIN, body=[Table([("单位", "乙")]), Paragraph("正文")]),
+    ]
+    page_break = "<w:pageBreakBefore/>"
+
+    together = body_xml(documents, language)
+
+    alone = "".join(body_xml([document], language) for document in documents)
+    assert together.replace(page_break, "") == alone
+    assert together.count(page_break) == len(documents) - 1
+
+
+def test_the_paragraphs_and_tables_that_copies_share_are_built_once():
+    slip = replace(PLAIN, body=[Paragraph("正文"), Table([("单位", "")])])
+
+    with Profile() as profile:
+        word_file([slip] * 10, "zh")
+
+    calls = Stats(profile).get_stats_profile().func_profiles
+    assert calls["add_row"].ncalls == "1"
+    assert calls["add_paragraph"].ncalls == "3", "the title, the text and the gap after the table"
 
 
 def test_a_word_file_has_a4_pages_with_numbers_and_names_no_author():
