@@ -15,6 +15,10 @@ ENV PATH=/opt/gongyue/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1
 RUN useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin gongyue \
  && install --directory --owner gongyue --mode 0700 /data
 COPY --from=dependencies /opt/gongyue /opt/gongyue
+# The base image has no bytecode for the standard library, so each process would compile it again.
+# A file that cannot be compiled is reported, and does not stop the build.
+RUN python -c "import compileall, re, sysconfig; \
+    compileall.compile_dir(sysconfig.get_path('stdlib'), rx=re.compile('/(site-packages|tests?)/'), quiet=1)"
 WORKDIR /app
 EXPOSE 8000
 

@@ -3,6 +3,7 @@
 import re
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -336,6 +337,28 @@ def test_every_own_container_gets_the_ca_file() -> None:
 @pytest.mark.parametrize("image", ["suite", "service"])
 def test_images_make_all_copied_files_readable(image: str) -> None:
     assert "chmod -R a+rX ." in stage(image).rpartition("\nCOPY ")[2]
+
+
+@pytest.mark.slow
+def test_containers_do_not_compile_the_standard_library_at_start(tmp_path: Path) -> None:
+    """An empty cache directory stands for the base image, which has no bytecode."""
+    environment = {
+        "PATH": str(Path(sys.executable).parent),
+        "PYTHONPYCACHEPREFIX": str(tmp_path),
+        "PYTHONDONTWRITEBYTECODE": "1",
+    }
+
+    def compiled_at_start() -> list[str]:
+        start = [sys.executable, "-S", "-v", "-c", "import json, email.mime"]
+        log = subprocess.check_output(start, env=environment, stderr=subprocess.STDOUT, text=True)
+        return re.findall(r"^# code object from (.*\.py)$", log, re.M)
+
+    assert compiled_at_start()
+
+    (command,) = re.findall(r"^RUN (python .*)", stage("base").replace("\\\n", ""), re.M)
+    subprocess.run(["/bin/sh", "-c", command], env=environment, check=True)
+
+    assert compiled_at_start() == []
 
 
 def test_the_gateway_can_read_a_checkout_with_a_strict_umask(tmp_path: Path) -> None:
