@@ -144,7 +144,7 @@ proof-kubernetes: $(INSTALLED) ## test the Helm chart: `make proof-kubernetes co
 	@$(PYTHON) -m tests.e2e.kubernetes.prove --context '$(context)' --load '$(load)'
 
 .PHONY: bench
-bench: rabbitmq ## run the benchmarks; select some with `only=relay`, or the two long ones with `only="growth large_bodies"`
+bench: rabbitmq ## run the benchmarks; select some with `only=relay`, or the long ones with `only="main_job_large growth large_bodies"`
 	$(call step,bench)
 	@$(PYTHON) -m tests.bench $(only)
 

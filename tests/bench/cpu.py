@@ -4,6 +4,7 @@ import time
 from contextlib import suppress
 from typing import Self
 
+import asyncpg
 import psutil
 
 PER_CPU_SECOND = "/CPU s"
@@ -12,24 +13,34 @@ LEFT_OUT = ("wrk", "nginx", "erl_child_setup")
 
 
 class CpuTime:
-    """A context manager that measures this process and its servers: PostgreSQL, RabbitMQ and the apps."""
+    """A context manager that measures this process and its servers: PostgreSQL, RabbitMQ and the apps.
 
-    seconds = 0.0
+    ``observer`` is the connection that polls for the end of the work. Its PostgreSQL process is left out.
+    """
+
+    def __init__(self, observer: asyncpg.Connection | None = None) -> None:
+        self.seconds = 0.0
+        self._observer_pid = observer.get_server_pid() if observer else None
 
     # Listing the processes takes time, so this process's own clock is read last at the start, and first at the end.
     def __enter__(self) -> Self:
-        self._before = _of_servers() + time.process_time()
+        self._before = _of_servers(self._observer_pid) + time.process_time()
         return self
 
     def __exit__(self, *_: object) -> None:
-        used = time.process_time() + _of_servers() - self._before
+        used = time.process_time() + _of_servers(self._observer_pid) - self._before
         self.seconds = max(used, 0.01)  # a brief run can be below the resolution
 
 
-def _of_servers() -> float:
+def cpu_seconds(process: psutil.Process) -> float:
+    """The CPU time of a process, with its children that have ended."""
+    return sum(process.cpu_times()[:4])
+
+
+def _of_servers(observer_pid: int | None) -> float:
     total = 0.0
     for process in psutil.Process().children(recursive=True):
         with suppress(psutil.Error):
-            if process.name() not in LEFT_OUT:
-                total += sum(process.cpu_times()[:4])  # with its children that have ended
+            if process.name() not in LEFT_OUT and process.pid != observer_pid:
+                total += cpu_seconds(process)
     return total

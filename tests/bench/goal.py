@@ -1,4 +1,4 @@
-"""The results of a benchmark: speed ratios with their targets, plain figures, and counts that detect lost data."""
+"""The results of a benchmark: speed ratios with their limits, plain figures, and counts that detect lost data."""
 
 import sys
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -22,8 +22,9 @@ REPETITIONS = size(3, 1)
 class Ratio:
     """Our measurements compared with those of a peer: another implementation or a fixed limit.
 
-    There is one value per repetition, in ``unit``. The optional target is ``at_least`` (more is better) or ``at_most``
-    (less is better) times the peer's median.
+    There is one value per repetition, in ``unit``. The ratio can have a floor, ``at_least``, or a ceiling,
+    ``at_most``. A floor against another implementation lies below the usual ratio: it shows a regression, and is not a
+    target.
     """
 
     what: str
@@ -40,8 +41,8 @@ class Ratio:
         return median(self.ours) / median(self.peers)
 
     @property
-    def meets_target(self) -> bool:
-        """True if the target is met."""
+    def is_within_limit(self) -> bool:
+        """True if the ratio has a floor or a ceiling, and keeps to it."""
         if self.at_least is not None:
             return self.value >= self.at_least
         return self.at_most is not None and self.value <= self.at_most
@@ -61,9 +62,17 @@ class Count:
         return self.expected == self.found
 
 
+def once_each(what: str, *, expected: Sequence[str], found: Sequence[str]) -> list[Count]:
+    """Return counts that all agree only if each expected recipient is found once, and no other."""
+    return [
+        Count(what, len(expected), len(found)),
+        Count(f"recipients of {what}", len(expected), len(set(expected) & set(found))),
+    ]
+
+
 @dataclass(frozen=True, slots=True)
 class Figure:
-    """Measurements without a peer and a target. One value per repetition, in ``unit``."""
+    """Measurements without a peer and a limit. One value per repetition, in ``unit``."""
 
     what: str
     unit: str

@@ -1,38 +1,59 @@
-"""An SMTP server in its own process that accepts each e-mail after a short delay and discards it."""
+"""An SMTP server in its own process that accepts each e-mail after a delay, and can log it."""
 
 import asyncio
+import json
+import os
 import subprocess
 import sys
+import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from typing import Any
+from pathlib import Path
+from typing import NamedTuple, TextIO
 
-from aiosmtpd.smtp import SMTP
+from aiosmtpd.smtp import SMTP, Envelope, Session
 
 SECONDS = 0.05
+
+
+class ReceivedEmail(NamedTuple):
+    """A line of the server's log. ``at`` is a Unix time."""
+
+    at: float
+    recipient: str
+    content: str
 
 
 class Handler:
     """Accepts every e-mail."""
 
-    async def handle_DATA(self, _server: Any, _session: Any, _envelope: Any) -> str:
-        await asyncio.sleep(SECONDS)
+    def __init__(self, delay: float, log: TextIO) -> None:
+        self._delay = delay
+        self._log = log
+
+    async def handle_DATA(self, _server: SMTP, _session: Session, envelope: Envelope) -> str:
+        await asyncio.sleep(self._delay)
+        for recipient in envelope.rcpt_tos:
+            email = ReceivedEmail(time.time(), recipient, envelope.content.decode())
+            print(json.dumps(email), file=self._log, flush=True)
         return "250 OK"
 
 
-async def serve() -> None:
+async def serve(handler: Handler) -> None:
     """Print the URL of the server, and run until killed."""
     loop = asyncio.get_running_loop()
-    server = await loop.create_server(lambda: SMTP(Handler(), loop=loop), "127.0.0.1", 0)
+    server = await loop.create_server(lambda: SMTP(handler, loop=loop), "127.0.0.1", 0)
     print(f"smtp://127.0.0.1:{server.sockets[0].getsockname()[1]}", flush=True)
     await server.serve_forever()
 
 
 @asynccontextmanager
-async def mail_server() -> AsyncIterator[str]:
+async def mail_server(
+    *, delay: float = SECONDS, log: Path = Path(os.devnull)
+) -> AsyncIterator[str]:
     """Run the server until the block ends. Yields its URL."""
     process = await asyncio.create_subprocess_exec(
-        sys.executable, "-m", __name__, stdout=subprocess.PIPE
+        sys.executable, "-m", __name__, str(delay), log, stdout=subprocess.PIPE
     )
     assert process.stdout is not None
     try:
@@ -42,5 +63,10 @@ async def mail_server() -> AsyncIterator[str]:
         await process.wait()
 
 
+def received_emails(log: Path) -> list[ReceivedEmail]:
+    return [ReceivedEmail(*json.loads(line)) for line in log.read_text().splitlines()]
+
+
 if __name__ == "__main__":
-    asyncio.run(serve())
+    with Path(sys.argv[2]).open("w") as log_file:
+        asyncio.run(serve(Handler(delay=float(sys.argv[1]), log=log_file)))

@@ -131,7 +131,7 @@ async def _stop_emails(server: SmallServer, mails: Mailbox) -> bool:
 
 
 async def _morning(visits: Visits) -> Measured:
-    """Let the visitors arrive. One who gives up is a missed target if the server was overloaded, and else an error."""
+    """Let the visitors arrive. One who gives up lowers the ratio if the server was overloaded, and else is an error."""
     waits: dict[str, list[float]] = {path: [] for path in PATHS}
     gave_up: Counter[int] = Counter()
 

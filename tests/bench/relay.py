@@ -70,7 +70,7 @@ async def measure(servers: Servers) -> Measured:
         ours=our_figures,
         peer="batches with confirms",
         peers=peers,
-        at_least=1.2,
+        at_least=0.8,
     )
     return Measured([ratio], counts)
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from tests.bench.goal import Count, Figure, Measured, Ratio, Report
 
-COLUMNS = ("", "ours", "compared with", "ratio", "target", "")
+COLUMNS = ("", "ours", "compared with", "ratio", "regression limit", "")
 
 
 def heading(machine: Mapping[str, Any]) -> str:
@@ -65,7 +65,7 @@ def document(
                 "peers": list(ratio.peers),
                 "ratio": ratio.value,
                 "owed": {"at_least": ratio.at_least, "at_most": ratio.at_most},
-                "held": ratio.meets_target,
+                "held": ratio.is_within_limit,
             }
             for ratio in ratios
         ],
@@ -99,16 +99,16 @@ def aligned(lines: Sequence[Sequence[str]], right: Collection[int]) -> str:
 
 
 def _line(ratio: Ratio) -> tuple[str, ...]:
-    target = ""
+    limit = ""
     if ratio.at_least is not None:
-        target = f">= {ratio.at_least:g}x"
+        limit = f"floor {ratio.at_least:g}x"
     if ratio.at_most is not None:
-        target = f"<= {ratio.at_most:g}x"
+        limit = f"ceiling {ratio.at_most:g}x"
     return (
         ratio.what,
         f"{figure(median(ratio.ours))} {ratio.unit}",
         f"{figure(median(ratio.peers))} {ratio.unit} ({ratio.peer})",
         f"{figure(ratio.value)}x",
-        target,
-        target and ("met" if ratio.meets_target else "MISSED"),
+        limit,
+        limit and ("held" if ratio.is_within_limit else "CROSSED"),
     )

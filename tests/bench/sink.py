@@ -6,6 +6,7 @@ import tempfile
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
+from typing import NamedTuple
 
 from tests.support.eventually import eventually
 from tests.support.gateway import accepts_connections
@@ -16,7 +17,7 @@ _CONFIGURATION = """
 daemon off; worker_processes 1; pid {folder}/pid; error_log {folder}/errors;
 events {{ worker_connections 4096; }}
 http {{
-  log_format got '$http_webhook_id$uri';
+  log_format got '$msec $http_webhook_id $uri';
   access_log {folder}/got got buffer=1m flush=1s;
   client_body_temp_path {folder}/bodies; proxy_temp_path {folder}/proxy;
   fastcgi_temp_path {folder}/fastcgi; uwsgi_temp_path {folder}/uwsgi; scgi_temp_path {folder}/scgi;
@@ -26,6 +27,14 @@ http {{
 """
 
 
+class ReceivedWebhook(NamedTuple):
+    """A line of the receiver's log. ``at`` is a Unix time, and ``id`` the header ``webhook-id``."""
+
+    at: float
+    id: str
+    path: str
+
+
 class Sink:
     """A running receiver."""
 
@@ -33,10 +42,11 @@ class Sink:
         self.port = port
         self._folder = folder
 
-    async def received(self) -> list[str]:
-        """The requests so far, each as its webhook-id followed by its path."""
+    async def received(self) -> list[ReceivedWebhook]:
+        """The requests so far."""
         await asyncio.sleep(1.5)  # nginx writes its log once a second
-        return (self._folder / "got").read_text().splitlines()
+        lines = (self._folder / "got").read_text().splitlines()
+        return [ReceivedWebhook(float(at), id, path) for at, id, path in map(str.split, lines)]
 
 
 @asynccontextmanager

@@ -1,10 +1,10 @@
-"""The benchmark's report: ratios, targets, and lost or duplicated data."""
+"""The benchmark's report: ratios, limits, and lost or duplicated data."""
 
 import json
 
 import pytest
 
-from tests.bench.goal import Count, Figure, Ratio, Report, interleaved, p99
+from tests.bench.goal import Count, Figure, Ratio, Report, interleaved, once_each, p99
 from tests.bench.report import discrepancies, document, figure, heading, plain_figures, table
 
 
@@ -21,13 +21,13 @@ def test_a_ratio_compares_medians() -> None:
 
 
 @pytest.mark.parametrize(("ours", "is_held"), [(1500, True), (1499, False)])
-def test_a_rate_must_reach_its_target(ours: float, is_held: bool) -> None:
-    assert a_rate([ours], [100]).meets_target is is_held
+def test_a_rate_must_reach_its_floor(ours: float, is_held: bool) -> None:
+    assert a_rate([ours], [100]).is_within_limit is is_held
 
 
 @pytest.mark.parametrize(("ours", "is_held"), [(4, True), (4.01, False)])
-def test_a_duration_must_not_exceed_its_target(ours: float, is_held: bool) -> None:
-    assert a_duration([ours], [2]).meets_target is is_held
+def test_a_duration_must_not_exceed_its_ceiling(ours: float, is_held: bool) -> None:
+    assert a_duration([ours], [2]).is_within_limit is is_held
 
 
 def test_p99_is_the_99th_percentile() -> None:
@@ -50,13 +50,13 @@ async def test_measurements_of_variants_are_interleaved() -> None:
     assert turns == ["ours", "peer"] * 3
 
 
-def test_the_table_shows_both_medians_the_ratio_and_the_target() -> None:
+def test_the_table_shows_both_medians_the_ratio_and_the_limit() -> None:
     shown = table([a_rate([3346], [156]), a_duration([4.2], [2])]).splitlines()
     assert shown[1].split() == [
-        *("relay", "3,346", "/s", "156", "/s", "(textbook)", "21.4x", ">=", "15x", "met")
+        *("relay", "3,346", "/s", "156", "/s", "(textbook)", "21.4x", "floor", "15x", "held")
     ]
     assert shown[2].split() == [
-        *("issue", "4.2", "ms", "2", "ms", "(few)", "2.1x", "<=", "2x", "MISSED")
+        *("issue", "4.2", "ms", "2", "ms", "(few)", "2.1x", "ceiling", "2x", "CROSSED")
     ]
 
 
@@ -91,6 +91,14 @@ def test_lost_and_duplicated_data_are_reported() -> None:
         "lost: 999 instead of 1,000",
         "doubled: 11 instead of 10",
     ]
+
+
+@pytest.mark.parametrize(
+    ("found", "agrees"), [("ba", True), ("a", False), ("abb", False), ("aa", False), ("ac", False)]
+)
+def test_each_recipient_must_be_reached_exactly_once(found: str, agrees: bool) -> None:
+    counts = once_each("e-mails", expected=["a", "b"], found=list(found))
+    assert all(count.agrees for count in counts) is agrees
 
 
 def test_the_json_document_contains_every_repetition() -> None:

@@ -1,0 +1,42 @@
+"""Runs the current benchmarks on the code of another commit, with the packages that are installed now.
+
+The commit keeps its own ``tests/support`` and ``servers.py``, which set up its databases. A goal works only if the
+commit has the names that the goal imports.
+"""
+
+import compileall
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+
+import pytest
+
+from tests.architecture.source_code import ROOT, SOURCE_PACKAGES
+from tests.support.deployment.releases import extract_release
+
+
+def run_on_commit(commit: str, arguments: Sequence[str]) -> int:
+    """Run ``python -m tests.bench`` with ``arguments`` in a copy of ``commit``, and return its exit status."""
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            code = extract_release(commit, Path(folder) / "code")
+        except pytest.skip.Exception:
+            sys.exit(f"this clone has no commit {commit}")
+
+        shutil.copytree(
+            ROOT / "tests/bench",
+            code / "tests/bench",
+            ignore=shutil.ignore_patterns("servers.py", "__pycache__"),
+            dirs_exist_ok=True,
+        )
+        (ROOT / ".cache").mkdir(exist_ok=True)
+        (code / ".cache").symlink_to(ROOT / ".cache")  # the same servers, and the same disk
+        for package in SOURCE_PACKAGES:  # otherwise compiling would count as CPU time and memory
+            compileall.compile_dir(code / package, quiet=1)
+
+        print(f"the code of {commit}", flush=True)
+        command = [sys.executable, "-m", "tests.bench", *arguments]
+        return subprocess.run(command, cwd=code, check=False).returncode

@@ -1,0 +1,49 @@
+"""A loop that builds each e-mail with the standard library, and sends it with aiosmtplib over one connection.
+
+It leaves out the queue, the permission check, retries and the record of each delivery, and its texts are ready-made.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from email import message_from_string, policy
+from email.message import EmailMessage
+from typing import Self
+from urllib.parse import urlsplit
+
+import aiosmtplib
+
+SEVEN_BIT = policy.SMTP.clone(cte_type="7bit")
+GENERATED_HEADERS = ("MIME-Version", "Content-Type")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Draft:
+    """The headers and texts of an e-mail, before they are encoded."""
+
+    headers: Mapping[str, str]
+    text: str
+    html: str
+
+    @classmethod
+    def parse(cls, content: str) -> Self:
+        email = message_from_string(content, policy=policy.default)
+        return cls(
+            headers={
+                name: str(value) for name, value in email.items() if name not in GENERATED_HEADERS
+            },
+            text=email.get_body(["plain"]).get_content(),
+            html=email.get_body(["html"]).get_content(),
+        )
+
+
+async def send(url: str, drafts: Sequence[Draft]) -> None:
+    server = urlsplit(url)
+    async with aiosmtplib.SMTP(hostname=server.hostname, port=server.port) as smtp:
+        for draft in drafts:
+            email = EmailMessage(policy=SEVEN_BIT)
+            for name, value in draft.headers.items():
+                email[name] = value
+            email.set_content(draft.text)
+            email.add_alternative(draft.html, subtype="html")
+
+            await smtp.send_message(email)
