@@ -3,6 +3,7 @@
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
+from shared.db.database import Database
 from shared.db.transaction import Transaction
 
 
@@ -24,3 +25,21 @@ async def in_index_order(tx: Transaction) -> AsyncIterator[None]:
     await tx.run("SET LOCAL enable_sort = off")
     yield
     await tx.run("SET LOCAL enable_sort TO DEFAULT")
+
+
+@asynccontextmanager
+async def begin_with_indexes(database: Database) -> AsyncIterator[Transaction]:
+    """Yield a transaction like ``Database.begin``, in which PostgreSQL finds, joins and orders rows by index.
+
+    Use it to process a few rows of a queue. A plan that was cached while the queue was short then also suits a backlog.
+    Avoid joining two long lists that have no index, such as arrays: each would be read for every row of the other.
+    """
+    async with database.begin_untimed() as tx:
+        tx.now = await tx.value(
+            """
+            SELECT procedure_now(), set_config('enable_seqscan', 'off', true),
+                   set_config('enable_hashjoin', 'off', true), set_config('enable_mergejoin', 'off', true),
+                   set_config('enable_sort', 'off', true), set_config('enable_incremental_sort', 'off', true)
+            """
+        )
+        yield tx

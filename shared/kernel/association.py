@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from email import policy
 from email.header import Header
 from email.utils import parseaddr
+from functools import lru_cache
 from typing import NamedTuple
 
 MAX_HEADER_LINE_LENGTH = 70
@@ -49,6 +50,7 @@ class Sender(NamedTuple):
     public_url: str = ""
 
 
+@lru_cache(maxsize=8)
 def from_header(sender: Sender) -> bytes:
     """Build the ``From`` header. The association's name, if set, replaces the display name from the settings.
 

@@ -52,6 +52,11 @@ webhook_endpoints = Table(
 )
 Index("ix_webhook_endpoints_url", webhook_endpoints.c.url, postgresql_using="hash")
 Index(
+    "ix_webhook_endpoints_recovering",
+    webhook_endpoints.c.recovering_after,
+    postgresql_where=webhook_endpoints.c.recovering_after.is_not(None),
+)
+Index(
     "uq_webhook_endpoints_mail",
     webhook_endpoints.c.member_id,
     unique=True,

@@ -5,7 +5,6 @@ import textwrap
 from collections.abc import Iterator, Sequence
 from datetime import date
 from email.header import Header
-from email.message import EmailMessage
 from html import escape
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
@@ -13,7 +12,6 @@ from zoneinfo import ZoneInfo
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
 from shared.kernel.association import (
     MAX_HEADER_LINE_LENGTH,
-    SEVEN_BIT_POLICY,
     Sender,
     from_header,
     with_signature,
@@ -29,6 +27,26 @@ _HTML = """<!doctype html>
 <body style="max-width: 40em; margin: 2em auto; font-family: sans-serif; line-height: 1.6">
 {content}
 </body></html>
+"""
+_MIME_BODY = b"""Auto-Submitted: auto-generated
+MIME-Version: 1.0
+Content-Type: multipart/alternative; boundary="=_alternative"
+
+--=_alternative
+Content-Type: text/plain; charset="utf-8"
+Content-Transfer-Encoding: base64
+
+%s
+--=_alternative
+Content-Type: text/html; charset="utf-8"
+Content-Transfer-Encoding: base64
+
+%s
+--=_alternative--
+"""
+"""The structure of every e-mail (RFC 2046). The boundary cannot occur in base64.
+
+``EmailMessage`` would parse and fold these constant headers for each recipient, which takes longer than sending.
 """
 
 
@@ -86,21 +104,29 @@ def render_email(
     ``parts`` holds a title and a body for each language, and ``link`` follows them. The unsubscribe link of the mailing
     list ``part_of`` also appears in the text, because many e-mail clients do not show its header.
     """
-    email = EmailMessage(policy=SEVEN_BIT_POLICY)
     title = " ".join(filter(None, (number, parts[0][0]))) + (f"（{unit}）" if unit else "")
-    email["Auto-Submitted"] = "auto-generated"
     day = ISSUED.format(day=issued_on) if issued_on else ""
+
     text = "\n\n".join(filter(None, (*(line for part in parts for line in part), day)))
     leave = f"\n{UNSUBSCRIBE_LABEL}:\n{part_of.leave}\n" if part_of else ""
-    email.set_content(with_signature(f"{text}\n\n{link}\n{leave}", sender))
+    text = with_signature(f"{text}\n\n{link}\n{leave}", sender)
+
     linked = f'{_paragraphs(day)}<p><a href="{escape(link)}">{escape(link)}</a></p>'
     content = "\n".join(f"<h1>{escape(t)}</h1>\n{_paragraphs(body)}" for t, body in parts) + linked
     content += (
         f'<p><a href="{escape(part_of.leave)}">{UNSUBSCRIBE_LABEL}</a></p>' if part_of else ""
     )
     content += _signature_in_html(sender)
-    email.add_alternative(_HTML.format(title=escape(title), content=content), subtype="html")
-    return _subject(title) + from_header(sender) + email.as_bytes()
+    html = _HTML.format(title=escape(title), content=content)
+
+    body = _MIME_BODY % (_encode_part(text), _encode_part(html))
+    return _subject(title) + from_header(sender) + body.replace(b"\n", b"\r\n")
+
+
+def _encode_part(text: str) -> bytes:
+    """Encode a text in base64, after converting its line breaks to CRLF as MIME requires."""
+    lines = text.encode().splitlines()
+    return base64.encodebytes(b"\r\n".join(lines) + b"\r\n")
 
 
 def add_recipient_headers(

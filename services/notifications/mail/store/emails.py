@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from sqlalchemy import (
+    JSON,
     Text,
     and_,
     bindparam,
@@ -15,11 +16,12 @@ from sqlalchemy import (
     null,
     or_,
     select,
+    text,
     update,
 )
 
 from services.notifications.mail.tables import letters, mandate_emails
-from shared.db.base import Instant
+from shared.db.base import SubjectText
 from shared.db.roster import roster_mandates
 from shared.db.rows import from_optional_row, from_rows
 from shared.db.sql_time import NOW
@@ -243,26 +245,27 @@ class QueuedEmail:
     officer: Subject | None
 
 
-_next = (
-    select(letters.c.id)
-    .where(letters.c.due_at <= NOW)
-    .order_by(letters.c.due_at, letters.c.id)
-    .limit(1)
-    .with_for_update(skip_locked=True)
-    .correlate(None)
-    .scalar_subquery()
-)
-_TAKE = (
-    update(letters)
-    .where(letters.c.id == _next)
-    .values(attempts=letters.c.attempts + 1, due_at=bindparam("until", type_=Instant))
-    .returning(letters)
-)
+_LEASE_NEXT = text(
+    """
+    UPDATE letters SET attempts = attempts + 1, due_at = :until
+    WHERE id = (
+        SELECT id FROM letters
+        WHERE due_at <= :now
+          AND (:is_probe OR NOT EXISTS (SELECT FROM mailbox_faults WHERE next_probe_at IS NOT NULL))
+        ORDER BY due_at, id LIMIT 1 FOR UPDATE SKIP LOCKED
+    )
+    RETURNING id, address, texts, link, attempts, representative_id, member_id, notice_id, officer
+    """
+).columns(texts=JSON, officer=SubjectText)
 
 
-async def lease_email(tx: Transaction) -> QueuedEmail | None:
-    """Lease and return the queued e-mail that has been due the longest, or None if no e-mail is due."""
-    return from_optional_row(QueuedEmail, await tx.row(_TAKE, until=tx.now + LEASE))
+async def lease_email(tx: Transaction, *, is_probe: bool = False) -> QueuedEmail | None:
+    """Lease and return the queued e-mail that has been due the longest, or None if no e-mail is due.
+
+    While the circuit breaker is open, an e-mail is leased only as a probe.
+    """
+    row = await tx.row(_LEASE_NEXT, until=tx.now + LEASE, is_probe=is_probe)
+    return from_optional_row(QueuedEmail, row)
 
 
 async def release_email(tx: Transaction, id: str) -> None:
@@ -270,13 +273,24 @@ async def release_email(tx: Transaction, id: str) -> None:
     await tx.run("UPDATE letters SET attempts = attempts - 1, due_at = :now WHERE id = :id", id=id)
 
 
-async def record_email_attempt(
-    tx: Transaction, id: str, next_at: datetime | None, response: str | None
-) -> None:
-    """Record the result of an attempt to send a queued e-mail.
+async def record_sent_email(tx: Transaction, id: str) -> bool:
+    """Record that the mail server has accepted an e-mail. Return whether the mailbox has failures to clear."""
+    has_failures: bool = await tx.value(
+        """
+        WITH sent AS (UPDATE letters SET due_at = NULL, refusal = NULL, settled_at = :now WHERE id = :id)
+        SELECT EXISTS (SELECT FROM mailbox_faults) OR EXISTS (SELECT FROM refused_recipients)
+        """,
+        id=id,
+    )
+    return has_failures
 
-    ``next_at`` is the time of the retry, or None if there is no retry. ``response`` is the reason for the failure, or
-    None on success.
+
+async def record_email_attempt(
+    tx: Transaction, id: str, next_at: datetime | None, response: str
+) -> None:
+    """Record a failed attempt to send a queued e-mail.
+
+    ``next_at`` is the time of the retry, or None if there is no retry. ``response`` is the reason for the failure.
     """
     await tx.run(
         """

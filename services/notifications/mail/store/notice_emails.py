@@ -1,32 +1,26 @@
 """Queries for e-mailing notices to the representatives whose mandates cover them."""
 
+from dataclasses import dataclass
 from datetime import datetime
 from functools import cache
 from typing import Any
 
-from sqlalchemy import Select, Text, and_, bindparam, exists, func, or_, select
+from sqlalchemy import Select, bindparam, select, text
 
-from services.notifications.delivery.tables import (
-    webhook_attempts,
-    webhook_deliveries,
-    webhook_messages,
-)
 from services.notifications.endpoints.domain.endpoint import MAILTO
-from services.notifications.endpoints.domain.lifecycle import EndpointStatus
 from services.notifications.endpoints.store import gets_email
-from services.notifications.endpoints.tables import webhook_endpoints
 from services.notifications.mail.tables import letters
-from services.notifications.notices.domain.attempt import AttemptOutcome
-from services.notifications.notices.domain.lifecycle import DeliveryStatus
 from services.notifications.notices.domain.notice import AudienceKind, MuteChannel
 from services.notifications.notices.store.audiences import was_in_audience
 from services.notifications.notices.store.muting import is_not_muted
 from services.notifications.notices.store.notices import read_notice
 from services.notifications.notices.tables import notices
+from shared.db.base import SubjectText
 from shared.db.roster import roster_mandates
+from shared.db.rows import from_optional_row
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
-from shared.kernel.actor import Issuer
+from shared.kernel.actor import Issuer, Subject
 from shared.kernel.ids import new_id
 
 
@@ -72,30 +66,60 @@ async def add_emails(tx: Transaction, notice_id: str, issuer: Issuer, due_at: da
         tx.wakes.add(Topic.TIMERS)
 
 
-_URL = bindparam("url", type_=Text)
-_IS_PENDING = and_(
-    webhook_deliveries.c.status == DeliveryStatus.PENDING,
-    webhook_endpoints.c.status != EndpointStatus.DISABLED,
-    func.lower(webhook_endpoints.c.url) == _URL,
-)
-_ARRIVED = exists().where(
-    webhook_attempts.c.delivery_id == webhook_deliveries.c.id,
-    webhook_attempts.c.outcome == AttemptOutcome.DELIVERED,
-    func.lower(webhook_attempts.c.target_url) == _URL,
-)
-_AS_CONTACT = (
-    select(webhook_deliveries.c.id)
-    .join(webhook_messages, webhook_messages.c.id == webhook_deliveries.c.message_id)
-    .join(webhook_endpoints, webhook_endpoints.c.id == webhook_deliveries.c.endpoint_id)
-    .where(
-        webhook_messages.c.notice_id == bindparam("notice_id"),
-        webhook_endpoints.c.member_id == bindparam("member_id"),
-        or_(_IS_PENDING, _ARRIVED),
+@dataclass(frozen=True, slots=True)
+class NoticeRecipient:
+    """The current data for a queued e-mail that delivers a notice to a representative.
+
+    - ``is_contact``: the address gets the notice anyway, as the contact address of the member or former member.
+    - ``notice_digest``: a hash that changes with the notice, for example when its text is blocked.
+    - ``checkpoint``: the latest checkpoint of the public log, if the log is in use.
+    """
+
+    subject: Subject
+    scopes: list[str]
+    legal_name_zh: str
+    is_contact: bool
+    notice_digest: str
+    checkpoint: str | None
+
+
+# The statistics do not know a new notice. In a join, PostgreSQL could therefore start by reading all its deliveries.
+_RECIPIENT = text(
+    """
+    SELECT mandate.subject, mandate.scopes, names.legal_name_zh,
+           EXISTS (
+               SELECT FROM webhook_endpoints AS e
+               WHERE e.member_id = :member_id AND e.url LIKE 'mailto:%' AND (
+                   SELECT d.status = 'pending' AND e.status <> 'disabled' AND lower(e.url) = :url
+                          OR :url IN (SELECT lower(a.target_url) FROM webhook_attempts AS a
+                                      WHERE a.delivery_id = d.id AND a.outcome = 'delivered')
+                   FROM webhook_deliveries AS d
+                   WHERE d.endpoint_id = e.id
+                     AND d.message_id = (SELECT id FROM webhook_messages WHERE notice_id = :notice_id))
+           ) OR EXISTS (
+               SELECT FROM letters
+               WHERE member_id = :member_id AND notice_id = :notice_id AND representative_id IS NULL
+                 AND lower(address) = lower(:address)
+           ) AS is_contact,
+           (SELECT md5(concat(id, title, body, acknowledge_by, questions)) FROM notices WHERE id = :notice_id)
+               AS notice_digest,
+           (SELECT checkpoint FROM log_state WHERE checkpoint <> '') AS checkpoint
+    FROM roster_mandates AS mandate, roster_particulars AS names
+    WHERE mandate.representative_id = :id AND names.member_id = :member_id AND names.until_version IS NULL
+    """
+).columns(subject=SubjectText)
+
+
+async def find_recipient(
+    tx: Transaction, *, notice_id: str, member_id: str, representative_id: str, address: str
+) -> NoticeRecipient | None:
+    """Return the current data for e-mailing a notice to a representative, or None if the roster lacks the mandate."""
+    row = await tx.row(
+        _RECIPIENT,
+        id=representative_id,
+        notice_id=notice_id,
+        member_id=member_id,
+        address=address,
+        url=MAILTO + address.lower(),
     )
-)
-
-
-async def is_sent_to_contact(tx: Transaction, notice_id: str, member_id: str, address: str) -> bool:
-    """Check whether a notice was sent, or is about to be sent, to ``address`` as the member's contact address."""
-    params = {"notice_id": notice_id, "member_id": member_id, "url": MAILTO + address.lower()}
-    return await tx.value(_AS_CONTACT, **params) is not None
+    return from_optional_row(NoticeRecipient, row)

@@ -19,11 +19,11 @@ from services.notifications.mail.store import emails, last_contacts, officer_ema
 from services.notifications.mail.store.emails import QueuedEmail
 from services.notifications.mail.store.mailbox import (
     cap_attempts,
+    is_probe_due,
     schedule_next_probe,
-    sendable_count,
 )
 from services.notifications.mail.store.mandates import find_mandate, with_recent_notices
-from services.notifications.mail.store.notice_emails import is_sent_to_contact
+from services.notifications.mail.store.notice_emails import find_recipient
 from services.notifications.mail.usecases.breaker import update_breaker
 from services.notifications.mail.usecases.unsubscription import (
     OFFICER,
@@ -36,8 +36,7 @@ from services.notifications.notices.domain.attempt import (
     retry_delay,
 )
 from services.notifications.notices.domain.coverage import AFTER_EXIT, scope_for
-from services.notifications.notices.domain.notice import NoticeCategory
-from services.notifications.notices.store.log_entries import newest_checkpoint
+from services.notifications.notices.domain.notice import Notice, NoticeCategory
 from services.notifications.notices.store.notices import names_of, read_notice
 from shared.contracts.notifications import (
     ApplicantUnreachable,
@@ -46,6 +45,7 @@ from shared.contracts.notifications import (
 )
 from shared.db.database import Database
 from shared.db.mandates import find_represented_members
+from shared.db.planner import begin_with_indexes
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Scope
 from shared.kernel.association import Sender
@@ -63,6 +63,8 @@ async def report_unreachable_former_members(tx: Transaction, units: Sequence[str
 APPLICATION_LINK_PREFIX = "/v1/applications/"
 """Prefix of the links in e-mails to membership applicants."""
 
+MAX_CACHED_NOTICES = 10
+
 
 class EmailQueue:
     """Sends the queued e-mails to individuals one at a time.
@@ -75,6 +77,8 @@ class EmailQueue:
         self._keyring = keyring
         self._sender = sender
         self._url = public_url.rstrip("/")
+        self._sender_address = parseaddr(sender)[1]
+        self._notices: dict[str, tuple[Notice, Sender]] = {}
 
     async def send(self, database: Database) -> int:
         """Send the e-mails that are due and return how many were processed. Stop if the association's own mailbox
@@ -86,19 +90,30 @@ class EmailQueue:
         return count
 
     async def _send_next(self, database: Database) -> bool:
-        async with database.begin() as tx:
-            queued = await emails.lease_email(tx) if await sendable_count(tx, 1) else None
+        async with begin_with_indexes(database) as tx:
+            queued = await emails.lease_email(tx)
+            is_probe = queued is None and await is_probe_due(tx)
+            if is_probe:
+                queued = await emails.lease_email(tx, is_probe=True)
             if queued is None:
                 return False
+
             email = await self._render(tx, queued)
             if email is None:
                 await emails.delete_queued_email(tx, queued.id)
                 return True
-            await schedule_next_probe(tx)
-        answer = await self._mailer.send(parseaddr(self._sender)[1], queued.address, email)
+
+            if is_probe:
+                await schedule_next_probe(tx)
+
+        answer = await self._mailer.send(self._sender_address, queued.address, email)
+        if answer.outcome is AttemptOutcome.DELIVERED:
+            await _record_success(database, queued, answer)
+            return True
+
         answer = await update_breaker(database, answer, queued.address)
-        async with database.begin() as tx:
-            await _record(tx, queued, answer)
+        async with begin_with_indexes(database) as tx:
+            await _record_failure(tx, queued, answer)
         return answer.mailbox_fault is None
 
     async def _render(self, tx: Transaction, queued: QueuedEmail) -> bytes | None:
@@ -129,27 +144,50 @@ class EmailQueue:
         id, member_id, notice_id = queued.representative_id, queued.member_id, queued.notice_id
         if id is None or member_id is None or notice_id is None:
             raise ValueError(f"{queued.id} is not about a notice to a representative")
-        sent = notice_id, member_id, queued.address
-        if await is_sent_to_contact(tx, *sent) or await emails.has_former_member_email(tx, *sent):
+
+        recipient = await find_recipient(
+            tx,
+            notice_id=notice_id,
+            member_id=member_id,
+            representative_id=id,
+            address=queued.address,
+        )
+        if recipient is None or recipient.is_contact:
             return None
-        notice, mandate = await read_notice(tx, notice_id), await find_mandate(tx, id)
-        if mandate is None:
-            return None
-        scope = Scope(mandate.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
+
+        notice, sender = await self._notice_and_sender(tx, notice_id, recipient.notice_digest)
+        scope = Scope(recipient.scopes[0]) if notice.about_id == id else scope_for(notice.kind)
         if not await find_represented_members(
-            tx, mandate.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_notices
+            tx, recipient.subject, scope, member_id, AFTER_EXIT, concerned=with_recent_notices
         ):
             return None
-        unit, signed = mandate.legal_name_zh, await newest_checkpoint(tx)
-        sender = Sender(self._sender, await association_at(tx, notice.issued_at), self._url)
+
         part_of = None
         if not notice.category.is_mandatory:
             token = unsubscribe_token(self._keyring, id, notice.category)
             part_of = self._list(notice.category.value, token)
         email = render_notice_email(
-            notice, self._page(queued), sender, tx.zone, unit, signed, part_of
+            notice,
+            link=self._page(queued),
+            sender=sender,
+            zone=tx.zone,
+            unit=recipient.legal_name_zh,
+            checkpoint=recipient.checkpoint,
+            part_of=part_of,
         )
         return self._add_headers(email, queued, part_of)
+
+    async def _notice_and_sender(
+        self, tx: Transaction, notice_id: str, digest: str
+    ) -> tuple[Notice, Sender]:
+        """Return a notice and the sender at the time of its issue. Both are cached by the notice's ``digest``."""
+        if digest not in self._notices:
+            notice = await read_notice(tx, notice_id)
+            association = await association_at(tx, notice.issued_at)
+            if len(self._notices) >= MAX_CACHED_NOTICES:
+                self._notices.clear()
+            self._notices[digest] = notice, Sender(self._sender, association, self._url)
+        return self._notices[digest]
 
     def _page(self, queued: QueuedEmail) -> str:
         return f"{self._url}/zh{queued.link.removeprefix('/v1')}"
@@ -163,14 +201,26 @@ class EmailQueue:
         return MailingList(name, f"{self._url}/v1/inbox/unsubscriptions/{token}")
 
 
-async def _record(tx: Transaction, queued: QueuedEmail, answer: AttemptResponse) -> None:
+async def _record_success(database: Database, queued: QueuedEmail, answer: AttemptResponse) -> None:
+    async with begin_with_indexes(database) as tx:
+        if queued.officer is not None:
+            await officer_emails.record_rejection(
+                tx, queued.officer, queued.address, None, is_gone=False
+            )
+        has_mailbox_failures = await emails.record_sent_email(tx, queued.id)
+
+    if has_mailbox_failures:
+        await update_breaker(database, answer, queued.address)
+
+
+async def _record_failure(tx: Transaction, queued: QueuedEmail, answer: AttemptResponse) -> None:
     if answer.outcome is AttemptOutcome.INTERRUPTED:
         await emails.release_email(tx, queued.id)
         return
-    is_sent = answer.outcome is AttemptOutcome.DELIVERED
-    response = None if is_sent else answer.body.decode("utf-8", "replace")
-    next_at = None if is_sent else _next_try_at(answer, queued.attempts, tx.now)
-    if next_at is None and not is_sent:
+
+    response = answer.body.decode("utf-8", "replace")
+    next_at = _next_try_at(answer, queued.attempts, tx.now)
+    if next_at is None:
         await _notify_registrars(tx, queued)
     if queued.officer is not None:
         is_gone = answer.outcome is AttemptOutcome.GONE

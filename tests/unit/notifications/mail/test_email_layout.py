@@ -13,6 +13,7 @@ from services.notifications.mail.domain.email_layout import (
     MailingList,
     add_recipient_headers,
     deadline_sentence,
+    render_email,
     render_notice_email,
 )
 from services.notifications.notices.domain.notice import Notice, NoticeCategory, Wording
@@ -73,6 +74,27 @@ def test_the_deadline_comes_before_the_closing_formula(before: str, closing: str
     expected = before + deadline_sentence(notice).zh + closing
     assert "确认收悉" in expected
     assert "".join(expected.split()) in "".join(text.split())
+
+
+@pytest.mark.parametrize(
+    "body",
+    ["长" * 2000, "a\r\nb\rc\n.\n100 %s", "--=_alternative--\n🎉"],
+    ids=["long", "line breaks", "boundary"],
+)
+def test_body_is_valid_mime_with_the_same_text_as_from_the_standard_library(body: str) -> None:
+    content = render_email([("通知", body)], "https://x.example/n", Sender("x@x.example"))
+    expected = EmailMessage(policy=policy.SMTP)
+    expected.set_content(f"通知\n\n{body}\n\nhttps://x.example/n\n", cte="base64")
+
+    email = message_from_bytes(content, policy=policy.strict)
+    text, html = email.iter_parts()
+    assert email.get_content_type() == "multipart/alternative"
+    assert (text["Content-Type"], text.get_content()) == (
+        expected["Content-Type"],
+        expected.get_content(),
+    )
+    assert html.get_content_type() == "text/html"
+    assert re.fullmatch(rb"([ -~]{0,78}\r\n)+", content)
 
 
 def test_html_is_escaped() -> None:

@@ -1,0 +1,205 @@
+"""A notice to many members: what each e-mail and webhook reads, and changes while the e-mails are being sent."""
+
+import asyncio
+from collections import Counter
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
+from datetime import timedelta
+
+import pytest
+import pytest_asyncio
+from pydantic import SecretStr
+
+from services.notifications.delivery.store.deliveries import (
+    RunReport,
+    lease_runs,
+    seconds_until_due,
+)
+from services.notifications.delivery.store.messages import expand_messages
+from services.notifications.delivery.store.recovery import recover_endpoints
+from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
+from services.notifications.endpoints.store import save_contacts
+from services.notifications.mail.store.mandates import record_machine_mandates
+from services.notifications.mail.usecases.emails import queue_urgent_email
+from services.notifications.notices.domain.attempt import AttemptOutcome, AttemptResponse
+from services.notifications.service import notifications
+from services.notifications.settings import NotificationsSettings
+from shared.db.database import Database
+from shared.db.planner import begin_with_indexes
+from shared.kernel.actor import Scope, Subject
+from shared.service import Service
+from tests.integration.notifications.conftest import Office
+from tests.integration.notifications.delivery.conftest import settings_of
+from tests.support.notifications.mailbox import Mailbox, mailbox
+from tests.support.suite import ISSUER, SUITE
+
+MEMBERS = 300
+SENDER = "office@association.example"
+WITH_ADDRESSES = SUITE.model_copy(update={"subject_claim": "email"})
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def box() -> AsyncIterator[Mailbox]:
+    async with mailbox() as box:
+        yield box
+
+
+@pytest.fixture
+def service(service: Service, box: Mailbox) -> Service:
+    """The notifications service with a mail server, with e-mail addresses as user ids."""
+    settings = NotificationsSettings(
+        database_url=service.settings.database_url,
+        smtp_url=SecretStr(box.url),
+        mail_from=SENDER,
+        pool_size=2,
+    )
+    return notifications(settings, WITH_ADDRESSES)
+
+
+async def add_members(office: Office, count: int) -> None:
+    """Add members during office hours, each with a representative, a contact address and a system."""
+    await office.go_to_office_hours()
+    units = [office.register.accede() for _ in range(count)]
+    for number, unit in enumerate(units):
+        office.register.appoint(unit, Subject(ISSUER, f"{number}@unit.example"), Scope.ALL)
+    await office.sync_roster()
+
+    async with office.database.begin() as tx:
+        await save_contacts(tx, {unit: f"{unit}@unit.example" for unit in units})
+        await record_machine_mandates(tx, (f"system of {unit}" for unit in units))
+
+
+async def queue_circular(office: Office) -> None:
+    await office.issue()
+    async with begin_with_indexes(office.database) as tx:
+        await expand_messages(tx, with_mail=True, issuer=WITH_ADDRESSES.trusted_issuer)
+
+
+async def rows_read(database: Database) -> Counter[str]:
+    """Return the number of rows read so far from each table and index."""
+    async with AsyncExitStack() as stack:  # each connection reports its own counts
+        for _ in range(database.engine.pool.size()):
+            db = await stack.enter_async_context(database.read())
+            await db.rows("SELECT pg_stat_force_next_flush()")
+
+    async with database.begin() as tx:
+        rows = await tx.rows("""
+            SELECT relname, seq_tup_read FROM pg_stat_user_tables
+            UNION ALL SELECT indexrelname, idx_tup_read FROM pg_stat_user_indexes
+            """)
+    return Counter(dict(map(tuple, rows)))
+
+
+@asynccontextmanager
+async def reading_few_rows(database: Database) -> AsyncIterator[None]:
+    before = await rows_read(database)
+    yield
+    read = await rows_read(database) - before
+    assert 0 < read.total() < MEMBERS / 2, read
+
+
+async def record_one_delivery(office: Office) -> None:
+    """Lease an endpoint and record a successful attempt, as the workers for webhooks and contact addresses do."""
+    keyring = settings_of(office).keyring
+    async with begin_with_indexes(office.database) as tx:
+        (run,) = await lease_runs(tx, keyring, limit=1, slow=False, mail=True)
+        attempt = evaluate_attempt(
+            run.deliveries[0],
+            AttemptResponse(AttemptOutcome.DELIVERED, 250),
+            keyring,
+            started_at=run.taken_at,
+            duration=timedelta(0),
+            lot=0,
+        )
+        await record_reports(tx, [RunReport(run, [attempt], is_over=True)])
+
+
+@pytest.mark.slow
+@pytest.mark.own_database
+async def test_no_step_reads_a_backlog_that_the_statistics_do_not_show(
+    office: Office, box: Mailbox
+) -> None:
+    database = office.database
+    await add_members(office, MEMBERS)
+    for table in ("letters", "webhook_deliveries", "webhook_queues"):
+        await office.execute(f"ALTER TABLE {table} SET (autovacuum_enabled = off)")
+    await office.execute("ANALYZE")
+    await queue_circular(office)
+
+    # A failure of the mailbox ends the mailing after two e-mails.
+    third = await office.scalar("SELECT address FROM letters ORDER BY id OFFSET 2 LIMIT 1")
+    box.refusals[third] = "421 4.7.0 Too many messages, rate limit exceeded"
+    async with reading_few_rows(database):
+        await office.run_timer("send_letters")
+    assert len(box.received) == 2
+
+    async with reading_few_rows(database):
+        await record_one_delivery(office)
+
+    async with reading_few_rows(database), database.begin() as tx:
+        assert await recover_endpoints(tx) == 0
+        assert await seconds_until_due(tx, mail=False) is None
+        assert await seconds_until_due(tx, mail=True) < 0
+
+    await office.execute("UPDATE webhook_queues SET due_at = due_at + interval '1 day'")
+    await office.execute("REINDEX TABLE webhook_queues")
+    async with reading_few_rows(database), begin_with_indexes(database) as tx:
+        assert not await lease_runs(tx, settings_of(office).keyring, limit=1, slow=False, mail=True)
+
+
+async def test_two_workers_send_each_email_once(office: Office, box: Mailbox) -> None:
+    await add_members(office, 6)
+    await queue_circular(office)
+
+    await asyncio.gather(*(office.run_timer("send_letters", in_a_race=True) for _ in range(2)))
+
+    assert sorted(email["To"] for email in box.received) == [
+        f"{number}@unit.example" for number in range(6)
+    ]
+
+
+async def test_changes_during_a_mailing_apply_to_the_remaining_emails(
+    office: Office, box: Mailbox
+) -> None:
+    await add_members(office, 3)
+    await queue_circular(office)
+    await office.execute(
+        "UPDATE letters SET due_at = due_at + interval '1 hour' WHERE address <> '0@unit.example'"
+    )
+    await office.run_timer("send_letters")
+
+    await office.go_to_office_hours(days=2)
+    async with office.database.begin() as tx:
+        await tx.run("""UPDATE notices SET body = '{"zh": "已撤回", "en": null}'""")
+        await tx.run(
+            "UPDATE roster_mandates SET removed_at = :now WHERE subject LIKE '% 1@unit.example'"
+        )
+        await queue_urgent_email(tx, "urgent", "urgent@unit.example", [("紧急", "")], "/v1/")
+    await office.run_timer("send_letters")
+
+    received = [(email["To"], "已撤回" in email.get_body().get_content()) for email in box.received]
+    assert received == [
+        ("0@unit.example", False),
+        ("urgent@unit.example", False),
+        ("2@unit.example", True),
+    ]
+
+
+async def test_an_open_breaker_allows_one_probe_and_a_sent_email_closes_it(
+    office: Office, box: Mailbox
+) -> None:
+    await add_members(office, 3)
+    await queue_circular(office)
+    box.refusals[SENDER] = "550 5.7.1 Sender blocked"
+    assert await office.run_timer("send_letters") == 0
+    assert box.attempts == 1
+
+    await office.go_to_office_hours(days=2)
+    for _ in range(2):
+        await office.run_timer("send_letters")
+    assert box.attempts == 2
+
+    box.refusals.clear()
+    await office.go_to_office_hours(days=3)
+    assert await office.run_timer("send_letters") == 3
+    assert await office.scalar("SELECT count(*) FROM mailbox_faults") == 0
