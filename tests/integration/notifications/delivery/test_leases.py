@@ -15,6 +15,7 @@ from services.notifications.delivery.store.deliveries import (
 from services.notifications.delivery.store.messages import expand_messages
 from services.notifications.delivery.usecases.deliveries import evaluate_attempt, record_reports
 from services.notifications.notices.domain.attempt import AttemptResponse
+from shared.db.wakeups import Topic
 from tests.integration.notifications.conftest import Office
 from tests.integration.notifications.delivery.conftest import settings_of
 from tests.integration.notifications.delivery.owners import CIRCULAR, owners_of, path_of
@@ -161,3 +162,15 @@ async def test_a_410_from_the_former_url_does_not_disable_the_endpoint(office: O
         await owners.idle()
         assert owners.received_types("new") == [CIRCULAR] * CIRCULARS
     assert (await attempts(office, unit, made))[0] == [(1, "gone"), (2, "delivered")]
+
+
+async def test_a_worker_does_not_sleep_after_a_full_batch_of_postponed_deliveries(office):
+    await endpoint_with_pending_deliveries(office, await office.add_member())
+    await office.execute(
+        "UPDATE webhook_deliveries SET next_attempt_at = now() + interval '8 hours' WHERE status = 'pending'"
+    )
+
+    for goes_on in (True, False):
+        async with office.database.begin() as tx:
+            assert await lease_runs(tx, settings_of(office).keyring, limit=1, slow=False) == []
+            assert (Topic.DELIVERIES in tx.wakes) == goes_on
