@@ -9,7 +9,6 @@ down_revision = "0044"
 
 def upgrade() -> None:
     op.add_column("circulars", sa.Column("copy_of", sa.String(64, collation="C")))
-    op.create_foreign_key("fk_circulars_copy_of", "circulars", "circulars", ["copy_of"], ["id"])
     op.create_index("ix_circulars_copy_of", "circulars", ["copy_of"])
 
 

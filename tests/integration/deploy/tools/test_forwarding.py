@@ -54,7 +54,7 @@ async def test_forwarding_resumes_after_failures_and_an_expired_token() -> None:
     )
     assert [request.webhook_id for request in posted] == ["msg_1", "msg_2", "msg_3", "msg_3"]
     assert all(request.is_signed_with(KEY) for request in posted)
-    assert posted[0].body == '{"type":"通知"}'.encode()
+    assert posted[0].body == rb'{"type":"\u901a\u77e5"}'
     assert [request.path.partition("whm_")[2] for request in asked] == ["", *"1112223"]
     first, expired, *later = (request.headers["authorization"] for request in asked)
     assert first == expired
