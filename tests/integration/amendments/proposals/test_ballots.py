@@ -237,3 +237,18 @@ async def test_a_registrar_learns_how_many_ballots_are_open(office: Office) -> N
     assert await registrar.get("/v1/proposals/open-ballots") == {"count": 1}
     await office.at(ballot["closes_at"])
     assert await registrar.get("/v1/proposals/open-ballots") == {"count": 0}
+
+
+async def test_a_ballot_waits_while_there_are_no_members(office: Office) -> None:
+    (only_member,) = await office.members(1)
+    proposal = await office.propose()
+    office.register.end(only_member, entered_by_mistake=True)
+    await office.sync_roster()
+
+    await office.at(proposal["due_at"])
+    await office.certify(proposal)
+    assert (await office.read(proposal))["status"] == "notice"
+
+    await office.members(2)
+    await office.certify(proposal)
+    assert (await office.read(proposal))["status"] == "open"
