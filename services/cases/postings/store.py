@@ -147,4 +147,14 @@ _PAPER_WORK = (
 async def unposted_paper_work(tx: Transaction) -> list[OpenWork]:
     """Return the unposted papers as stuck work for the officers' morning reminder."""
     rows = await tx.rows(_PAPER_WORK)
-    return [OpenWork(False, is_hidden, tx.today, True, None, at) for is_hidden, at in rows]
+    return [
+        OpenWork(
+            in_disputes=False,
+            is_hidden=is_hidden,
+            due_on=tx.today,
+            is_stuck=True,
+            vacant_since=None,
+            changed_at=at,
+        )
+        for is_hidden, at in rows
+    ]
