@@ -90,7 +90,7 @@ async def measure(servers: Servers) -> Measured:
 
 async def _wait_for_version(observer: asyncpg.Connection, version: int) -> None:
     async with asyncio.timeout(TIMEOUT_SECONDS):
-        while await observer.fetchval("SELECT watermark FROM roster_state") != version:  # noqa: ASYNC110
+        while await observer.fetchval("SELECT watermark FROM roster_state") != version:  # noqa: ASYNC110 - polls the database
             await asyncio.sleep(0.25)
 
 

@@ -116,7 +116,7 @@ async def _wait_until_sent(installation: Installation, notice_id: str) -> None:
     """Wait until the worker has recorded every delivery. After a timeout, the counts show what is missing."""
     with suppress(TimeoutError):
         async with asyncio.timeout(TIMEOUT_SECONDS):
-            while await installation.observer.fetchval(_IS_SENDING, notice_id):  # noqa: ASYNC110
+            while await installation.observer.fetchval(_IS_SENDING, notice_id):  # noqa: ASYNC110 - polls the database
                 await asyncio.sleep(POLL_SECONDS)
 
 

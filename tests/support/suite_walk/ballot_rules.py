@@ -50,8 +50,8 @@ async def check_results(world: World) -> None:
 
         roll = await roll_of(world, proposal.id)
         votes = world.model.votes[proposal.id]
-        if strangers := votes.keys() - roll.keys():
-            world.report("a company voted without being on the roll", proposal.id, *strangers)
+        if third_parties := votes.keys() - roll.keys():
+            world.report("a company voted without being on the roll", proposal.id, *third_parties)
 
         choices = Counter(votes.values())
         is_adopted = bool(roll) and 3 * choices["for"] >= 2 * len(roll)

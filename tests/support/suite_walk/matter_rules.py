@@ -23,10 +23,14 @@ async def check_participants(world: World) -> None:
         if matter_id in world.model.reported:
             rows = [row for row in rows if row.capacity == "reporter"]
         present = {row.holder for row in rows if row.until is None}
-        if strangers := {row.holder for row in rows} - with_successors(first, world.past_mergers):
-            world.report("a stranger takes part in a matter", matter_id, *strangers)
-        if strangers := present - with_successors(first, mergers):
-            world.report("a company keeps a matter after a reversed merger", matter_id, *strangers)
+        if third_parties := {row.holder for row in rows} - with_successors(
+            first, world.past_mergers
+        ):
+            world.report("a third party takes part in a matter", matter_id, *third_parties)
+        if third_parties := present - with_successors(first, mergers):
+            world.report(
+                "a company keeps a matter after a reversed merger", matter_id, *third_parties
+            )
 
         docket = world.dockets[matter_id]
         leavers = {e.member_id for e in docket if e.action == "withdrawal" and e.in_dispute}
