@@ -3,8 +3,9 @@
 ``handlers()``, at the end of the module, maps each event type to its handlers.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 from services.notifications.circulars.usecases.blocking import write_to_those_who_left
@@ -114,52 +115,75 @@ CustomWordingLookup = Callable[[Transaction, str], Awaitable[TemplateTexts | Non
 """A function that looks up the custom wording, if any, that replaces the built-in notice text for an event type."""
 
 
-def notify_of_event(own_words: CustomWordingLookup, *, sends_mail: bool) -> EventHandler:
-    """Return a handler that renders an event's template and notifies the recipients.
+async def _is_recent_event(tx: Transaction) -> bool:
+    """Check whether the event being handled is younger than ``MAX_EVENT_AGE``. Event ids sort by time."""
+    oldest = await machine_now(tx) - MAX_EVENT_AGE
+    return tx.event_id > min_id_at("evt", oldest)
+
+
+async def notify_of_event(
+    tx: Transaction, event: Event, *, custom_wording: CustomWordingLookup, sends_mail: bool
+) -> None:
+    """Render an event's template and notify the recipients.
 
     Members and officers get a notice in their inbox. Recipients without an inbox get an e-mail instead, if
     ``sends_mail`` is true.
     """
+    address = address_in(event)
+    is_for_authority = isinstance(event, PendingActAdvanced) and event.role == Role.AUTHORITY
+    has_inbox = address is None and not is_for_authority
 
-    async def tell(tx: Transaction, event: Event) -> None:
-        address = address_in(event)
-        is_for_authority = isinstance(event, PendingActAdvanced) and event.role == Role.AUTHORITY
-        if address is None and not is_for_authority:
-            news = await _announcement_of(tx, event, own_words)
-            announcement = await with_successors(tx, event, news)
-            digest = legacy_event_digest(event)
-            await give_notice_of_announcement(tx, announcement, tx.event_id, digest)
-        elif sends_mail and tx.event_id > min_id_at("evt", await machine_now(tx) - MAX_EVENT_AGE):
-            news = await _announcement_of(tx, event, own_words)
-            if address is None:
-                await email_authority(tx, news)  # the authority has no inbox
-            else:
-                texts = list(zip(news.title, news.body, strict=True))
-                await queue_email(tx, tx.event_id, address, texts, news.link)
+    if has_inbox:
+        announcement = await _announcement_of(tx, event, custom_wording)
+        announcement = await with_successors(tx, event, announcement)
+        await give_notice_of_announcement(tx, announcement, tx.event_id, legacy_event_digest(event))
+        return
 
-    return each(tell)
+    if not sends_mail or not await _is_recent_event(tx):
+        return
+
+    announcement = await _announcement_of(tx, event, custom_wording)
+    if address is None:
+        await email_authority(tx, announcement)
+    else:
+        texts = list(zip(announcement.title, announcement.body, strict=True))
+        await queue_email(tx, tx.event_id, address, texts, announcement.link)
+
+
+async def _render_data_of(tx: Transaction, event: Event) -> NoticeRenderData:
+    """Load the data that the event's template needs besides the event itself."""
+    version = None
+    if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
+        version = await find_description(tx, event.convention_id, event.version)
+
+    ballot = None
+    if isinstance(event, ProposalReminderDue | ProposalVotesCast):
+        ballot = await title_of_proposal(tx, event.proposal_id)
+
+    entry = None
+    step = None
+    if isinstance(event, MatterUpdated):
+        entry = await explanation_of(tx, tx.event_id)
+        step = await step_of(tx, tx.event_id)
+
+    circular = None
+    if event.aggregate == "circular":
+        circular = await find_circular(tx, event.aggregate_id)
+
+    return NoticeRenderData(await rulebook_in_force(tx), ballot, version, entry, step, circular)
 
 
 async def _announcement_of(
-    tx: Transaction, event: Event, own_words: CustomWordingLookup
+    tx: Transaction, event: Event, custom_wording: CustomWordingLookup
 ) -> Announcement:
     """Render the notice text for an event, using the operator's custom wording if there is any."""
-    own = await own_words(tx, event.type)
-    ballot = version = entry = step = circular = None
-    if isinstance(event, ConventionPromulgated | ConventionCameIntoForce):
-        version = await find_description(tx, event.convention_id, event.version)
-    if isinstance(event, ProposalReminderDue | ProposalVotesCast):
-        ballot = await title_of_proposal(tx, event.proposal_id)
-    if isinstance(event, MatterUpdated):
-        entry, step = await explanation_of(tx, tx.event_id), await step_of(tx, tx.event_id)
-    if event.aggregate == "circular":
-        circular = await find_circular(tx, event.aggregate_id)
-    rulebook = await rulebook_in_force(tx)
-    background = NoticeRenderData(rulebook, ballot, version, entry, step, circular)
+    custom = await custom_wording(tx, event.type)
+    background = await _render_data_of(tx, event)
+
     try:
-        return render_announcement(event, tx.zone, own, background)
+        return render_announcement(event, tx.zone, custom, background)
     except Exception:
-        if own is None:
+        if custom is None:
             raise
         log.exception("own_words_failed", type=event.type)  # members must still get the notice
         return render_announcement(event, tx.zone, background=background)
@@ -171,151 +195,142 @@ async def _send_webhooks(tx: Transaction, events: Sequence[Any]) -> None:
     Changes that the roster has already seen are skipped, so that rebuilding the roster does not send them again.
     """
     known = await highest_version(tx)
-    news = [e for e in events if getattr(e, "register_version", known + 1) > known]
-    await create_member_webhooks(tx, news)
+    unseen = [event for event in events if getattr(event, "register_version", known + 1) > known]
+    await create_member_webhooks(tx, unseen)
+
+
+async def _apply_to_roster(
+    tx: Transaction, events: Sequence[Any], *, issuer: Issuer | None, sender: str | None
+) -> None:
+    machine_mandates = (
+        event.representative_id
+        for event in events
+        if isinstance(event, RepresentativeAppointed) and event.kind is MandateKind.MACHINE
+    )
+    await record_machine_mandates(tx, machine_mandates)
+    await save_mergers(tx, events)
+
+    known = await highest_version(tx)
+    changes = await apply_register_changes(tx, events)
+    unseen = [change for change in changes if change.register_version > known]
+
+    accessions = [change for change in unseen if isinstance(change, MemberAcceded)]
+    if accessions:
+        await unmute_rejoined(tx, [accession.register_version for accession in accessions])
+        await report_missed_members(tx, accessions)
+
+    if issuer is not None:
+        await email_mandate_changes(tx, unseen, issuer, sender or "")
 
 
 def update_roster(issuer: Issuer | None, sender: str | None) -> EventHandler:
     """Return a handler that applies changes of the member register to the roster, its local copy.
 
-    The handler also e-mails the representatives whose mandates begin or end. ``issuer`` is the identity provider whose
-    accounts are e-mail addresses, or None if representatives get no e-mail.
+    The handler also e-mails the representatives whose mandates begin or end.
     """
-
-    async def enter(tx: Transaction, events: Sequence[Any]) -> None:
-        given = (e for e in events if isinstance(e, RepresentativeAppointed))
-        await record_machine_mandates(
-            tx, (e.representative_id for e in given if e.kind is MandateKind.MACHINE)
-        )
-        await save_mergers(tx, events)
-        known = await highest_version(tx)
-        news = [c for c in await apply_register_changes(tx, events) if c.register_version > known]
-        if joined := [c for c in news if isinstance(c, MemberAcceded)]:
-            await unmute_rejoined(tx, [c.register_version for c in joined])
-            await report_missed_members(tx, joined)
-        if issuer is not None:
-            await email_mandate_changes(tx, news, issuer, sender or "")
-
-    return EventHandler(enter, at_once=True)
+    return EventHandler(partial(_apply_to_roster, issuer=issuer, sender=sender), at_once=True)
 
 
-def notify_of_expired_mandate(issuer: Issuer | None, sender: str | None) -> EventHandler:
-    """Return a handler that e-mails a representative whose mandate has expired.
-
-    The representative needs an e-mail because the unit's inbox is inaccessible without a mandate.
-    """
-
-    async def tell(tx: Transaction, event: MandateExpiring) -> None:
-        if issuer is not None and event.is_over and tx.now - event.valid_until <= MAX_EVENT_AGE:
-            await email_mandate_ended(tx, event.representative_id, issuer, sender or "")
-
-    return each(tell)
+async def notify_of_expired_mandate(
+    tx: Transaction, event: MandateExpiring, *, issuer: Issuer | None, sender: str | None
+) -> None:
+    """E-mail a representative whose mandate has expired, and who therefore cannot open the member's inbox."""
+    if issuer is not None and event.is_over and tx.now - event.valid_until <= MAX_EVENT_AGE:
+        await email_mandate_ended(tx, event.representative_id, issuer, sender or "")
 
 
-def notify_former_members(issuer: Issuer | None, sender: str) -> EventHandler:
-    """Return a handler that e-mails news of a petition or a case to the last contact address of a former member.
-
-    See ``update_roster`` for ``issuer``.
-    """
-
-    async def tell(tx: Transaction, event: Event) -> None:
-        if tx.event_id > min_id_at("evt", await machine_now(tx) - MAX_EVENT_AGE):
-            await email_former_members(tx, event, issuer, sender)
-
-    return each(tell)
+async def notify_former_members(
+    tx: Transaction, event: Event, *, issuer: Issuer | None, sender: str
+) -> None:
+    """E-mail news of a petition or a case to the last contact address of a former member."""
+    if await _is_recent_event(tx):
+        await email_former_members(tx, event, issuer, sender)
 
 
-def notify_of_officer_change(issuer: Issuer | None) -> EventHandler:
-    """Return a handler that e-mails all officers when an officer is added, changed or removed.
-
-    No e-mail is sent if ``issuer`` is None.
-    """
-
-    async def tell(tx: Transaction, event: OfficerChanged) -> None:
-        if issuer is not None and tx.event_id > min_id_at(
-            "evt", await machine_now(tx) - MAX_EVENT_AGE
-        ):
-            await email_officer_change(tx, event)
-
-    return each(tell)
+async def notify_of_officer_change(
+    tx: Transaction, event: OfficerChanged, *, issuer: Issuer | None
+) -> None:
+    """E-mail all officers that an officer was added, changed or removed."""
+    if issuer is not None and await _is_recent_event(tx):
+        await email_officer_change(tx, event)
 
 
-def notify_of_2fa_change(issuer: Issuer | None, own_words: CustomWordingLookup) -> EventHandler:
-    """Return a handler that e-mails the notice about an officer's 2FA recovery codes or new authenticator app.
-
-    No e-mail is sent if ``issuer`` is None.
-    """
-
-    async def tell(tx: Transaction, event: OfficerCodeReported) -> None:
-        if issuer is not None and tx.event_id > min_id_at(
-            "evt", await machine_now(tx) - MAX_EVENT_AGE
-        ):
-            news = await _announcement_of(tx, event, own_words)
-            await email_2fa_alert(tx, event.officer_id, news)
-
-    return each(tell)
+async def notify_of_2fa_change(
+    tx: Transaction,
+    event: OfficerCodeReported,
+    *,
+    issuer: Issuer | None,
+    custom_wording: CustomWordingLookup,
+) -> None:
+    """E-mail the notice about an officer's 2FA recovery codes or new authenticator app."""
+    if issuer is not None and await _is_recent_event(tx):
+        announcement = await _announcement_of(tx, event, custom_wording)
+        await email_2fa_alert(tx, event.officer_id, announcement)
 
 
-def save_contacts(sender: str | None) -> EventHandler:
-    """Return a handler that saves members' contact e-mail addresses and notifies each address that is replaced.
+async def save_contacts(tx: Transaction, event: ContactsAnnounced, *, sender: str | None) -> None:
+    """Save members' contact e-mail addresses, and notify each address that is replaced."""
+    contacts = {contact.member_id: contact.email for contact in event.contacts}
+    if sender is not None:
+        await email_replaced_contacts(tx, contacts, sender)
 
-    ``sender`` is the From address, or None if e-mail is disabled.
-    """
-
-    async def save(tx: Transaction, event: ContactsAnnounced) -> None:
-        contacts = {c.member_id: c.email for c in event.contacts}
-        if sender is not None:
-            await email_replaced_contacts(tx, contacts, sender)
-        await unmute_for_new_contacts(tx, contacts)
-        await endpoints.save_contacts(tx, contacts)
-
-    return each(save)
+    await unmute_for_new_contacts(tx, contacts)
+    await endpoints.save_contacts(tx, contacts)
 
 
-async def _keep(_tx: Transaction, _events: Sequence[Any]) -> None:
+async def _store_only(_tx: Transaction, _events: Sequence[Any]) -> None:
     """Do nothing, so that the event is only stored in the event inbox.
 
     The handler of the following event reads it from there to compose its notice.
     """
 
 
-_WEBHOOKS = EventHandler(_send_webhooks, at_once=True)
-
-
 def handlers(
-    issuer: Issuer | None, sender: str | None, own_words: CustomWordingLookup
+    issuer: Issuer | None, sender: str | None, custom_wording: CustomWordingLookup
 ) -> EventHandlers:
-    """Return the service's event handlers by event type.
+    """Return the service's event handlers by event type. An event's handlers run in the order of the lines below.
 
-    See ``update_roster`` for ``issuer`` and ``save_contacts`` for ``sender``.
+    Args:
+        issuer: The identity provider whose accounts are e-mail addresses, or None if accounts get no e-mail.
+        sender: The From address, or None if e-mail is disabled.
+        custom_wording: Looks up the operator's own text for a notice.
     """
-    enter = update_roster(issuer, sender)
-    notify = notify_of_event(own_words, sends_mail=sender is not None)
-    # A later key overrides an earlier one, so an event with a template and other handlers must list ``notify`` again.
-    found: dict[type[Event], list[EventHandler]] = {
-        # Webhooks must run first: they skip any change that is already in the roster.
-        **{event: [_WEBHOOKS, enter] for event in ROSTER_EVENTS},
-        MemberEndingAnnounced: [_WEBHOOKS],
-        MemberEndingRetracted: [_WEBHOOKS],
-        ContactsAnnounced: [save_contacts(sender)],
-        ContactsRestored: [each(restore_last_contacts)],
-        DataDeleted: [each(delete_copies)],
-        MatterStepNamed: [EventHandler(_keep, at_once=True)],
-        LetterSetAside: [EventHandler(_keep, at_once=True)],
-        MatterExplained: [EventHandler(_keep, at_once=True)],
-        OfficerChanged: [notify_of_officer_change(issuer), each(follow_officer)],
-        RulebookInForce: [each(save_rulebook_copy)],
-        DaysEntered: [each(follow_days)],
-        SystemDisconnected: [each(schedule_webhook_check)],
-        **{CATALOG[type].event: [notify] for type in TEMPLATES},
-        MandatesDisclaimed: [each(save_disclaimer), notify],
-        OfficerCodeReported: [notify, notify_of_2fa_change(issuer, own_words)],
-        MandateExpiring: [notify, notify_of_expired_mandate(issuer, sender)],
-    }
+    by_event: dict[type[Event], list[EventHandler]] = {}
+
+    def on(events: Iterable[type[Event]], handler: EventHandler) -> None:
+        for event in events:
+            by_event.setdefault(event, []).append(handler)
+
+    # Webhooks must run first: they skip any change that is already in the roster.
+    send_webhooks = EventHandler(_send_webhooks, at_once=True)
+    on([*ROSTER_EVENTS, MemberEndingAnnounced, MemberEndingRetracted], send_webhooks)
+    on(ROSTER_EVENTS, update_roster(issuer, sender))
+
+    # Follow the other services' data.
+    on([ContactsAnnounced], each(partial(save_contacts, sender=sender)))
+    on([ContactsRestored], each(restore_last_contacts))
+    on([DataDeleted], each(delete_copies))
+    on([MatterStepNamed, LetterSetAside, MatterExplained], EventHandler(_store_only, at_once=True))
+    on([OfficerChanged], each(partial(notify_of_officer_change, issuer=issuer)))
+    on([OfficerChanged], each(follow_officer))
+    on([RulebookInForce], each(save_rulebook_copy))
+    on([DaysEntered], each(follow_days))
+    on([SystemDisconnected], each(schedule_webhook_check))
+    on([MandatesDisclaimed], each(save_disclaimer))
+
+    # Each event that has a template becomes a notice.
+    notify = partial(notify_of_event, custom_wording=custom_wording, sends_mail=sender is not None)
+    on([CATALOG[event_type].event for event_type in TEMPLATES], each(notify))
+
+    # Some notices also go out as separate e-mails.
+    email_2fa = partial(notify_of_2fa_change, issuer=issuer, custom_wording=custom_wording)
+    on([OfficerCodeReported], each(email_2fa))
+    on([MandateExpiring], each(partial(notify_of_expired_mandate, issuer=issuer, sender=sender)))
     if sender is not None:
-        for event in (CircularBlocked, CircularCorrected, BulletinPublished):
-            found[event] = [notify, each(write_to_those_who_left)]
-        after_exit = notify_former_members(issuer, sender)
-        for answer in (PetitionAdvanced, PetitionCorrected, MatterUpdated, ResultPublished):
-            found[answer] = [*found[answer], after_exit]
-    return found
+        on([CircularBlocked, CircularCorrected, BulletinPublished], each(write_to_those_who_left))
+        on(
+            [PetitionAdvanced, PetitionCorrected, MatterUpdated, ResultPublished],
+            each(partial(notify_former_members, issuer=issuer, sender=sender)),
+        )
+
+    return by_event
