@@ -1,6 +1,6 @@
 """State machines defined by transition tables."""
 
-from collections.abc import Callable, Iterable, Mapping, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from enum import StrEnum
 from typing import Generic, TypeVar
 
@@ -27,42 +27,74 @@ Each action is mapped to the error that explains why.
 
 def withheld_by(check: Callable[[str], object], actions: Iterable[str]) -> Withheld:
     """Return the ``actions`` that ``check`` rejects but another person could take, each mapped to its error."""
-    found = {}
+    withheld = {}
     for action in actions:
         try:
             check(action)
         except Refusal as refusal:
             if refusal.who_can:
-                found[action] = refusal
-    return found
+                withheld[action] = refusal
+    return withheld
+
+
+SERVICE_ONLY: tuple[()] = ()
+"""The value of ``Transition.by`` for an action that only the service itself takes."""
+
+
+class Transition(Generic[S, A]):
+    """A row of a transition table.
+
+    Attributes:
+        action: The action that the row defines.
+        allowed_in: The states in which the action is possible.
+        leads_to: The next state, or None if the state does not change.
+        by: The capacities (roles) that may take the action.
+    """
+
+    def __init__(
+        self,
+        action: A,
+        *,
+        allowed_in: Sequence[S],
+        leads_to: S | None = None,
+        by: Iterable[StrEnum],
+    ) -> None:
+        self.action = action
+        self.allowed_in = allowed_in
+        self.leads_to = leads_to
+        self.by = frozenset(by)
 
 
 class Lifecycle(Generic[S, A]):
-    """A state machine, defined by a transition table that is simple enough for a lawyer to review.
-
-    Each row gives an action, its source states, its target state, and the capacities (roles) that may take it. An empty
-    target leaves the state unchanged. An action without capacities is taken only by the service itself.
+    """A state machine, defined by a transition table. The API lists ``allowed_actions`` in the order of its rows.
 
     Raises ``ValueError`` if an action has two targets from the same state, or if a state is unreachable.
     """
 
-    def __init__(self, name: str, start: S, *rows: tuple[A, str, str, str]) -> None:
+    def __init__(self, name: str, *, start: S, transitions: Iterable[Transition[S, A]]) -> None:
         self.name = name
         self.start = start
         self.states: type[S] = type(start)
+
         self.by: dict[A, frozenset[str]] = {}
         self._target: dict[tuple[S, A], S] = {}
         self._actions: dict[S, list[A]] = {state: [] for state in self.states}
-        for action, sources, target, by in rows:
-            self.by[action] = frozenset(by.split())
-            for source in map(self.states, sources.split()):
-                if (source, action) in self._target:
-                    raise ValueError(f"{name}: {action} has two targets from {source}")
-                self._target[source, action] = self.states(target or source)
-                self._actions[source].append(action)
+        for transition in transitions:
+            self._add(transition)
+
         unreachable = set(self.states) - {start} - set(self._target.values())
         if unreachable:
             raise ValueError(f"{name}: no action leads to {sorted(unreachable)}")
+
+    def _add(self, transition: Transition[S, A]) -> None:
+        action = transition.action
+        self.by[action] = transition.by
+
+        for source in map(self.states, transition.allowed_in):
+            if (source, action) in self._target:
+                raise ValueError(f"{self.name}: {action} has two targets from {source}")
+            self._target[source, action] = self.states(transition.leads_to or source)
+            self._actions[source].append(action)
 
     def after(self, state: S, action: A) -> S:
         """Return the state that ``action`` leads to from ``state``, or raise ``NotAllowedNow``."""
@@ -77,7 +109,7 @@ class Lifecycle(Generic[S, A]):
 
     def open_to(self, capacities: Set[str], state: S) -> list[str]:
         """Return the actions that a caller with any of ``capacities`` can take in ``state``."""
-        return [a.value for a in self._actions[state] if self.by[a] & capacities]
+        return [action.value for action in self._actions[state] if self.by[action] & capacities]
 
     def is_final(self, state: S) -> bool:
         """Check whether ``state`` is final, meaning that no action is possible in it."""
@@ -86,6 +118,7 @@ class Lifecycle(Generic[S, A]):
     def mermaid(self) -> str:
         """Render the transition table as a Mermaid state diagram."""
         lines = ["stateDiagram-v2", f"    [*] --> {self.start}"]
-        lines += [f"    {s} --> {t}: {a}" for (s, a), t in self._target.items()]
-        lines += [f"    {s} --> [*]" for s in self.states if self.is_final(s)]
+        for (source, action), target in self._target.items():
+            lines.append(f"    {source} --> {target}: {action}")
+        lines += [f"    {state} --> [*]" for state in self.states if self.is_final(state)]
         return "\n".join(lines)

@@ -15,7 +15,7 @@ from pydantic import SecretStr
 from pydantic_core import to_jsonable_python
 from pydantic_settings import BaseSettings
 
-from services.cases.docket.domain.lifecycle import DISPUTE
+from services.cases.docket.domain.procedures import DISPUTE
 from services.notifications.notices.domain.announcement import CitedCircular
 from services.notifications.notices.wording import TEMPLATES, NoticeRenderData, render_announcement
 from shared.contracts.amendments import ConventionDescribed

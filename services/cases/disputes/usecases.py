@@ -5,8 +5,9 @@ from dataclasses import replace
 
 from services.cases.disputes.errors import CommitmentInPast, TooFewParties
 from services.cases.docket.domain.acts import Acceptance, ActionInput, MediatorAssignment, Offer
-from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.rules import may_mediate
 from services.cases.docket.domain.settlement import (
     all_consent_to_mediation,

@@ -16,14 +16,9 @@ from starlette.responses import Response
 from services.cases.docket.domain.acts import INPUT_TYPES, ActionInput
 from services.cases.docket.domain.document import MAX_DOCUMENT_BYTES
 from services.cases.docket.domain.expulsion import proposed_effective_date
-from services.cases.docket.domain.lifecycle import (
-    VIOLATION_CASE,
-    Action,
-    Capacity,
-    Procedure,
-    procedure_of,
-)
+from services.cases.docket.domain.lifecycle import Action, Capacity, Procedure
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import VIOLATION_CASE, procedure_of
 from services.cases.docket.errors import CaseWaits, DocumentErased, NamesSecretUnit, WrongCapacity
 from services.cases.docket.schemas.bodies import EraseDocument, Statement
 from services.cases.docket.schemas.callers import find_callers

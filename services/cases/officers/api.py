@@ -12,7 +12,8 @@ from pydantic import Field
 
 from services.cases.docket.api import CurrentContext
 from services.cases.docket.domain.allowed_actions import ActionEvaluator
-from services.cases.docket.domain.lifecycle import DISPUTE, VIOLATION_CASE, Capacity, Procedure
+from services.cases.docket.domain.lifecycle import Capacity, Procedure
+from services.cases.docket.domain.procedures import DISPUTE, VIOLATION_CASE
 from services.cases.docket.schemas.views import MatterOut
 from services.cases.docket.store.alerts import count_conflicts_of_mediator
 from services.cases.docket.store.allowed_actions import matter_from_row

@@ -13,19 +13,16 @@ from sqlalchemy import Row
 
 from services.cases.docket.domain.acts import Takeover
 from services.cases.docket.domain.allowed_actions import ActionEvaluator
-from services.cases.docket.domain.lifecycle import (
+from services.cases.docket.domain.lifecycle import Action, Capacity, DisputeStatus, Procedure
+from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import (
     ASSESSMENT,
     DISPUTE,
     PROCEDURES,
     REPORT,
     VIOLATION_CASE,
-    Action,
-    Capacity,
-    DisputeStatus,
-    Procedure,
     procedure_of,
 )
-from services.cases.docket.domain.matter import Matter
 from services.cases.docket.store.alerts import conflicts_by
 from services.cases.docket.store.matters import (
     POOL,

@@ -7,8 +7,9 @@ from typing import Any
 
 from sqlalchemy import Row, Select, and_, any_, bindparam, exists, or_, select
 
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.work_reminders import OpenWork
 from services.cases.docket.store.allowed_actions import matter_from_row
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, kind_params, visible_matters

@@ -9,7 +9,7 @@ from datetime import date, datetime
 from enum import StrEnum
 
 from shared.kernel.actor import Actor, Issuer, Role, Subject
-from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.lifecycle import Lifecycle, Transition
 from shared.kernel.personal import Finding, KeptBecause, PlaceKind
 from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import working_days_after
@@ -133,13 +133,31 @@ class RequestAction(StrEnum):
     CLOSING = "closing"
 
 
-# fmt: off
-REQUEST = Lifecycle("deletion request", RequestStatus.SUBMITTED,
-    # action                 from         to          by
-    (RequestAction.DELETION, "submitted", "answered", "registrar"),
-    (RequestAction.CLOSING,  "submitted", "closed",   "registrar person"),
+class RequestCapacity(StrEnum):
+    """The capacity in which a caller acts on a deletion request."""
+
+    REGISTRAR = "registrar"
+    PERSON = "person"
+
+
+REQUEST = Lifecycle(
+    "deletion request",
+    start=RequestStatus.SUBMITTED,
+    transitions=[
+        Transition(
+            RequestAction.DELETION,
+            allowed_in=(RequestStatus.SUBMITTED,),
+            leads_to=RequestStatus.ANSWERED,
+            by=(RequestCapacity.REGISTRAR,),
+        ),
+        Transition(
+            RequestAction.CLOSING,
+            allowed_in=(RequestStatus.SUBMITTED,),
+            leads_to=RequestStatus.CLOSED,
+            by=(RequestCapacity.REGISTRAR, RequestCapacity.PERSON),
+        ),
+    ],
 )
-# fmt: on
 
 
 @dataclass(slots=True, kw_only=True)

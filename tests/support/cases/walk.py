@@ -12,7 +12,8 @@ from typing import Any
 from sqlalchemy import text
 
 from deploy.demo.caller import Caller
-from services.cases.docket.domain.lifecycle import PROCEDURES, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import PROCEDURES
 from services.cases.overview.usecases import replace_by_successor
 from shared.contracts.membership import Ending
 from shared.kernel.actor import Role, Scope

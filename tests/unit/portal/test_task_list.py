@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from services.cases.docket.domain.lifecycle import REPORT, VIOLATION_CASE
+from services.cases.docket.domain.procedures import REPORT, VIOLATION_CASE
 from services.portal.client.agenda import Agenda
 from services.portal.client.notifications.inbox import Heading
 from services.portal.views.circulars.inbox import DAILY_REMINDER, threads_of

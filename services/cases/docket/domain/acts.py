@@ -9,16 +9,13 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Literal
 
-from services.cases.docket.domain.lifecycle import (
+from services.cases.docket.domain.lifecycle import Action, AudienceKind, Capacity, Procedure
+from services.cases.docket.domain.procedures import (
     ASSESSMENT,
     DISPUTE,
     INSPECTION,
     REPORT,
     VIOLATION_CASE,
-    Action,
-    AudienceKind,
-    Capacity,
-    Procedure,
 )
 from shared.kernel.actor import Subject
 

@@ -6,9 +6,10 @@ A place is stored when a merger or reversal affects its matter. Later withdrawal
 
 from datetime import datetime
 
-from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Matter, Participant
 from services.cases.docket.domain.place import Handover, Place
+from services.cases.docket.domain.procedures import DISPUTE
 
 
 def places_in(matter: Matter, capacity: Capacity) -> list[Place]:

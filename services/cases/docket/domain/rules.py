@@ -34,17 +34,15 @@ from services.cases.docket.domain.deadlines import (
     pending_extension_request,
 )
 from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
     DISQUALIFYING_ACTIONS,
-    REPORT,
     SUSPENSION_KEY,
-    VIOLATION_CASE,
     Action,
     Capacity,
     CaseStatus,
     Procedure,
 )
 from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.reporters import BY_POST, authors_of
 from services.cases.docket.domain.review import (
     HEARING,

@@ -3,14 +3,13 @@
 A route's access rule cannot tell this, because it admits everyone who can take part in that kind of matter.
 """
 
-from services.cases.docket.domain.lifecycle import (
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import (
     ASSESSMENT,
     DISPUTE,
     INSPECTION,
     PROCEDURES,
     VIOLATION_CASE,
-    Action,
-    Capacity,
 )
 from services.cases.docket.domain.rules import outsider_capacities
 from services.cases.docket.domain.watched_days import reporting_capacities

@@ -15,7 +15,8 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
     Statement,
 )
-from services.cases.docket.domain.lifecycle import Action, procedure_of
+from services.cases.docket.domain.lifecycle import Action
+from services.cases.docket.domain.procedures import procedure_of
 from shared.db.base import ValueJson
 
 S = TypeVar("S")

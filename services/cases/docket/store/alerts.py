@@ -6,12 +6,11 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, literal_column, text
 
-from services.cases.docket.domain.lifecycle import (
+from services.cases.docket.domain.lifecycle import HANDLERS, SUSPENSION_KEY
+from services.cases.docket.domain.procedures import (
     FINISHED_CASE_STATUSES,
     FINISHED_STATUSES,
-    HANDLERS,
     PROCEDURES,
-    SUSPENSION_KEY,
 )
 from services.cases.docket.store.outsiders import sql_literals
 from shared.db.disclaimers import disclaimed_by

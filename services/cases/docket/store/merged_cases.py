@@ -5,7 +5,8 @@ The statements stay in their own dockets. A caller can read them as if they were
 
 from sqlalchemy import ColumnElement, Text, and_, any_, bindparam, func, select
 
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action
+from services.cases.docket.domain.lifecycle import Action
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.store.error_marks import IS_ERROR_MARK
 from services.cases.docket.tables import docket_entries, matters
 from shared.db.transaction import Reader, Transaction

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from typing import Literal, cast
 
-from services.cases.docket.domain.lifecycle import HANDLERS, procedure_of
+from services.cases.docket.domain.lifecycle import HANDLERS
+from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.alerts import is_hidden_from_an_officer
 from services.cases.docket.store.matters import get_matter
 from shared.contracts.cases import (

@@ -5,29 +5,27 @@ function returns the updated matter.
 """
 
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any, Generic, TypeVar, cast, get_args
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due, ErrorMark
 from services.cases.docket.domain.deadlines import deadlines_after, last_day_for_units
-from services.cases.docket.domain.docket import content_digest, head_after
+from services.cases.docket.domain.docket import DocketSeal, content_digest, head_after
 from services.cases.docket.domain.letters import Letter
 from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
     HANDLERS,
-    INSPECTION,
     ORGAN_DEADLINES,
     STORED_AS,
-    VIOLATION_CASE,
     Action,
     Capacity,
+    EntryAccess,
     Procedure,
-    Rule,
 )
 from services.cases.docket.domain.matter import Deadline, Entry, Matter, Participant
 from services.cases.docket.domain.notice_details import deadline_name_of, outcome_of
+from services.cases.docket.domain.procedures import DISPUTE, INSPECTION, VIOLATION_CASE
 from services.cases.docket.domain.reporters import addresses_to_notify
 from services.cases.docket.domain.rules import Act, check, outsider_capacities
 from services.cases.docket.domain.secrecy import is_officer_text_for_others
@@ -168,8 +166,15 @@ async def act(
     content: Content[ActionInput] = EMPTY,
 ) -> Matter:
     """Check and take ``action`` on a matter that is already locked, and return the updated matter."""
-    who = actor.subject, actor.member_id, is_from_outside(actor, matter.id)
-    requested = Act(action, content.payload, tx.now, tx.today, *who)
+    requested = Act(
+        action=action,
+        payload=content.payload,
+        now=tx.now,
+        today=tx.today,
+        subject=actor.subject,
+        member_id=actor.member_id,
+        is_from_outside=is_from_outside(actor, matter.id),
+    )
     status = check(matter, requested, capacities_of(matter, actor))
     return await record_action(tx, replace(matter, status=status), action, actor, content)
 
@@ -204,70 +209,158 @@ async def record_action(
     action: Action,
     actor: Actor | None,
     content: Content[ActionInput],
-    instead: Rule | None = None,
+    instead: EntryAccess | None = None,
 ) -> Matter:
     """Record an action that has already been authorized, and return the updated matter.
 
-    This checks the text for confidential names, appends the entry to the docket's hash chain, updates the deadlines,
-    and publishes the events that notify units. ``instead`` overrides the authors and readers defined in the lifecycle
-    table.
+    ``instead`` overrides the authors and readers that the procedure's table defines.
     """
-    rule, number = instead or matter.procedure.rules[action], matter.version + 1
-    subject, member_id = (actor.subject, actor.member_id) if actor else (None, None)
-    capacity = _capacity_for(matter, action, rule, actor)
-    readers = instead.visible_to if instead else matter.readers_of(action, content.payload)
-    if content.letter or is_officer_text_for_others(capacity, readers):
+    access = instead or _access_to(matter, action, content)
+    readers = access.visible_to
+    author = _author_of(matter, action, actor, access, content.letter)
+    if content.letter or is_officer_text_for_others(author.capacity, readers):
         await check_secrecy(tx, matter, action, readers, content.written_by_officer())
-    if content.letter:
-        member_id, capacity = content.letter.member_id, content.letter.capacity
+
     checksums = await check_exhibits(tx, matter, content.exhibits, actor)
-    salt = secrets.token_hex(16)
-    details = await _details_of(tx, matter, action, content)
-    digest = content_digest(salt, content.text, details, subject, member_id, checksums)
-    entry = Entry(number, action, tx.now, content.payload, subject, member_id)
-    stored = replace(entry, action=STORED_AS.get(action, action))
-    head = head_after(matter.head, number, stored.action, tx.now, capacity, digest)
-    written, chain = (content.text, details), (salt, digest, head)
-    await matters.add_entry(tx, matter.id, stored, capacity, readers, written=written, chain=chain)
-    in_dispute = matter.procedure is DISPUTE
-    await add_exhibits(tx, matter.id, number, content.exhibits, in_dispute=in_dispute)
+    entry, head = await _append_entry(
+        tx, matter, action, author=author, readers=readers, content=content, checksums=checksums
+    )
+
     rulebook = await rulebook_of(tx, matter)
     # Offers are tracked once accepted, and an officer cannot commit a member to anything.
     if (matter.procedure is VIOLATION_CASE or instead) and not content.letter:
-        # Minutes begin with today's date.
-        lines = parse_dated_lines(content.text, tx.today + timedelta(days=1))
-        await watch_lines(tx, matter.id, number, lines, rulebook)
+        await _track_commitments(tx, matter, entry, content.text, rulebook)
+    deadlines = await _update_deadlines(tx, matter, entry, rulebook)
+
+    updated = _with_entry(matter, entry, head=head, readers=readers, deadlines=deadlines)
+    await matters.save_matter(tx, updated)
+
+    await track_posting(tx, updated)
+    await sync_cancellation(tx, matter, updated, rulebook, action)
+    if updated.procedure is DISPUTE and DISPUTE.is_final(updated.status):
+        await matters.delete_participant(tx, updated.id, matters.POOL)
+
+    await _publish(tx, updated, readers, deadlines, content)
+    return updated
+
+
+@dataclass(frozen=True, slots=True)
+class _EntryAuthor:
+    """The person who adds an entry, with the member and capacity that it counts for. Empty for the service itself."""
+
+    subject: Subject | None = None
+    member_id: str | None = None
+    capacity: Capacity | None = None
+
+
+def _access_to(matter: Matter, action: Action, content: Content[ActionInput]) -> EntryAccess:
+    return EntryAccess(
+        by=matter.procedure.rules[action].by,
+        visible_to=matter.readers_of(action, content.payload),
+    )
+
+
+def _author_of(
+    matter: Matter, action: Action, actor: Actor | None, access: EntryAccess, letter: Letter | None
+) -> _EntryAuthor:
+    """Return the author of a new entry. A letter that an officer records counts for the member that sent it."""
+    if letter:
+        officer = actor.subject if actor else None
+        return _EntryAuthor(officer, letter.member_id, letter.capacity)
+    if actor is None:
+        return _EntryAuthor()
+
+    capacities = capacities_of(matter, actor) & access.by
+    capacities |= outsider_capacities(is_from_outside(actor, matter.id), action)
+    return _EntryAuthor(actor.subject, actor.member_id, min(capacities, default=None))
+
+
+async def _append_entry(
+    tx: Transaction,
+    matter: Matter,
+    action: Action,
+    *,
+    author: _EntryAuthor,
+    readers: frozenset[Capacity],
+    content: Content[ActionInput],
+    checksums: Iterable[str],
+) -> tuple[Entry[ActionInput], str]:
+    """Store a new entry with its files in the docket's hash chain. Return the entry and the chain's new head."""
+    entry = Entry(
+        number=matter.version + 1,
+        action=action,
+        entered_at=tx.now,
+        payload=content.payload,
+        subject=author.subject,
+        member_id=author.member_id,
+    )
+    stored = _readable_by_earlier_releases(entry)
+    details = await _details_of(tx, matter, action, content)
+
+    salt = secrets.token_hex(16)
+    digest = content_digest(
+        salt, content.text, details, author.subject, author.member_id, checksums
+    )
+    head = head_after(matter.head, stored.number, stored.action, tx.now, author.capacity, digest)
+
+    await matters.add_entry(
+        tx,
+        matter.id,
+        stored,
+        capacity=author.capacity,
+        readers=readers,
+        text=content.text,
+        details=details,
+        seal=DocketSeal(salt, digest, head),
+    )
+    in_dispute = matter.procedure is DISPUTE
+    await add_exhibits(tx, matter.id, entry.number, content.exhibits, in_dispute=in_dispute)
+    return entry, head
+
+
+def _readable_by_earlier_releases(entry: Entry[ActionInput]) -> Entry[ActionInput]:
+    """Return the entry with an action that earlier releases can read from ``docket_entries`` after a rollback."""
+    return replace(entry, action=STORED_AS.get(entry.action, entry.action))
+
+
+async def _track_commitments(
+    tx: Transaction, matter: Matter, entry: Entry[ActionInput], text: str | None, rulebook: Rulebook
+) -> None:
+    """Track each line of the entry's text that has a future date as a commitment."""
+    tomorrow = tx.today + timedelta(days=1)  # minutes begin with today's date
+    lines = parse_dated_lines(text, tomorrow)
+    await watch_lines(tx, matter.id, entry.number, lines, rulebook)
+
+
+async def _update_deadlines(
+    tx: Transaction, matter: Matter, entry: Entry[ActionInput], rulebook: Rulebook
+) -> list[Deadline]:
+    """Save and return the deadlines that the entry starts, moves or meets."""
     changed = deadlines_after(
-        matter, action, content.payload, rulebook, tx.now, tx.zone, party=member_id
+        matter, entry.action, entry.payload, rulebook, tx.now, tx.zone, party=entry.member_id
     )
     for deadline in changed:
         await matters.save_deadline(tx, matter.id, deadline)
-    before = matter
-    matter = replace(
+    return changed
+
+
+def _with_entry(
+    matter: Matter,
+    entry: Entry[ActionInput],
+    *,
+    head: str,
+    readers: frozenset[Capacity],
+    deadlines: list[Deadline],
+) -> Matter:
+    changed = {deadline.rule: deadline for deadline in deadlines}
+    return replace(
         matter,
-        version=number,
+        version=entry.number,
         visible_to=matter.visible_to | readers,
         head=head,
         entries=[*matter.entries, entry],
-        deadlines={**matter.deadlines, **{d.rule: d for d in changed}},
+        deadlines={**matter.deadlines, **changed},
     )
-    await matters.save_matter(tx, matter)
-    await track_posting(tx, matter)
-    await sync_cancellation(tx, before, matter, rulebook, action)
-    if in_dispute and DISPUTE.is_final(matter.status):
-        await matters.delete_participant(tx, matter.id, matters.POOL)
-    await _publish(tx, matter, readers, changed, content)
-    return matter
-
-
-def _capacity_for(
-    matter: Matter, action: Action, rule: Rule, actor: Actor | None
-) -> Capacity | None:
-    """Return the capacity in which ``actor`` takes an action, or None for the service itself."""
-    if actor is None:
-        return None
-    lent = outsider_capacities(is_from_outside(actor, matter.id), action)
-    return min(capacities_of(matter, actor) & rule.by | lent, default=None)
 
 
 async def _details_of(

@@ -1,7 +1,7 @@
 """Marks a recorded letter in a violation case as entered in error."""
 
 from services.cases.docket.domain.error_marks import mark_for
-from services.cases.docket.domain.lifecycle import Action, Capacity, Rule
+from services.cases.docket.domain.lifecycle import Action, Capacity, EntryAccess
 from services.cases.docket.domain.matter import Matter
 from services.cases.docket.errors import WrongCapacity
 from services.cases.docket.store.matters import lock_matter
@@ -10,11 +10,9 @@ from services.cases.docket.usecases.docket import Content, capacities_of, record
 from shared.db.transaction import Transaction
 from shared.kernel.actor import Actor
 
-_MARK_RULE = Rule(
+_MARK_ACCESS = EntryAccess(
     by=frozenset({Capacity.ORGAN}),
     visible_to=frozenset({Capacity.ORGAN, Capacity.RESPONDENT}),
-    starts=(),
-    meets=(),
 )
 
 
@@ -31,7 +29,7 @@ async def mark_letter(
         raise WrongCapacity
     mark = Content(payload=mark_for(matter, number))
 
-    matter = await record_action(tx, matter, Action.REMINDER, actor, mark, instead=_MARK_RULE)
+    matter = await record_action(tx, matter, Action.REMINDER, actor, mark, instead=_MARK_ACCESS)
     matter = await record_action(tx, matter, Action.NOTE, actor, Content(reason))
 
     await report_error_mark(tx, case_id, actor)

@@ -8,8 +8,9 @@ from datetime import date
 from typing import TypeVar
 
 from services.cases.docket.domain.acts import NOTHING, ActionInput, Due
-from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity, Rule
+from services.cases.docket.domain.lifecycle import Action, Capacity, EntryAccess
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.watched_days import (
     closing_capacities,
     reporting_capacities,
@@ -86,7 +87,7 @@ async def review_day(
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
     return await record_action(
-        tx, matter, Action.REMINDER, actor, content, Rule(own, readers, (), ())
+        tx, matter, Action.REMINDER, actor, content, EntryAccess(by=own, visible_to=readers)
     )
 
 

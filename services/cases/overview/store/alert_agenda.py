@@ -7,7 +7,8 @@ from typing import Any
 
 from sqlalchemy import ARRAY, Select, Text, any_, bindparam, or_, select
 
-from services.cases.docket.domain.lifecycle import DISPUTE, Capacity, procedure_of
+from services.cases.docket.domain.lifecycle import Capacity
+from services.cases.docket.domain.procedures import DISPUTE, procedure_of
 from services.cases.docket.store.alerts import open_alerts
 from services.cases.docket.store.views import IS_ASSIGNED, IS_ASSIGNED_TO_CALLER, title_for
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to

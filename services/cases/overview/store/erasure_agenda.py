@@ -7,7 +7,8 @@ from typing import Any
 from sqlalchemy import Select, and_, select
 from sqlalchemy.dialects.postgresql import distinct_on
 
-from services.cases.docket.domain.lifecycle import Capacity, procedure_of
+from services.cases.docket.domain.lifecycle import Capacity
+from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.visibility import CallerTraits, caller_params, visible_to
 from services.cases.docket.tables import docket_entries, documents, exhibits, matters
 from shared.db.rulebooks import rulebook_in_force

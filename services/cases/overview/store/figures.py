@@ -6,14 +6,16 @@ from sqlalchemy import Date, Select, cast, exists, func, select, tuple_
 
 from services.cases.docket.domain.acts import Verdict
 from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
-    FINISHED_CASE_STATUSES,
     ORGAN_DEADLINES,
-    REPORT,
     REQUIRED_OFFICER,
     SUSPENSION_KEY,
-    VIOLATION_CASE,
     Procedure,
+)
+from services.cases.docket.domain.procedures import (
+    DISPUTE,
+    FINISHED_CASE_STATUSES,
+    REPORT,
+    VIOLATION_CASE,
 )
 from services.cases.docket.store.views import IS_CURRENT_PARTICIPANT, IS_OVERDUE
 from services.cases.docket.tables import deadlines, docket_entries, matters, participants

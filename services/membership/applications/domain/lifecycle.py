@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from services.membership.members.domain.lifecycle import ApplicationStatus
-from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.lifecycle import Lifecycle, Transition
 
 
 class ApplicationAction(StrEnum):
@@ -25,25 +25,113 @@ class ApplicationAction(StrEnum):
     REOPENING = "reopening"
 
 
-_S, _A = ApplicationStatus, ApplicationAction
+class ApplicationCapacity(StrEnum):
+    """The capacity in which a caller acts on an application."""
 
-# fmt: off
-APPLICATION = Lifecycle("application", _S.SUBMITTED,
-    # action              from                           to           by
-    (_A.RETURNING,        "submitted",                   "returned",  "registrar"),
-    (_A.RESUBMISSION,     "returned",                    "submitted", "applicant"),
-    (_A.SUCCESSION,       "submitted approved",          "submitted", "applicant"),
-    (_A.MANDATE,          "submitted returned approved", "",          "applicant"),
-    (_A.APPROVAL,         "submitted",                   "approved",  "registrar"),
-    (_A.REFUSAL,          "submitted returned",          "refused",   "registrar"),
-    (_A.INSTRUMENT,       "approved",                    "acceded",   "signatory"),
-    (_A.RETRACTION,       "submitted returned approved", "retracted", "applicant"),
-    (_A.CLOSING,          "submitted returned approved", "closed",    "registrar"),
-    (_A.PAPER_SUBMISSION, "approved",                    "",          "applicant"),
-    (_A.PAPER_RETURN,     "approved",                    "",          "registrar"),
-    (_A.PAPER_SIGNATURE,  "approved",                    "acceded",   "registrar"),
-    (_A.CORRECTION,       "refused",                     "",          "registrar"),
-    (_A.REOPENING,        "refused",                     "submitted", "registrar"),
+    REGISTRAR = "registrar"
+    APPLICANT = "applicant"
+    SIGNATORY = "signatory"
+
+
+APPLICATION = Lifecycle(
+    "application",
+    start=ApplicationStatus.SUBMITTED,
+    transitions=[
+        Transition(
+            ApplicationAction.RETURNING,
+            allowed_in=(ApplicationStatus.SUBMITTED,),
+            leads_to=ApplicationStatus.RETURNED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.RESUBMISSION,
+            allowed_in=(ApplicationStatus.RETURNED,),
+            leads_to=ApplicationStatus.SUBMITTED,
+            by=(ApplicationCapacity.APPLICANT,),
+        ),
+        Transition(
+            ApplicationAction.SUCCESSION,
+            allowed_in=(ApplicationStatus.SUBMITTED, ApplicationStatus.APPROVED),
+            leads_to=ApplicationStatus.SUBMITTED,
+            by=(ApplicationCapacity.APPLICANT,),
+        ),
+        Transition(
+            ApplicationAction.MANDATE,
+            allowed_in=(
+                ApplicationStatus.SUBMITTED,
+                ApplicationStatus.RETURNED,
+                ApplicationStatus.APPROVED,
+            ),
+            by=(ApplicationCapacity.APPLICANT,),
+        ),
+        Transition(
+            ApplicationAction.APPROVAL,
+            allowed_in=(ApplicationStatus.SUBMITTED,),
+            leads_to=ApplicationStatus.APPROVED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.REFUSAL,
+            allowed_in=(ApplicationStatus.SUBMITTED, ApplicationStatus.RETURNED),
+            leads_to=ApplicationStatus.REFUSED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.INSTRUMENT,
+            allowed_in=(ApplicationStatus.APPROVED,),
+            leads_to=ApplicationStatus.ACCEDED,
+            by=(ApplicationCapacity.SIGNATORY,),
+        ),
+        Transition(
+            ApplicationAction.RETRACTION,
+            allowed_in=(
+                ApplicationStatus.SUBMITTED,
+                ApplicationStatus.RETURNED,
+                ApplicationStatus.APPROVED,
+            ),
+            leads_to=ApplicationStatus.RETRACTED,
+            by=(ApplicationCapacity.APPLICANT,),
+        ),
+        Transition(
+            ApplicationAction.CLOSING,
+            allowed_in=(
+                ApplicationStatus.SUBMITTED,
+                ApplicationStatus.RETURNED,
+                ApplicationStatus.APPROVED,
+            ),
+            leads_to=ApplicationStatus.CLOSED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.PAPER_SUBMISSION,
+            allowed_in=(ApplicationStatus.APPROVED,),
+            by=(ApplicationCapacity.APPLICANT,),
+        ),
+        Transition(
+            ApplicationAction.PAPER_RETURN,
+            allowed_in=(ApplicationStatus.APPROVED,),
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.PAPER_SIGNATURE,
+            allowed_in=(ApplicationStatus.APPROVED,),
+            leads_to=ApplicationStatus.ACCEDED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.CORRECTION,
+            allowed_in=(ApplicationStatus.REFUSED,),
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+        Transition(
+            ApplicationAction.REOPENING,
+            allowed_in=(ApplicationStatus.REFUSED,),
+            leads_to=ApplicationStatus.SUBMITTED,
+            by=(ApplicationCapacity.REGISTRAR,),
+        ),
+    ],
 )
 
-IN_PROGRESS_STATUSES = frozenset({_S.SUBMITTED, _S.RETURNED, _S.APPROVED})
+IN_PROGRESS_STATUSES = frozenset(
+    {ApplicationStatus.SUBMITTED, ApplicationStatus.RETURNED, ApplicationStatus.APPROVED}
+)

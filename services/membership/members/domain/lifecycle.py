@@ -4,7 +4,7 @@ from enum import StrEnum
 
 from services.membership.register.domain.period import Ending
 from services.membership.register.domain.rules import MembershipStatus
-from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.lifecycle import SERVICE_ONLY, Lifecycle, Transition
 
 
 class ApplicationStatus(StrEnum):
@@ -42,37 +42,117 @@ class MemberAction(StrEnum):
     RETURN = "return"
 
 
-_M = MemberAction
+class MemberCapacity(StrEnum):
+    """The capacity in which a caller acts on a member."""
+
+    REGISTRAR = "registrar"
+    REPRESENTATIVE = "representative"
+
 
 MEMBER = Lifecycle(
     "member",
-    MembershipStatus.MEMBER,
-    # action                           from      to        by
-    (_M.CHANGE, "member", "", "registrar representative"),
-    (_M.CLAIM_CODE, "member", "", "registrar"),
-    (_M.MERGER, "member", "", "registrar"),
-    (_M.MERGER_RETRACTION, "member", "", "registrar"),
-    (_M.DISSOLUTION, "member", "", "registrar"),
-    (_M.DISSOLUTION_RETRACTION, "member", "", "registrar"),
-    (_M.WRITTEN_WITHDRAWAL, "member", "", "registrar"),
-    (_M.WRITTEN_WITHDRAWAL_RETRACTION, "member", "", "registrar"),
-    (_M.WITHDRAWAL, "member", "", "representative"),
-    (_M.WITHDRAWAL_RETRACTION, "member ceased", "member", "representative"),
-    (_M.REPRESENTATIVES, "member", "", "representative"),
-    (_M.TAKEOVER, "member", "", "representative"),
-    (_M.CERTIFICATES, "member", "", "registrar representative"),
-    (_M.CORRECTION, "member", "", "registrar"),
-    (_M.CORRECTION_CONFIRMATION, "member", "", "registrar"),
-    (_M.CORRECTION_RETRACTION, "member", "", "registrar"),
-    (_M.ENDING, "member", "ceased", ""),
-    (_M.RETURN, "ceased", "member", ""),
+    start=MembershipStatus.MEMBER,
+    transitions=[
+        Transition(
+            MemberAction.CHANGE,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR, MemberCapacity.REPRESENTATIVE),
+        ),
+        Transition(
+            MemberAction.CLAIM_CODE,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.MERGER,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.MERGER_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.DISSOLUTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.DISSOLUTION_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.WRITTEN_WITHDRAWAL,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.WRITTEN_WITHDRAWAL_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.WITHDRAWAL,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REPRESENTATIVE,),
+        ),
+        Transition(
+            MemberAction.WITHDRAWAL_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER, MembershipStatus.CEASED),
+            leads_to=MembershipStatus.MEMBER,
+            by=(MemberCapacity.REPRESENTATIVE,),
+        ),
+        Transition(
+            MemberAction.REPRESENTATIVES,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REPRESENTATIVE,),
+        ),
+        Transition(
+            MemberAction.TAKEOVER,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REPRESENTATIVE,),
+        ),
+        Transition(
+            MemberAction.CERTIFICATES,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR, MemberCapacity.REPRESENTATIVE),
+        ),
+        Transition(
+            MemberAction.CORRECTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.CORRECTION_CONFIRMATION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.CORRECTION_RETRACTION,
+            allowed_in=(MembershipStatus.MEMBER,),
+            by=(MemberCapacity.REGISTRAR,),
+        ),
+        Transition(
+            MemberAction.ENDING,
+            allowed_in=(MembershipStatus.MEMBER,),
+            leads_to=MembershipStatus.CEASED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            MemberAction.RETURN,
+            allowed_in=(MembershipStatus.CEASED,),
+            leads_to=MembershipStatus.MEMBER,
+            by=SERVICE_ONLY,
+        ),
+    ],
 )
-# fmt: on
 
 RETRACTIONS = {
-    _M.MERGER_RETRACTION: Ending.MERGED,
-    _M.DISSOLUTION_RETRACTION: Ending.DISSOLVED,
-    _M.WRITTEN_WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
-    _M.WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
+    MemberAction.MERGER_RETRACTION: Ending.MERGED,
+    MemberAction.DISSOLUTION_RETRACTION: Ending.DISSOLVED,
+    MemberAction.WRITTEN_WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
+    MemberAction.WITHDRAWAL_RETRACTION: Ending.WITHDRAWN,
 }
 """Maps each retraction action to the kind of termination that must be pending for it to be available."""

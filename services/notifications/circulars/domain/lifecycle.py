@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.lifecycle import Lifecycle, Transition
 
 
 class CircularStatus(StrEnum):
@@ -27,17 +27,59 @@ class CircularAction(StrEnum):
     DISCARDING = "discarding"
 
 
-_A = CircularAction
+class CircularCapacity(StrEnum):
+    """The capacity in which a caller acts on a circular."""
 
-# fmt: off
-CIRCULAR = Lifecycle("circular", CircularStatus.DRAFT,
-    # action           from               to           by
-    (_A.DRAFT,        "draft",           "",          "secretary"),
-    (_A.SCHEDULING,   "draft scheduled", "scheduled", "secretary"),
-    (_A.UNSCHEDULING, "scheduled",       "draft",     "secretary"),
-    (_A.ISSUE,        "draft scheduled", "issued",    "secretary"),
-    (_A.CORRECTION,   "issued",          "",          "secretary"),
-    (_A.REMINDER,     "issued",          "",          "secretary"),
-    (_A.BLOCKING,     "issued",          "",          "secretary"),
-    (_A.DISCARDING,   "draft",           "discarded", "secretary"),
+    SECRETARY = "secretary"
+
+
+CIRCULAR = Lifecycle(
+    "circular",
+    start=CircularStatus.DRAFT,
+    transitions=[
+        Transition(
+            CircularAction.DRAFT,
+            allowed_in=(CircularStatus.DRAFT,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.SCHEDULING,
+            allowed_in=(CircularStatus.DRAFT, CircularStatus.SCHEDULED),
+            leads_to=CircularStatus.SCHEDULED,
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.UNSCHEDULING,
+            allowed_in=(CircularStatus.SCHEDULED,),
+            leads_to=CircularStatus.DRAFT,
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.ISSUE,
+            allowed_in=(CircularStatus.DRAFT, CircularStatus.SCHEDULED),
+            leads_to=CircularStatus.ISSUED,
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.CORRECTION,
+            allowed_in=(CircularStatus.ISSUED,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.REMINDER,
+            allowed_in=(CircularStatus.ISSUED,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.BLOCKING,
+            allowed_in=(CircularStatus.ISSUED,),
+            by=(CircularCapacity.SECRETARY,),
+        ),
+        Transition(
+            CircularAction.DISCARDING,
+            allowed_in=(CircularStatus.DRAFT,),
+            leads_to=CircularStatus.DISCARDED,
+            by=(CircularCapacity.SECRETARY,),
+        ),
+    ],
 )

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from shared.kernel.lifecycle import Lifecycle
+from shared.kernel.lifecycle import SERVICE_ONLY, Lifecycle, Transition
 
 
 class EndpointStatus(StrEnum):
@@ -36,45 +36,161 @@ class EndpointAction(StrEnum):
     REVIVAL = "revival"
 
 
-_E = EndpointAction
+class EndpointCapacity(StrEnum):
+    """The capacity in which a caller acts on an endpoint."""
+
+    OWNER = "owner"
+    WATCHER = "watcher"
+
 
 ENDPOINT = Lifecycle(
     "endpoint",
-    EndpointStatus.UNVERIFIED,
-    # action              from                         to            by
-    (_E.CHANGE, "unverified active disabled", "", "owner"),
-    (_E.SECRET_ROTATION, "unverified active", "", "owner"),
-    (_E.TEST_EVENT, "active", "", "owner"),
-    (_E.RECOVERY, "unverified active", "", "owner"),
-    (_E.ENABLING, "unverified disabled", "unverified", "owner"),
-    (_E.VERIFICATION, "unverified", "active", ""),
-    (_E.MOVE, "unverified active disabled", "unverified", ""),
-    (_E.DISABLING, "unverified active", "disabled", "owner"),
-    (_E.RETIREMENT, "unverified active disabled", "retired", ""),
-    (_E.REVIVAL, "retired", "active", ""),
+    start=EndpointStatus.UNVERIFIED,
+    transitions=[
+        Transition(
+            EndpointAction.CHANGE,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.SECRET_ROTATION,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.TEST_EVENT,
+            allowed_in=(EndpointStatus.ACTIVE,),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.RECOVERY,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.ENABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.UNVERIFIED,
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.VERIFICATION,
+            allowed_in=(EndpointStatus.UNVERIFIED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.MOVE,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.UNVERIFIED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.DISABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            leads_to=EndpointStatus.DISABLED,
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.RETIREMENT,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.RETIRED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.REVIVAL,
+            allowed_in=(EndpointStatus.RETIRED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=SERVICE_ONLY,
+        ),
+    ],
 )
 
 ROBOT = Lifecycle(
     "group robot",
-    EndpointStatus.UNVERIFIED,
-    # action           from                          to            by
-    (_E.CONFIRMATION, "unverified", "active", "owner"),
-    (_E.CHANGE, "unverified active disabled", "", "owner"),
-    (_E.TEST_EVENT, "active", "", "owner"),
-    (_E.RECOVERY, "unverified active", "", "owner"),
-    (_E.ENABLING, "unverified disabled", "unverified", "owner"),
-    (_E.DISABLING, "unverified active", "disabled", "owner"),
-    (_E.RETIREMENT, "unverified active disabled", "retired", ""),
-    (_E.REVIVAL, "retired", "active", ""),
+    start=EndpointStatus.UNVERIFIED,
+    transitions=[
+        Transition(
+            EndpointAction.CONFIRMATION,
+            allowed_in=(EndpointStatus.UNVERIFIED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.CHANGE,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.TEST_EVENT,
+            allowed_in=(EndpointStatus.ACTIVE,),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.RECOVERY,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.ENABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.UNVERIFIED,
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.DISABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            leads_to=EndpointStatus.DISABLED,
+            by=(EndpointCapacity.OWNER,),
+        ),
+        Transition(
+            EndpointAction.RETIREMENT,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.RETIRED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.REVIVAL,
+            allowed_in=(EndpointStatus.RETIRED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=SERVICE_ONLY,
+        ),
+    ],
 )
 
 ADDRESS = Lifecycle(
     "contact address",
-    EndpointStatus.UNVERIFIED,
-    # action           from                          to            by
-    (_E.ENABLING, "unverified disabled", "unverified", "owner watcher"),
-    (_E.VERIFICATION, "unverified", "active", ""),
-    (_E.DISABLING, "unverified active", "disabled", ""),
-    (_E.RETIREMENT, "unverified active disabled", "retired", ""),
-    (_E.REVIVAL, "retired", "active", ""),
+    start=EndpointStatus.UNVERIFIED,
+    transitions=[
+        Transition(
+            EndpointAction.ENABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.UNVERIFIED,
+            by=(EndpointCapacity.OWNER, EndpointCapacity.WATCHER),
+        ),
+        Transition(
+            EndpointAction.VERIFICATION,
+            allowed_in=(EndpointStatus.UNVERIFIED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.DISABLING,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE),
+            leads_to=EndpointStatus.DISABLED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.RETIREMENT,
+            allowed_in=(EndpointStatus.UNVERIFIED, EndpointStatus.ACTIVE, EndpointStatus.DISABLED),
+            leads_to=EndpointStatus.RETIRED,
+            by=SERVICE_ONLY,
+        ),
+        Transition(
+            EndpointAction.REVIVAL,
+            allowed_in=(EndpointStatus.RETIRED,),
+            leads_to=EndpointStatus.ACTIVE,
+            by=SERVICE_ONLY,
+        ),
+    ],
 )

@@ -26,7 +26,7 @@ from deploy.backups.archive import restore
 from deploy.demo.caller import Caller, path_of
 from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
-from services.cases.docket.domain.lifecycle import procedure_of
+from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.acts import action_in
 from shared.http.docs.json_schema import ref_name, schemas_of
 from shared.service import ALL_PARTS, Part, Service

@@ -15,9 +15,6 @@ from services.cases.docket.domain.acts import (
     ServedAllegations,
 )
 from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
-    REPORT,
-    VIOLATION_CASE,
     Action,
     Capacity,
     CaseStatus,
@@ -25,6 +22,7 @@ from services.cases.docket.domain.lifecycle import (
     ReportStatus,
 )
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.review import HEARING, RESPONSE
 from services.cases.docket.domain.rules import check, handles_no_opposite_case
 from shared.kernel.errors import Refusal

@@ -3,8 +3,9 @@
 import pytest
 
 from services.cases.docket.domain.allowed_actions import ActionEvaluator
-from services.cases.docket.domain.lifecycle import INSPECTION, REPORT, Capacity, ReportStatus
+from services.cases.docket.domain.lifecycle import Capacity, ReportStatus
 from services.cases.docket.domain.matter import Matter
+from services.cases.docket.domain.procedures import INSPECTION, REPORT
 from tests.unit.cases.examples import NOW, OFFICER, A, a_deadline, a_matter
 
 

@@ -28,17 +28,9 @@ from services.cases.docket.domain.deadlines import (
     reminders_of,
     replay,
 )
-from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
-    INSPECTION,
-    REPORT,
-    SUSPENSION_KEY,
-    VIOLATION_CASE,
-    Action,
-    AudienceKind,
-    Capacity,
-)
+from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action, AudienceKind, Capacity
 from services.cases.docket.domain.matter import Deadline
+from services.cases.docket.domain.procedures import DISPUTE, INSPECTION, REPORT, VIOLATION_CASE
 from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
 from shared.kernel.rulebook import REFERENCE_RULEBOOK as RULES
 from tests.unit.cases.examples import NOW, OFFICER, TODAY, A, B, C, a_deadline, a_matter, an_entry

@@ -16,15 +16,9 @@ from services.cases.docket.domain.deadlines import (
     last_day_for_units,
     with_next_reminder,
 )
-from services.cases.docket.domain.lifecycle import (
-    DEADLINES,
-    DISPUTE,
-    PROCEDURES,
-    VIOLATION_CASE,
-    Action,
-    Capacity,
-)
+from services.cases.docket.domain.lifecycle import DEADLINES, Action, Capacity
 from services.cases.docket.domain.matter import Deadline, Matter
+from services.cases.docket.domain.procedures import DISPUTE, PROCEDURES, VIOLATION_CASE
 from shared.kernel.rulebook import REFERENCE_RULEBOOK, Entry, Rulebook
 from shared.kernel.time_limits import Term
 from tests.unit.cases.examples import NOW, A, B, C, a_deadline, a_matter, an_entry

@@ -4,7 +4,8 @@ import pytest
 
 from services.cases.docket.domain.acts import Statement
 from services.cases.docket.domain.error_marks import mark_for
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action
+from services.cases.docket.domain.lifecycle import Action
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.errors import DoneBefore, NotARecordedLetter
 from tests.unit.cases.examples import TODAY, A, a_matter, an_entry
 

@@ -12,7 +12,8 @@ from services.cases.docket.domain.expulsion import (
     proposed_effective_date,
     was_stayed,
 )
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, CaseStatus
+from services.cases.docket.domain.lifecycle import Action, CaseStatus
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.review import RECONSIDERATION
 from shared.kernel.rulebook import REFERENCE_RULEBOOK
 from tests.unit.cases.examples import TODAY, a_deadline, a_matter, an_entry

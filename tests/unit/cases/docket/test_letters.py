@@ -6,7 +6,8 @@ from datetime import timedelta
 import pytest
 
 from services.cases.docket.domain.letters import came_in_time
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.review import HEARING, RESPONSE
 from services.cases.docket.errors import ReceiptOutOfRange
 from shared.kernel.rulebook import REFERENCE_RULEBOOK

@@ -2,15 +2,12 @@
 
 import pytest
 
-from services.cases.docket.domain.lifecycle import (
+from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus, Procedure
+from services.cases.docket.domain.procedures import (
     DISPUTE,
     PROCEDURES,
     REPORT,
     VIOLATION_CASE,
-    Action,
-    Capacity,
-    CaseStatus,
-    Procedure,
     procedure_of,
 )
 

@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from services.cases.docket.domain.acts import NOTHING, Due
-from services.cases.docket.domain.lifecycle import REPORT, VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import REPORT, VIOLATION_CASE
 from tests.unit.cases.examples import NOW, OFFICER, A, C, a_matter
 
 CASE = a_matter(VIOLATION_CASE, {C: Capacity.RESPONDENT, str(OFFICER): Capacity.INVESTIGATOR})

@@ -9,15 +9,9 @@ import pytest
 from services.cases.docket import errors
 from services.cases.docket.domain import acts, rules
 from services.cases.docket.domain.involvement import Involvement
-from services.cases.docket.domain.lifecycle import (
-    DISPUTE,
-    REPORT,
-    VIOLATION_CASE,
-    Action,
-    Capacity,
-    CaseStatus,
-)
+from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
 from services.cases.docket.domain.matter import Entry, Matter, Participant
+from services.cases.docket.domain.procedures import DISPUTE, REPORT, VIOLATION_CASE
 from tests.unit.cases.examples import (
     DECIDER,
     NOW,

@@ -3,7 +3,7 @@
 import pytest
 
 from services.cases.docket.domain.involvement import Involvement
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 
 FACTS = ("accused", "accused_in_file", "was_contested")
 

@@ -3,10 +3,11 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from services.cases.docket.domain.lifecycle import DISPUTE, Capacity
+from services.cases.docket.domain.lifecycle import Capacity
 from services.cases.docket.domain.matter import Participant
 from services.cases.docket.domain.place import Handover, Place, Reversal
 from services.cases.docket.domain.place_history import places_in
+from services.cases.docket.domain.procedures import DISPUTE
 from tests.unit.cases.examples import NOW, a_matter
 
 DAY = timedelta(days=1)

@@ -2,7 +2,8 @@
 
 import pytest
 
-from services.cases.docket.domain.lifecycle import REPORT, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import REPORT
 from services.cases.docket.domain.reporters import BY_POST, Sender, addresses_to_notify
 from shared.kernel.actor import Subject
 from tests.unit.cases.examples import OFFICER, A, a_matter

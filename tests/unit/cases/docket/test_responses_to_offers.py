@@ -7,8 +7,9 @@ import pytest
 
 from services.cases.docket import errors
 from services.cases.docket.domain.acts import Acceptance, Offer, OfferRefusal
-from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.rules import Act, check
 from services.cases.docket.domain.settlement import check_accepts_for_one_side, concludes_dispute
 from shared.kernel.actor import Subject

@@ -14,8 +14,9 @@ from services.cases.docket.domain.acts import (
     Reopening,
     ServedAllegations,
 )
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from tests.unit.cases.examples import (
     NOW,
     TODAY,

@@ -8,14 +8,9 @@ import pytest
 
 from services.cases.docket import errors
 from services.cases.docket.domain import acts, review, rules
-from services.cases.docket.domain.lifecycle import (
-    SUSPENSION_KEY,
-    VIOLATION_CASE,
-    Action,
-    Capacity,
-    CaseStatus,
-)
+from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action, Capacity, CaseStatus
 from services.cases.docket.domain.matter import Deadline, Entry, Matter
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.review import HEARING, RECONSIDERATION, RESPONSE
 from tests.unit.cases.examples import (
     NOW,

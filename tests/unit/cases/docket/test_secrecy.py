@@ -5,7 +5,8 @@ from typing import Any
 import pytest
 
 from services.cases.docket.domain.acts import Decision, Findings, ServedAllegations
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.secrecy import (
     ORGAN,
     READ_BY_ALL_MEMBERS,

@@ -6,8 +6,9 @@ from typing import Any
 import pytest
 
 from services.cases.docket.domain.acts import Acceptance, Extension, Offer, OfferRefusal
-from services.cases.docket.domain.lifecycle import DISPUTE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.matter import Entry, Matter
+from services.cases.docket.domain.procedures import DISPUTE
 from services.cases.docket.domain.settlement import (
     agreed_due_date,
     all_consent_to_mediation,

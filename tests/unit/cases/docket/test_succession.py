@@ -9,9 +9,10 @@ import pytest
 from services.cases.docket.domain.acts import Decision, Effect, Extension, Reconsideration
 from services.cases.docket.domain.deadlines import entries_since
 from services.cases.docket.domain.expulsion import expelled_unit
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity, CaseStatus
+from services.cases.docket.domain.lifecycle import Action, Capacity, CaseStatus
 from services.cases.docket.domain.matter import Matter, Participant
 from services.cases.docket.domain.outcome import is_moot
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.review import RECONSIDERATION, RESPONSE
 from services.cases.docket.domain.succession import (
     deadline_to_restart,

@@ -11,8 +11,9 @@ from services.cases.docket.domain.deadlines import (
     due_date_if_refused,
     latest_due_date,
 )
-from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, VIOLATION_CASE, Action
+from services.cases.docket.domain.lifecycle import SUSPENSION_KEY, Action
 from services.cases.docket.domain.matter import Deadline, Matter
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.docket.domain.suspension import (
     check_suspension_limit,
     due_date_after_suspension,

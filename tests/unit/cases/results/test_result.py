@@ -11,8 +11,9 @@ from services.cases.docket.domain.acts import (
     Reconsideration,
     ServedAllegations,
 )
-from services.cases.docket.domain.lifecycle import VIOLATION_CASE, Action, Capacity
+from services.cases.docket.domain.lifecycle import Action, Capacity
 from services.cases.docket.domain.outcome import outcome_of
+from services.cases.docket.domain.procedures import VIOLATION_CASE
 from services.cases.results.domain import Published, default_summary, statistics
 from tests.unit.cases.examples import OFFICER, C, a_finding, a_matter, an_allegation, an_entry
 
