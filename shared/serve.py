@@ -17,6 +17,7 @@ from uvicorn.supervisors import Multiprocess
 
 from shared import logs
 from shared.garbage_collection import freeze_gc
+from shared.http.app_state import service_state
 from shared.http.docs.site import docs_routes
 from shared.http.server.framing import Framing
 from shared.http.server.metrics import enable_multiprocess_metrics
@@ -144,7 +145,7 @@ def asgi_app(declare: Callable[[], Service], parts: frozenset[Part]) -> ASGIApp:
 
     @asynccontextmanager
     async def lifespan(app: FastAPI) -> AsyncIterator[None]:
-        await reject_advanced_clock(app.state.service)
+        await reject_advanced_clock(service_state(app).service)
         async with run_parts(app):
             yield
 

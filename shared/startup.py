@@ -10,6 +10,7 @@ from starlette.routing import Route
 
 from shared.db.database import Database
 from shared.http import problems
+from shared.http.app_state import AppState, attach_state
 from shared.logs import get_logger
 from shared.service import Service
 
@@ -84,5 +85,5 @@ def waiting_app(service: Service) -> Starlette:
         routes=[Route("/livez", livez), Route("/readyz", readyz)],
         exception_handlers={404: unavailable},
     )
-    app.state.public_url = service.suite.public_url.rstrip("/")
+    attach_state(app, AppState(public_url=service.suite.public_url.rstrip("/")))
     return app

@@ -36,6 +36,7 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from services.signin.signer import AUDIENCE, JWKS_PATH
 from shared.db.migration_runner import upgrade
+from shared.http.app_state import service_state
 from shared.http.tokens import TokenVerifier
 from shared.logs import get_logger
 from shared.serve import server
@@ -216,7 +217,10 @@ async def serving(suite: EmbeddedSuite) -> AsyncIterator[asyncio.Task[None]]:
     """
     async with aclosing(SingleProcessSuite(suite.services, suite.issuer)) as whole:
         clock = TestClock(
-            [ClockedService(app.state.service, app.state.database) for app in whole.apps]
+            [
+                ClockedService(service_state(app).service, service_state(app).database)
+                for app in whole.apps
+            ]
         )
         app = whole.build_app(suite.trial_features(clock, whole.tokens, whole.api))
         async with serving_app(app, suite.listener) as task:

@@ -17,6 +17,7 @@ from services.portal.api import Refused
 from services.portal.languages import LANGUAGES
 from services.portal.web.page import check_site
 from services.portal.web.refusals import message_of
+from shared.http.app_state import app_state
 from shared.kernel.actor import Role
 
 TRY_LINKS = {
@@ -63,7 +64,7 @@ def try_routes(
         if not example:
             return RedirectResponse(f"/{language}/", 303)
         try:
-            check_site(request, request.app.state.public_url)
+            check_site(request, app_state(request.app).public_url)
         except Refused as exc:
             return Response(message_of(exc), exc.status)
         secretary = Caller(http, issuer.token(sub="dev:secretary", roles=[Role.SECRETARY]))

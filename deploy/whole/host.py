@@ -11,6 +11,7 @@ from starlette.routing import BaseRoute, Route
 from starlette.types import ASGIApp, Lifespan, Receive, Scope, Send
 
 from shared.http import problems
+from shared.http.app_state import AppState, app_state, attach_state, service_state
 from shared.http.docs.site import docs_routes
 from shared.http.server.health import health_routes
 from shared.kernel.errors import errors_in
@@ -25,7 +26,7 @@ class Host:
     def __init__(self, apps: Sequence[FastAPI], own_routes: Sequence[BaseRoute] = ()) -> None:
         self._by_segment: dict[tuple[str, str], ASGIApp] = {}
         for app in apps:
-            service = app.state.service
+            service = service_state(app).service
             self._by_segment["operations", service.name] = app
             for path in service.paths:
                 if ("v1", path) in self._by_segment:
@@ -40,7 +41,7 @@ class Host:
             ],
             lifespan=_lifespan_of(apps),
         )
-        self._own.state.public_url = apps[0].state.public_url
+        attach_state(self._own, AppState(public_url=app_state(apps[0]).public_url))
         problems.install(self._own)
         self._own.add_exception_handler(Exception, self._on_error)
 

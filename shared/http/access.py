@@ -8,6 +8,7 @@ from typing import Any
 
 from fastapi import Request
 
+from shared.http.app_state import service_state
 from shared.http.dependencies import READ_METHODS, CurrentReader
 from shared.http.problems import InvalidRequest, SignInRequired
 from shared.http.state import state_of
@@ -109,7 +110,7 @@ class Access:
 
         The mandates are read in the request's database session, so that the check and the change share one transaction.
         """
-        represented = partial(request.app.state.service.represented, db)
+        represented = partial(service_state(request.app).service.represented, db)
         state_of(request).actor = await self.check(request, state_of(request).actor, represented)
 
     async def check(self, request: Request, actor: Actor, represented: MandateLookup) -> Actor:

@@ -10,11 +10,13 @@ from fastapi import Request, Response
 from fastapi.responses import JSONResponse
 from pydantic import Field
 
+from shared.contracts.pending import PendingActAdvanced
 from shared.db import pending
 from shared.db.acts import record_act
 from shared.db.pending import PendingRequest
 from shared.db.rulebooks import rulebook_in_force
 from shared.db.transaction import ApprovalRequest, Transaction
+from shared.http.app_state import service_state
 from shared.http.bodies import BodyRule, LimitedRequest
 from shared.http.problems import problem
 from shared.http.state import state_of
@@ -210,7 +212,7 @@ async def _create_pending_act(
             working_days_after(last_day, APPROVAL_WORKING_DAYS, *calendar), tx.zone
         )
     await pending.save_pending(tx, act, stored)
-    await pending.publish_pending_status(tx, request.app.state.service.pending_event, act)
+    await pending.publish_pending_status(tx, approval_event_of(request), act)
     await tx.publish(*events)
     return act
 
@@ -222,7 +224,7 @@ async def _update_question(tx: Transaction, act: PendingAct, question: ApprovalQ
 
 async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
-    actor, represented = state_of(request).actor, request.app.state.service.represented
+    actor, represented = state_of(request).actor, service_state(request.app).service.represented
     act.check(
         action, actor, await pending.members_represented_by(tx, represented, actor, [act]), tx.now
     )
@@ -234,7 +236,7 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
     Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
     description of the changes is saved, and the response is the ``ChangedSince`` error.
     """
-    service, actor = request.app.state.service, state_of(request).actor
+    service, actor = service_state(request.app).service, state_of(request).actor
     await check_action(request, tx, act, PendingAction.AGREEMENT)
     if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
         raise SecondOfficerNeeded  # another officer has become eligible to decide
@@ -254,7 +256,7 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
         state_of(request).is_refused = True
         return problem(request, ChangedSince(url=_url_of(request, act)))
     await pending.save_pending(tx, act)
-    await pending.publish_pending_status(tx, service.pending_event, act)
+    await pending.publish_pending_status(tx, approval_event_of(request), act)
     state_of(request).changed = urlsplit(response.headers.get("Location", "")).path or stored.path
     if service.records_acts:
         await record_act(tx, author, stored.operation, state_of(request).changed, request_id.get())
@@ -262,7 +264,7 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
 
 
 def _url_of(request: Request, act: PendingAct) -> str:
-    state = request.app.state
+    state = service_state(request.app)
     return f"{state.public_url}/v1/{state.service.name}-pending-acts/{act.id}"
 
 
@@ -306,3 +308,11 @@ def pending_act_view(
 
 def _serialize_text(value: Text | str | None) -> object:
     return value._asdict() if isinstance(value, Text) else value
+
+
+def approval_event_of(request: Request) -> type[PendingActAdvanced]:
+    """Return the event with which this service announces its approval requests."""
+    service = service_state(request.app).service
+    if service.pending_event is None:
+        raise TypeError(f"{service.name} requires an approval, but declares no pending_event")
+    return service.pending_event

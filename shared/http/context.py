@@ -5,6 +5,7 @@ from typing import Any, Protocol, Self, TypeVar
 from fastapi import Request, Response
 
 from shared.db.transaction import Reader, Transaction
+from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentReader
 from shared.http.etags import set_version
 from shared.http.idempotency import REPLAYED, claimed_key
@@ -32,7 +33,7 @@ class RequestContext:
     """
 
     def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
-        app = request.app.state
+        app = service_state(request.app)
         self.db = db
         self.actor = actor
         self.url: str = app.public_url

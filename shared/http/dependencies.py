@@ -7,6 +7,7 @@ from fastapi import Depends, Path, Request
 
 from shared.db.transaction import Reader, Transaction
 from shared.db.wakeups import Topic
+from shared.http.app_state import app_state, service_state
 from shared.http.state import state_of
 from shared.kernel.actor import Actor
 from shared.kernel.ids import ID_DIGITS, id_pattern
@@ -19,7 +20,7 @@ async def open_session(request: Request) -> AsyncIterator[Reader]:
 
     The transaction is rolled back if the handler raises an exception.
     """
-    state = request.app.state
+    state = service_state(request.app)
     if request.method in READ_METHODS:
         async with state.database.read() as db:
             yield db
@@ -51,8 +52,7 @@ async def current_actor(request: Request) -> Actor:
 
 async def public_url(request: Request) -> str:
     """Return the public base URL of this installation."""
-    url: str = request.app.state.public_url
-    return url
+    return app_state(request.app).public_url
 
 
 CurrentTransaction = Annotated[Transaction, Depends(current_transaction)]

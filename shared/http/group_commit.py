@@ -15,6 +15,7 @@ from fastapi import Depends, Request
 from shared.db.database import Database
 from shared.db.transaction import Transaction
 from shared.http.access import Access, MandateLookup
+from shared.http.app_state import service_state
 from shared.http.problems import Unavailable, refusal_for
 from shared.http.state import state_of
 from shared.kernel.actor import Former, Grant, Subject
@@ -108,7 +109,7 @@ async def mandates_in_batch(request: Request) -> MandateLookup:
     ) -> Sequence[str]:
         if named is not None:
             return [named]
-        state = request.app.state
+        state = service_state(request.app)
         async with state.database.read() as db:
             found: Sequence[str] = await state.service.represented(
                 db, subject, scope, former, named
@@ -134,8 +135,7 @@ class BatchAccess(Access):
 
 async def group_commit(request: Request) -> GroupCommit:
     """Return this process's ``GroupCommit`` instance."""
-    commits: GroupCommit = request.app.state.group_commit
-    return commits
+    return service_state(request.app).group_commit
 
 
 GroupCommits = Annotated[GroupCommit, Depends(group_commit)]

@@ -11,6 +11,7 @@ from typing import Annotated, Any, Union, get_args, get_origin
 from fastapi import Request, Response
 from pydantic import BaseModel
 
+from shared.http.app_state import service_state
 from shared.http.column_order import ColumnOrder, column_order
 from shared.http.export_cache import Build, ExportCache
 from shared.http.spreadsheet import CSV, XLSX, as_csv, as_xlsx
@@ -86,7 +87,7 @@ async def _shared_if_public(request: Request, operation: str, kind: str, build: 
 
     The state is read before the items, so a file is never older than the state under which it is cached.
     """
-    app = request.app.state
+    app = service_state(request.app)
     read_state = app.service.list_states.get(operation)
     if read_state is None or state_of(request).actor is not PUBLIC:
         return await build()

@@ -15,6 +15,7 @@ from sqlalchemy import Row, Select
 
 from shared.db.pagination import Keyset
 from shared.db.transaction import CACHED_STATEMENTS, Reader
+from shared.http.app_state import service_state
 from shared.http.declarations import declares
 from shared.http.lists_as_sheets import requested_spreadsheet_type
 from shared.http.problems import CursorInvalid, TableTooLong
@@ -134,7 +135,7 @@ async def _pager(
     return Pager(
         limit,
         cursor,
-        request.app.state.cursor_key,
+        service_state(request.app).cursor_key,
         bound_to.encode(),
         is_whole=requested_spreadsheet_type(request) is not None,
     )

@@ -19,6 +19,7 @@ from starlette.responses import Response
 from starlette.routing import Route
 
 from shared.db.errors import sqlstate_of
+from shared.http.app_state import app_state
 from shared.http.field_problems import validation_message
 from shared.http.head import HeadMiddleware
 from shared.http.strict import UnreadableBody
@@ -249,7 +250,7 @@ def problem(request: Request, refusal: Refusal) -> Response:
     language = language_of(request.headers.get("accept-language", ""))
     body: dict[str, Any] = {
         **refusal.facts,
-        "type": f"{request.app.state.public_url}/docs/problems/{refusal.code}",
+        "type": f"{app_state(request.app).public_url}/docs/problems/{refusal.code}",
         "title": refusal.title.in_language(language),
         "status": status_of(kind),
         "detail": refusal.explained(language),

@@ -9,6 +9,7 @@ from math import ceil
 
 from fastapi import Request
 
+from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentActor
 from shared.kernel.errors import TooOften
 
@@ -61,7 +62,7 @@ class Quota:
 
     async def __call__(self, request: Request, actor: CurrentActor) -> None:
         """Count the request against the caller's hourly quota. Raises TooOften if the quota is used up."""
-        limits: RateLimiter = request.app.state.limits
+        limits = service_state(request.app).limits
         limits.check((self, actor.subject, actor.member_id), self.per_hour, 3600)
 
 

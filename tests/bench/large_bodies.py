@@ -18,6 +18,7 @@ from deploy.demo.caller import path_of
 from deploy.demo.member_list import invented_identifier
 from services.amendments.founding.domain.founding import MAX_INITIATING_UNITS
 from shared.garbage_collection import freeze_gc
+from shared.http.app_state import service_state
 from shared.http.bodies import BODY_BYTES, LARGE_BODY_BYTES
 from shared.http.route import ServiceRoute
 from shared.http.strict import LONG_PROSE_LENGTH, PROSE_LENGTH
@@ -154,7 +155,7 @@ async def _every_route(meter: Meter, world: World) -> None:
     routes = [
         (name, route)
         for name, app in world.apps.items()
-        for router in app.state.service.api().routers
+        for router in service_state(app).service.api().routers
         for route in router.routes
         if isinstance(route, ServiceRoute) and "GET" not in route.methods
         if route.body_rule.limit > BODY_BYTES and route.name != "import_members"

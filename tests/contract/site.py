@@ -9,6 +9,7 @@ import httpx
 from fastapi import FastAPI
 from starlette.applications import Starlette
 
+from shared.http.app_state import attach_state
 from shared.http.docs.site import docs_routes
 from shared.kernel.errors import Conflict, Refusal, errors_in
 from shared.kernel.text import Text
@@ -40,14 +41,14 @@ class PeriodTooShort(Conflict):
 def service_app(name: str, *refusals: type[Refusal], summary: str = "Keeps one thing.") -> FastAPI:
     """A minimal service app with two operations."""
     app = FastAPI(title=name.title(), version="1.2.3", docs_url=None, redoc_url=None)
-    app.state.public_url = "https://gongyue.example"
-    app.state.service = SimpleNamespace(
+    service = SimpleNamespace(
         name=name,
         title=name.title(),
         summary=summary,
         api=lambda: Api(routers=[], webhooks=WEBHOOKS if name == "membership" else {}),
         all_errors=lambda: [*errors_in("shared"), *refusals],
     )
+    attach_state(app, SimpleNamespace(public_url="https://gongyue.example", service=service))
 
     @app.get(f"/v1/{name}-things")
     async def list_things() -> list[str]:

@@ -11,6 +11,7 @@ from deploy.demo.caller import Caller, auth_headers
 from deploy.issuer import DevelopmentIssuer
 from services.signin.signer import LIFETIME_SECONDS
 from shared.db.database import Database
+from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.bus import Bus
 from shared.service import ALL_PARTS, Part, Service, create_app
@@ -61,8 +62,7 @@ class RunningApp:
 
     @property
     def database(self) -> Database:
-        database: Database = self.app.state.database
-        return database
+        return service_state(self.app).database
 
     def as_(self, sub: str, *roles: Role, member: str | None = None) -> Caller:
         """Return an API client signed in as ``sub`` with these roles, optionally acting for ``member``."""

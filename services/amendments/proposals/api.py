@@ -66,6 +66,7 @@ from shared.db.database import Database
 from shared.db.rows import from_row
 from shared.db.rulebooks import find_rulebooks
 from shared.http.access import Access, MandateLookup, MemberNotNamed, NoMandate, role
+from shared.http.app_state import service_state
 from shared.http.bodies import LARGE_JSON
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, id_path
@@ -186,8 +187,7 @@ ProposalId = Annotated[str, id_path("prp")]
 
 
 async def _database(request: Request) -> Database:
-    database: Database = request.app.state.database
-    return database
+    return service_state(request.app).database
 
 
 @router.post(

@@ -38,11 +38,11 @@ from services.cases.docket.usecases import docket, documents
 from services.cases.docket.usecases.docket import EMPTY
 from services.cases.settings import CasesSettings
 from shared.contracts.base import MemberId
-from shared.db.mandates import Represented
 from shared.db.officers import find_officer_copy
 from shared.db.rulebooks import find_rulebook
 from shared.db.transaction import Reader
 from shared.http.access import MEMBER_HEADER, NO_MEMBER, Access
+from shared.http.app_state import service_state
 from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.context import RequestContext
 from shared.http.declarations import declares
@@ -68,7 +68,7 @@ class AccessWithOutsiders(Access):
     async def __call__(self, request: Request, db: CurrentReader) -> None:
         """Reject an unauthorized caller, or store the caller's member or appointed case on the request's actor."""
         actor = state_of(request).actor
-        represented = partial(request.app.state.service.represented, db)
+        represented = partial(service_state(request.app).service.represented, db)
         try:
             actor, is_admitted = await self.check(request, actor, represented), True
         except NotFound:
@@ -146,7 +146,7 @@ class CasesContext(RequestContext):
 
     def __init__(self, request: Request, response: Response, db: Reader, actor: Actor) -> None:
         super().__init__(request, response, db, actor)
-        self._represented: Represented = request.app.state.service.represented
+        self._represented = service_state(request.app).service.represented
 
     async def views_of(self, rows: Sequence[Any], procedure: Procedure) -> list[MatterOut]:
         """Build the responses for rows of matters. The caller's mandate is checked only if a row has a result."""
@@ -399,7 +399,7 @@ async def download_document(id: DocumentId, ctx: CurrentContext, request: Reques
     row = await get_document(ctx.db, id, ctx.actor)
     if row.erased_at is not None:
         raise DocumentErased(sha256=row.sha256, reason=row.erased_because)
-    database = request.app.state.database
+    database = service_state(request.app).database
     return download(database, document_chunks, id, row.size, row.title or id)
 
 

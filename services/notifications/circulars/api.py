@@ -48,6 +48,7 @@ from services.notifications.notices.store.searching import search_parameters
 from shared.contracts.base import MemberId
 from shared.db.rows import from_row
 from shared.http.access import Access, role
+from shared.http.app_state import service_state
 from shared.http.approvals import PENDING_APPROVAL
 from shared.http.bodies import LARGE_BODY_BYTES, BodyRule, CurrentUpload
 from shared.http.declarations import declares
@@ -492,7 +493,9 @@ async def download_circular_document(
     circular = await blocking.read_circular(ctx.db, circular_id, ctx.actor)
     check_not_blocked(circular.blocked, id)
     row = await CIRCULAR_FILES.get(ctx.db, id, circular_id=circular_id)
-    return download(request.app.state.database, CIRCULAR_FILES.chunks, id, row.size, row.title)
+    return download(
+        service_state(request.app).database, CIRCULAR_FILES.chunks, id, row.size, row.title
+    )
 
 
 @documents_router.delete(

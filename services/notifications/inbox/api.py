@@ -64,6 +64,7 @@ from shared.contracts import base
 from shared.db.rows import from_row
 from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access, role
+from shared.http.app_state import service_state
 from shared.http.archives import ZIP_RESPONSE, ArchiveEntry, download_archive
 from shared.http.bodies import LARGE_JSON, BodyRule, CurrentUpload
 from shared.http.declarations import declares
@@ -398,7 +399,9 @@ async def download_reply_file(id: DocumentId, ctx: CurrentContext, request: Requ
     """
     owner = {} if ctx.is_secretary else {"member_id": ctx.own_member}
     row = await REPLY_FILES.get(ctx.db, id, **owner)
-    return download(request.app.state.database, REPLY_FILES.chunks, id, row.size, row.title)
+    return download(
+        service_state(request.app).database, REPLY_FILES.chunks, id, row.size, row.title
+    )
 
 
 @replies_router.get(
@@ -484,7 +487,7 @@ async def download_reply_files(
         for row in await ctx.db.rows(addressees.attached_reply_files(notice.audience), id=notice_id)
     ]
     name = f"{notice.number or notice.issued_at.astimezone(ctx.db.zone).date()}_回执附件.zip"
-    return download_archive(request.app.state.database, REPLY_FILES.chunks, entries, name)
+    return download_archive(service_state(request.app).database, REPLY_FILES.chunks, entries, name)
 
 
 @replies_router.put(

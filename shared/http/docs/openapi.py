@@ -6,6 +6,7 @@ from typing import Any
 from fastapi import FastAPI
 
 from shared.build_id import build_id
+from shared.http.app_state import app_state, service_state
 from shared.http.docs.audiences import audiences_of
 from shared.http.docs.json_schema import with_nulls
 from shared.http.problems import (
@@ -129,13 +130,13 @@ def extend_openapi(app: FastAPI) -> None:
 
 def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     document["info"]["x-build"] = build_id()
-    document["servers"] = [{"url": app.state.public_url}]
+    document["servers"] = [{"url": app_state(app).public_url}]
     components = document.setdefault("components", {})
     schemas = components.setdefault("schemas", {})
     schemas.pop("HTTPValidationError", None)
     schemas.pop("ValidationError", None)
     schemas["Problem"] = PROBLEM_SCHEMA
-    schemas |= app.state.service.api().schemas()
+    schemas |= service_state(app).service.api().schemas()
     for schema in schemas.values():
         if "examples" in schema:
             schema["examples"] = [with_nulls(one, schema, schemas) for one in schema["examples"]]
@@ -145,8 +146,8 @@ def _completed(document: dict[str, Any], app: FastAPI) -> dict[str, Any]:
     operations = [one for path in document["paths"].values() for one in path.values()]
     tags = dict.fromkeys(tag for operation in operations for tag in operation["tags"])
     document["tags"] = [{"name": tag} for tag in tags]
-    if app.state.service.api().webhooks:
-        document["webhooks"] = app.state.service.api().webhooks
+    if service_state(app).service.api().webhooks:
+        document["webhooks"] = service_state(app).service.api().webhooks
     _complete_operations(document["paths"], app)
     return document
 
@@ -158,7 +159,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
     for route in routes:
         method = route.method
         operation = paths[route.path_format][method.lower()]
-        is_unrecorded = operation["operationId"] in app.state.service.api().unrecorded
+        is_unrecorded = operation["operationId"] in service_state(app).service.api().unrecorded
         ignores_token = route.allowed.public and is_unrecorded
         errors = route.errors | _approval_errors(route, of_approved)
         errors |= _input_errors(operation) | {Unavailable}
@@ -179,7 +180,7 @@ def _complete_operations(paths: dict[str, Any], app: FastAPI) -> None:
 
 def _describe_callers(operation: dict[str, Any], route: ServiceRoute, app: FastAPI) -> None:
     operation_id = operation["operationId"]
-    callers = app.state.service.api().callers(route.path_format, operation_id)
+    callers = service_state(app).service.api().callers(route.path_format, operation_id)
     if callers:
         operation["x-callers"] = callers.description
     operation["x-audiences"] = audiences_of(route.allowed, route.method, operation_id, callers)

@@ -22,6 +22,7 @@ from starlette.routing import BaseRoute, Route
 from shared.build_id import build_id
 from shared.contracts.asyncapi import asyncapi, event_description
 from shared.contracts.catalog import CATALOG, CatalogEntry, published_examples
+from shared.http.app_state import app_state, service_state
 from shared.http.docs.assets import (
     RECEIVERS,
     asset_bytes,
@@ -110,9 +111,9 @@ class _Pages:
         self, apps: Sequence[FastAPI], hub_title: str, own_errors: Sequence[type[Refusal]]
     ) -> None:
         self._own_errors = own_errors
-        self._apps = {app.state.service.name: app for app in apps}
+        self._apps = {service_state(app).service.name: app for app in apps}
         self._version = apps[0].version
-        self._url = apps[0].state.public_url
+        self._url = app_state(apps[0]).public_url
         self._hub_title = hub_title
         self._parts: dict[str, bytes] = {}
 
@@ -137,15 +138,15 @@ class _Pages:
             "hub_title": self._hub_title,
             "url": self._url,
             "audiences": TITLES,
-            "services": [app.state.service for app in apps],
-            "has_webhooks": any(app.state.service.api().webhooks for app in apps),
+            "services": [service_state(app).service for app in apps],
+            "has_webhooks": any(service_state(app).service.api().webhooks for app in apps),
         }
         return templates
 
     async def hub(self, request: Request) -> Response:
         cards = [
             {
-                "service": app.state.service,
+                "service": service_state(app).service,
                 "version": f"{app.version} ({build_id()})",
                 "operations": sum(len(path) for path in app.openapi()["paths"].values()),
             }
@@ -159,7 +160,7 @@ class _Pages:
         app = self._apps.get(request.path_params["service"])
         if app is None:
             return no_such_page()
-        service = app.state.service
+        service = service_state(app).service
         return self._page(request, "reference.html", part=service.name, title=service.title)
 
     async def audience_reference(self, request: Request) -> Response:
@@ -185,7 +186,7 @@ class _Pages:
             webhooks=[
                 {"type": type, **path["post"]}
                 for app in self._apps.values()
-                for type, path in app.state.service.api().webhooks.items()
+                for type, path in service_state(app).service.api().webhooks.items()
             ],
             receivers={name: asset_bytes(name).decode() for name in RECEIVERS},
         )
@@ -232,7 +233,7 @@ class _Pages:
     def _part(self, merged: dict[str, Any], name: str) -> dict[str, Any]:
         if name not in self._apps:
             return for_audience(merged, Audience(name))
-        service = self._apps[name].state.service
+        service = service_state(self._apps[name]).service
         return part_of(
             merged,
             service.title,
@@ -267,8 +268,8 @@ class _Pages:
             kind: [self._hub_title] for kind in self._own_errors
         }
         for app in self._apps.values():
-            for kind in app.state.service.all_errors():
-                titles.setdefault(kind, []).append(app.state.service.title)
+            for kind in service_state(app).service.all_errors():
+                titles.setdefault(kind, []).append(service_state(app).service.title)
         pages = [
             ProblemPage(
                 kind.code,

@@ -15,6 +15,7 @@ from shared.db.calendars import create_calendar_feed, find_calendar_owner, revok
 from shared.db.mandates import Represented
 from shared.db.transaction import Reader
 from shared.http.access import PUBLIC_ACCESS, Access
+from shared.http.app_state import service_state
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, PublicUrl
 from shared.http.etags import secret_url
@@ -227,7 +228,7 @@ def _add_calendar(
 
         Roles from your own identity provider are not considered, because Gongyue is not notified when they are revoked.
         """
-        represented = request.app.state.service.represented
+        represented = service_state(request.app).service.represented
         owner, mine = await _owner(db, secret, allowed, represented)
         until = await _end_of_day(db, DAYS)
         span = AgendaQuery(until, limit, after or LONG_AGO, mine)

@@ -12,6 +12,7 @@ from shared.db.pagination import paginated
 from shared.db.transaction import Transaction
 from shared.db.wakeups import Topic
 from shared.http.access import role
+from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
 from shared.http.paging import CurrentPager, Page
 from shared.http.route import ServiceRoute
@@ -26,8 +27,7 @@ log = get_logger(__name__)
 
 async def current_metrics(request: Request) -> Metrics:
     """Return the service's Prometheus metrics collector."""
-    metrics: Metrics = request.app.state.metrics
-    return metrics
+    return service_state(request.app).metrics
 
 
 CurrentMetrics = Annotated[Metrics, Depends(current_metrics)]

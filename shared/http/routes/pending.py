@@ -12,7 +12,14 @@ from shared.db.mandates import Represented
 from shared.db.rows import from_row
 from shared.db.transaction import Reader, Transaction
 from shared.http.access import Access, role
-from shared.http.approvals import PendingActOut, check_action, pending_act_view, run_pending
+from shared.http.app_state import service_state
+from shared.http.approvals import (
+    PendingActOut,
+    approval_event_of,
+    check_action,
+    pending_act_view,
+    run_pending,
+)
 from shared.http.declarations import declares
 from shared.http.dependencies import CurrentActor, CurrentReader, CurrentTransaction, id_path
 from shared.http.etags import IfMatch, set_version
@@ -117,7 +124,7 @@ def pending_router(service: str) -> APIRouter:
             lambda row: (from_row(PendingAct, row), row.now),
             **pending.visibility_params(actor, about),
         )
-        represented = request.app.state.service.represented
+        represented = service_state(request.app).service.represented
         own = await pending.members_represented_by(
             db, represented, actor, (a for a, _ in found.items)
         )
@@ -146,7 +153,7 @@ def _add_read_route(router: APIRouter, service: str) -> None:
         """Returns the changes that the request would make, and the submitted data. Members can also read a request if
         it was submitted when no other officer was eligible to decide.
         """
-        actor, represented = state_of(request).actor, request.app.state.service.represented
+        actor, represented = state_of(request).actor, service_state(request.app).service.represented
         act, now = await pending.get_pending(db, act_id, actor)
         own = await pending.members_represented_by(db, represented, actor, [act])
         is_orphaned = bool(await pending.ids_with_dismissed_author(db, [act]))
@@ -216,5 +223,5 @@ async def _close_pending_act(
     act.settle(action, state_of(request).actor, tx.now)
     act.reasons = reasons
     await pending.save_pending(tx, act)
-    await pending.publish_pending_status(tx, request.app.state.service.pending_event, act)
+    await pending.publish_pending_status(tx, approval_event_of(request), act)
     return pending_act_view(request, act, set(), tx.now)

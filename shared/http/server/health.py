@@ -11,6 +11,7 @@ from starlette.routing import BaseRoute, Route
 
 from shared.db.revisions import InvalidRevision, newest_revision, revision_number
 from shared.db.transaction import Reader
+from shared.http.app_state import service_state
 from shared.http.server.metrics import process_exposition
 from shared.logs import get_logger
 
@@ -31,8 +32,8 @@ async def readiness(app: FastAPI) -> dict[str, str]:
     """Return the status of the database, the migrations and the background tasks, for ``/readyz``."""
     state = {"database": "ok", "migrations": "ok", "parts": "ok"}
     try:
-        async with app.state.database.read() as db:
-            if not await is_migrated(db, app.state.service.migrations):
+        async with service_state(app).database.read() as db:
+            if not await is_migrated(db, service_state(app).service.migrations):
                 state["migrations"] = "behind"
     except InvalidRevision as error:
         log.error("not_ready", reason=str(error))
@@ -40,11 +41,11 @@ async def readiness(app: FastAPI) -> dict[str, str]:
     except Exception as error:
         log.warning("not_ready", fault=type(error).__name__)
         state["database"] = state["migrations"] = "unavailable"
-    if app.state.database.is_full:
+    if service_state(app).database.is_full:
         state["database"] = "full"
-    if app.state.background.lacks_consumer:
+    if service_state(app).background.lacks_consumer:
         state["parts"] = "disconnected"
-    if app.state.background.failing:
+    if service_state(app).background.failing:
         state["parts"] = "stopped"
     return state
 
@@ -55,7 +56,7 @@ def is_ready(app: FastAPI, state: Mapping[str, str]) -> bool:
     A failing or disconnected background task is ignored if the process also serves the API, so that a working API is not taken out of
     service.
     """
-    checks = state.keys() - {"parts"} if app.state.background.serves_api else state.keys()
+    checks = state.keys() - {"parts"} if service_state(app).background.serves_api else state.keys()
     return all(state[name] == "ok" for name in checks)
 
 
@@ -69,15 +70,15 @@ def health_routes(apps: Sequence[FastAPI]) -> list[BaseRoute]:
         return JSONResponse({"status": "ok"})
 
     async def readyz(_: Request) -> Response:
-        states = {app.state.service.name: await readiness(app) for app in apps}
-        ready = all(is_ready(app, states[app.state.service.name]) for app in apps)
+        states = {service_state(app).service.name: await readiness(app) for app in apps}
+        ready = all(is_ready(app, states[service_state(app).service.name]) for app in apps)
         return JSONResponse(
             {"status": "ok" if ready else "unavailable", "services": states},
             status_code=200 if ready else 503,
         )
 
     async def metrics(_: Request) -> Response:
-        parts = [await app.state.metrics.exposition() for app in apps]
+        parts = [await service_state(app).metrics.exposition() for app in apps]
         parts.append(process_exposition())
         return Response(_merged(parts), media_type=CONTENT_TYPE_LATEST)
 

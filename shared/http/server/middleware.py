@@ -13,6 +13,7 @@ from starlette.responses import PlainTextResponse
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from shared.http.access_log import AccessLogEntry
+from shared.http.app_state import service_state
 from shared.http.etags import CACHE_PUBLIC, mark_gzip_etag
 from shared.http.problems import HeadersTooLarge, Unavailable, problem, refusal_for
 from shared.http.server.cors import ALLOWED_HEADERS, ALLOWED_METHODS, EXPOSED_HEADERS
@@ -183,7 +184,7 @@ def add_middleware(app: FastAPI, suite: SuiteSettings) -> None:
     )
     app.add_middleware(
         RecordingMiddleware,
-        metrics=app.state.metrics,
+        metrics=service_state(app).metrics,
         app_for_problems=app,
         allowed_origins=suite.origins,
     )

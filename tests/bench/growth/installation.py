@@ -25,6 +25,7 @@ from services.portal.app import portal_routes
 from services.portal.web.site import Site
 from shared.contracts.catalog import bindings_of
 from shared.db.database import Database
+from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service, create_app
@@ -65,7 +66,7 @@ class Installation:
 
     @property
     def databases(self) -> dict[str, Database]:
-        return {app.state.service.name: app.state.database for app in self.apps}
+        return {service_state(app).service.name: service_state(app).database for app in self.apps}
 
 
 @asynccontextmanager

@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from deploy.clock import ClockedService, TestClock
 from deploy.demo.caller import Caller, path_of
+from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from tests.bench.growth.installation import ISSUER, Installation, account
 from tests.support.eventually import eventually
@@ -51,7 +52,10 @@ class Office:
         self.secretary = self.officer(Role.SECRETARY)
         self.registrar = self.officer(Role.REGISTRAR)
         self._clock = TestClock(
-            [ClockedService(app.state.service, app.state.database) for app in installation.apps]
+            [
+                ClockedService(service_state(app).service, service_state(app).database)
+                for app in installation.apps
+            ]
         )
 
     def person(self, sub: str, *roles: Role, member: str | None = None) -> Caller:

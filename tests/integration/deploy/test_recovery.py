@@ -14,6 +14,7 @@ from shared.contracts.membership_deletions import DataDeleted
 from shared.db.erasing import redact_events
 from shared.db.retention import delete_old_rows
 from shared.db.roster_changes import rebuild_roster
+from shared.http.app_state import service_state
 from shared.settings import SERVICE_NAMES
 from tests.architecture.source_code import ROOT
 from tests.support.deployment.time_travel import Operator, go_back, save_copy
@@ -43,7 +44,10 @@ async def running(postgres):
 
 async def settle(world):
     clock = TestClock(
-        [ClockedService(app.state.service, app.state.database) for app in world.apps.values()]
+        [
+            ClockedService(service_state(app).service, service_state(app).database)
+            for app in world.apps.values()
+        ]
     )
     await clock.settle()
     await clock.settle()  # a handler may have published more
@@ -69,7 +73,7 @@ async def assert_rosters(world, *members):
 
 
 async def status_problems(world):
-    gauges = {name: await app.state.metrics.gauges() for name, app in world.apps.items()}
+    gauges = {name: await service_state(app).metrics.gauges() for name, app in world.apps.items()}
     return " ".join(str(problem.title) for problem in problems_in(gauges))
 
 

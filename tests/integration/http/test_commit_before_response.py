@@ -15,6 +15,7 @@ from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.ext.asyncio import AsyncConnection
 
+from shared.http.app_state import service_state
 from shared.http.problems import MEDIA_TYPE
 from shared.service import Part
 from tests.support.postgres import TestPostgres
@@ -97,7 +98,7 @@ async def api_only(postgres: TestPostgres) -> AsyncIterator[ApiWithoutWorkers]:
     async with running_world(services, parts=[Part.API]) as world:
         world.own = whole.own
         for app in world.apps.values():
-            async with app.state.database.engine.begin() as db:
+            async with service_state(app).database.engine.begin() as db:
                 tables = (await db.scalars(text(TABLES))).all()
                 for statement in (REFUSAL, REFUSE, *map(TRIGGER.format, tables)):
                     await db.execute(text(statement))

@@ -7,6 +7,7 @@ from dataclasses import replace
 import httpx
 import pytest
 
+from shared.http.app_state import service_state
 from shared.http.server import framing
 from tests.integration.deploy.gateway.test_cache import gateway
 from tests.integration.http.sockets import as_bytes, listening, read_response
@@ -35,7 +36,7 @@ def rejected_uploads(world: World) -> dict[int, tuple[str, dict[str, str]]]:
 @pytest.fixture
 def one_request_a_minute(world: World) -> Iterator[None]:
     """Set the rate limit of the amendments service to one request per minute and caller."""
-    state = world.apps["amendments"].state
+    state = service_state(world.apps["amendments"])
     service = state.service
     suite = SUITE.model_copy(update={"requests_per_minute": 1})
     state.service = replace(service, suite=suite)

@@ -15,6 +15,7 @@ import pytest_asyncio
 from starlette.routing import Route
 
 from shared.http.access import Access
+from shared.http.app_state import service_state
 from shared.kernel.actor import Actor
 from tests.integration.http.api_documents import check_response, documents_of
 from tests.integration.http.authority import AUTHORITY, row_of
@@ -89,7 +90,7 @@ async def test_operation_ids_are_unique_over_all_services(world: World) -> None:
 
 async def test_no_route_is_undocumented(world: World) -> None:
     for service, app in world.apps.items():
-        routers = app.state.service.all_routers()
+        routers = service_state(app).service.all_routers()
         declared = {(service, route.name) for router in routers for route in router.routes}
         assert len(declared) > 10
         assert declared == {known for known in documented_operations(world) if known[0] == service}

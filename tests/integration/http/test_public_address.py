@@ -18,6 +18,7 @@ from services.notifications.settings import NotificationsSettings
 from services.portal.sign_in import MEMBER, TOKEN
 from services.signin.by_mail import create_provider
 from shared.contracts.catalog import CATALOG
+from shared.http.app_state import service_state
 from shared.settings import OWN_ISSUER
 from tests.integration.http.sockets import listening
 from tests.support.gateway import running_gateway
@@ -64,7 +65,7 @@ async def deployment(
     """An HTTP client for the gateway in front of the services, the hub and the issuer."""
     officers = {"officers": "li@association.example secretary", "issuer": OWN_ISSUER}
     suite = SUITE.model_copy(update=officers)
-    services = [replace(app.state.service, suite=suite) for app in world.apps.values()]
+    services = [replace(service_state(app).service, suite=suite) for app in world.apps.values()]
     mail = NotificationsSettings(smtp_url=SecretStr("smtp://127.0.0.1:1"), mail_from="a@b.example")
     key = tmp_path_factory.mktemp("issuer") / "key.json"
     issuer = create_provider(key, suite, mail, httpx.ASGITransport(world.host))

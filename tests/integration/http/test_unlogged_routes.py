@@ -19,6 +19,7 @@ from services.membership.service import membership
 from services.membership.settings import MembershipSettings
 from shared.db.event_tables import idempotency_keys, outgoing_events
 from shared.http.access import PUBLIC_ACCESS
+from shared.http.app_state import service_state
 from shared.http.dependencies import CurrentTransaction
 from shared.http.route import ServiceRoute
 from shared.messaging.memory import MemoryBus
@@ -83,7 +84,9 @@ async def test_only_recorded_routes_leave_a_trace(
         )
     assert ("x-request-id" in answer.headers) is is_traced
     assert ("claims" in caplog.text) is is_traced
-    assert (f"claims/{route}".encode() in await app.app.state.metrics.exposition()) is is_traced
+    assert (
+        f"claims/{route}".encode() in await service_state(app.app).metrics.exposition()
+    ) is is_traced
     documented = app.app.openapi()["paths"][f"/v1/claims/{route}"]["post"]
     assert ("parameters" in documented) is is_traced, (
         "only recorded routes accept an Idempotency-Key"
@@ -112,11 +115,11 @@ async def test_calls_of_an_uncounted_route_are_logged_and_counted_only_if_it_fai
         await app.public.request("POST", f"{path}?fails=perhaps", expect=422)
     assert answer.headers["x-request-id"] == HEADERS["X-Request-ID"]
     assert "uncounted" not in caplog.text
-    assert path.encode() not in await app.app.state.metrics.exposition()
+    assert path.encode() not in await service_state(app.app).metrics.exposition()
     with caplog.at_level(logging.INFO):
         await app.public.request("POST", f"{path}?fails=true", expect=500)
     assert "request_failed" in caplog.text
-    exposition = (await app.app.state.metrics.exposition()).decode()
+    exposition = (await service_state(app.app).metrics.exposition()).decode()
     assert f'{{method="POST",route="{path}",service="membership",status="500"}} 1.0' in exposition
 
 

@@ -14,6 +14,7 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
+from shared.http.app_state import service_state
 from shared.http.problems import (
     MEDIA_TYPE,
     BodyTooLarge,
@@ -137,8 +138,8 @@ def _only_service(client) -> str | None:
     """
     app = getattr(client._transport, "app", None)
     return (
-        app.state.service.name
-        if isinstance(app, FastAPI) and hasattr(app.state, "service")
+        service_state(app).service.name
+        if isinstance(app, FastAPI) and hasattr(app.state, "gongyue")
         else None
     )
 

@@ -10,6 +10,7 @@ from fastapi import FastAPI
 from starlette.routing import compile_path
 
 from deploy.service_definitions import services
+from shared.http.app_state import service_state
 from shared.http.docs.merged_openapi import merge_documents
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, create_app
@@ -74,7 +75,7 @@ def merged_document() -> dict[str, Any]:
 
 def document_of(app: FastAPI) -> dict[str, Any]:
     """Return the app's OpenAPI document, which takes half a second to generate. Apps with the usual routes share one."""
-    default = _default_apps().get(app.state.service.name, app)
+    default = _default_apps().get(service_state(app).service.name, app)
     return (default if len(default.routes) == len(app.routes) else app).openapi()
 
 

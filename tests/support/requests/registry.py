@@ -8,6 +8,7 @@ from deploy.demo.caller import if_match, path_of
 from services.notifications.circulars.tables import missed_addressees
 from services.notifications.mail.usecases.unsubscription import unsubscribe_token
 from services.notifications.notices.domain.notice import NoticeCategory
+from shared.http.app_state import service_state
 from tests.support.messaging.events import add_poison_message
 from tests.support.requests.agenda import agenda_requests
 from tests.support.requests.association import ASSOCIATION_REQUESTS
@@ -271,7 +272,7 @@ async def confirm_unsubscription(world: World) -> Request:
 
 async def unsubscribe_link(world: World) -> str:
     """Create a member and return the path of the unsubscribe link in its e-mails."""
-    settings = world.apps["notifications"].state.service.settings
+    settings = service_state(world.apps["notifications"]).service.settings
     token = unsubscribe_token(
         settings.keyring, await world.create_member_with_representatives(), NoticeCategory.REGISTER
     )

@@ -31,6 +31,7 @@ from services.notifications.service import notifications
 from services.notifications.settings import NotificationsSettings
 from shared.db.database import Database
 from shared.db.roster import watermark
+from shared.http.app_state import service_state
 from shared.kernel.actor import TOKEN_ROLES, Role
 from shared.messaging.memory import MemoryBus
 from shared.service import ALL_PARTS, Part, Service, create_app
@@ -118,7 +119,7 @@ class World:
     ) -> None:
         self.host = host
         self.systems = systems
-        self.apps = {app.state.service.name: app for app in apps}
+        self.apps = {service_state(app).service.name: app for app in apps}
         self.http = http
         self._issuer = issuer
         self._draw = random.Random(7)
@@ -127,8 +128,7 @@ class World:
 
     def database(self, service: str) -> Database:
         """Return the database of the named service."""
-        database: Database = self.apps[service].state.database
-        return database
+        return service_state(self.apps[service]).database
 
     def bearer(self, who: Who) -> str | None:
         """Return an access token for ``who``, or None for the anonymous caller."""
@@ -265,7 +265,10 @@ class World:
     async def advance_clock(self, span: timedelta) -> None:
         """Advance the test clock by ``span`` and run all timers that become due."""
         clock = TestClock(
-            [ClockedService(app.state.service, app.state.database) for app in self.apps.values()]
+            [
+                ClockedService(service_state(app).service, service_state(app).database)
+                for app in self.apps.values()
+            ]
         )
         await clock.advance_to(await clock.now() + span)
 

@@ -16,6 +16,7 @@ from deploy.whole.host import Host
 from services.portal.app import portal_routes
 from services.portal.web.site import Site
 from shared.contracts.catalog import is_sent_to
+from shared.http.app_state import service_state
 from shared.messaging.bus import Message, PublishResult
 from shared.messaging.handler import EventDispatcher
 from shared.messaging.ingestor import Ingestor
@@ -61,7 +62,7 @@ class DrivenService:
         self, service: Service, bus: QueueBus, connection: asyncpg.Connection, reset: str
     ) -> None:
         self.app = create_app(service, bus, parts=[Part.API], tokens=issuer.verifier())
-        self.database = self.app.state.database
+        self.database = service_state(self.app).database
         self._connection = connection
         self._reset = reset
         self._timers = service.procedure_timers()

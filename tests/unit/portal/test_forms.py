@@ -18,7 +18,7 @@ from services.portal.web import fields as f
 from services.portal.web.file_fields import UploadsField
 from services.portal.web.forms import FORM, Action, Form, Row, RowsField
 from services.portal.web.member_field import MemberField
-from services.portal.web.page import Back, CurrentPage
+from services.portal.web.page import Back, CurrentPage, attach_site
 from services.portal.web.site import Site
 from tests.support.pages.html_form import HtmlForm
 from tests.support.pages.portal_client import text_of
@@ -134,7 +134,7 @@ async def browser(api):
         http, http, provider="", client_id="", audience="", url="", roles_claim="roles"
     )
     app = FastAPI()
-    app.state.site = Site(http, "https://x", ZONE, sign_in)
+    attach_site(app, Site(http, "https://x", ZONE, sign_in))
     app.add_api_route("/sample/{action}", sample, methods=FORM)
     app.add_api_route("/crash", crash, methods=FORM)
     app.add_api_route("/list", crash)

@@ -17,6 +17,7 @@ from services.membership.applications.tables import application_chunks
 from services.membership.applications.usecases import applications
 from services.membership.members.api import CurrentContext
 from shared.http.access import SIGNED_IN
+from shared.http.app_state import service_state
 from shared.http.bodies import BodyRule, CurrentUpload
 from shared.http.declarations import declares
 from shared.http.dependencies import id_path
@@ -108,5 +109,5 @@ async def download_application_document(
             document.content, media_type=BYTES, headers=download_headers(document.title)
         )
     return download(
-        request.app.state.database, application_chunks, id, document.size, document.title
+        service_state(request.app).database, application_chunks, id, document.size, document.title
     )

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
+from shared.http.app_state import service_state
 from tests.support.checks.openapi_checks import document_of
 from tests.support.postgres import TestPostgres
 from tests.support.requests.oversight import OVERSIGHT_REQUESTS, PATH
@@ -49,7 +50,7 @@ async def all_rows(world: World) -> Mapping[str, Any]:
 
 async def all_metrics(world: World) -> list[bytes]:
     """Return the metrics except the clock skew and the heartbeat's age, which always vary."""
-    lines = (await world.apps["cases"].state.metrics.exposition()).splitlines()
+    lines = (await service_state(world.apps["cases"]).metrics.exposition()).splitlines()
     return [line for line in lines if not line.startswith((b"clock_ahead", b"worker_heartbeat"))]
 
 

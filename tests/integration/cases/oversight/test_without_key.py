@@ -18,6 +18,7 @@ from services.cases.encryption import new_code
 from services.cases.service import cases
 from services.cases.settings import CasesSettings
 from services.signin.signer import Signer
+from shared.http.app_state import service_state
 from shared.kernel.actor import Role
 from shared.messaging.memory import MemoryBus
 from shared.service import Part, Service
@@ -51,7 +52,7 @@ async def restarted(app: RunningApp, authority_key: str = "") -> AsyncIterator[R
     """Run in production mode on the database of ``app``. As in its container, the hub's settings omit the
     environment.
     """
-    url = app.app.state.service.settings.database_url.get_secret_value()
+    url = service_state(app.app).service.settings.database_url.get_secret_value()
     service, calls = in_production(authority_key, url), list[str]()
     async with running(service, MemoryBus(), parts={Part.API}) as api:
 

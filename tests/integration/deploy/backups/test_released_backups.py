@@ -28,6 +28,7 @@ from deploy.issuer import DevelopmentIssuer
 from deploy.service_definitions import services
 from services.cases.docket.domain.procedures import procedure_of
 from services.cases.docket.store.acts import action_in
+from shared.http.app_state import service_state
 from shared.http.docs.json_schema import ref_name, schemas_of
 from shared.service import ALL_PARTS, Part, Service
 from shared.settings import OWN_ISSUER
@@ -175,7 +176,7 @@ async def read_everything(world: World, readers: Sequence[Caller]) -> set[str]:
     for path in (
         route.path  # type: ignore[attr-defined]
         for app in world.apps.values()
-        for router in app.state.service.all_routers()
+        for router in service_state(app).service.all_routers()
         for route in router.routes
         if "GET" in route.methods and "{" not in route.path  # type: ignore[attr-defined]
     ):
