@@ -33,7 +33,8 @@ TIMEOUT_SECONDS = 15
 COMPARISON_SECONDS = 120
 """The time limit of the check that reads the events of all databases."""
 
-BACKUP_AGE, MAX_BACKUP_AGE_DAYS = "backup_age_seconds", 2
+BACKUP_AGE = "backup_age_seconds"
+MAX_BACKUP_AGE_DAYS = 2
 
 MAX_DELAY_SECONDS = 600
 MAX_CLOCK_SKEW_SECONDS = 60
@@ -89,7 +90,8 @@ def warnings() -> list[str]:
     services, _ = usable_services()
     if not services:
         return []
-    suite, found = services[0].suite, []
+    suite = services[0].suite
+    found = []
     if suite.environment != "production" and suite.public_url.lower().startswith("https:"):
         found.append(
             "GONGYUE_PUBLIC_URL is an HTTPS address, but this installation runs in development mode, where officers"
@@ -207,7 +209,8 @@ async def _webhook_keys(service: Service, keyring: Keyring) -> str:
 
 
 async def _issuer(service: Service, gateway: str | None) -> str:
-    suite, url = service.suite, service.suite.jwks_url
+    suite = service.suite
+    url = service.suite.jwks_url
     # The issuer is in the same process.
     if gateway and suite.signs_in_by_mail and not suite.has_broker:
         url = f"{gateway.rstrip('/')}{JWKS_PATH}"

@@ -158,7 +158,8 @@ class TestClock:
         that is not due still runs after another timer of its service has changed something.
         """
         for part in self._timed:
-            is_active, has_due = stop is None, False
+            is_active = stop is None
+            has_due = False
             for timer in part.service.procedure_timers():
                 is_idle = stop is not None and (part.service.name, timer.name) in stop.idle
                 if (is_idle and not is_active) or (_is_rare(timer) and not with_rare):

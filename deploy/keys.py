@@ -42,7 +42,8 @@ def keys_of(services: Sequence[Service]) -> Iterator[Key]:
         if isinstance(settings, CasesSettings):
             sealer = settings.sealer
             # Both check values are public keys, which the service also publishes.
-            authority, receipts = sealer.authority_keys, sealer.receipt_keys
+            authority = sealer.authority_keys
+            receipts = sealer.receipt_keys
             if settings.authority_key:  # this key is optional
                 yield Key("CASES_AUTHORITY_KEY", True, authority[0], authority.__contains__)
             is_set = bool(settings.receipt_key)

@@ -19,7 +19,8 @@ from shared.settings import SERVICE_NAMES, SuiteSettings, settings_error_message
 Settings = Mapping[str, str]
 
 ADMINISTRATOR = "GONGYUE_DATABASE_ADMINISTRATOR_URL"
-BROKER, MANAGEMENT = "GONGYUE_BROKER_URL", "GONGYUE_BROKER_MANAGEMENT_URL"
+BROKER = "GONGYUE_BROKER_URL"
+MANAGEMENT = "GONGYUE_BROKER_MANAGEMENT_URL"
 ENVIRONMENT = "GONGYUE_ENVIRONMENT"
 CA_FILE = "GONGYUE_CA_FILE"
 
@@ -68,7 +69,8 @@ def completed(given: Settings) -> dict[str, str]:
         raise ValueError("\n".join(errors))
     for name in SERVICE_NAMES:
         if not settings.get(variable := f"{name.upper()}_DATABASE_URL"):
-            own, password = f"gongyue_{name}", settings[f"{name.upper()}_DATABASE_PASSWORD"]
+            own = f"gongyue_{name}"
+            password = settings[f"{name.upper()}_DATABASE_PASSWORD"]
             settings[variable] = _as_user(settings[ADMINISTRATOR], own, password, path=f"/{own}")
     if errors := _invalid(settings):
         raise ValueError("\n".join(errors))

@@ -8,7 +8,8 @@ from typing import TypeVar
 from deploy.files import format_env, parse_env, write_atomically
 from deploy.production_settings import secrets_for
 
-GIVEN, SECRETS = "settings.env", "secrets.env"
+GIVEN = "settings.env"
+SECRETS = "secrets.env"
 _NOTE = "# Generated passwords and keys. Back up this file: stored data depends on the keys.\n"
 
 Result = TypeVar("Result")

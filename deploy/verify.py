@@ -132,7 +132,9 @@ def _parse_fast(content: bytes) -> Record:
 
     Raise ``ValueError`` if the lists are not formatted as the service writes them.
     """
-    lists, others, end = [], b"", 0
+    lists = []
+    others = b""
+    end = 0
     for name, item in _LISTS.items():
         begin = content.index(f'"{name}":['.encode(), end) + len(name) + 4
         others += content[end:begin]
@@ -191,8 +193,10 @@ def _verify(record: Record, receipts: Iterable[Facts], seal: str | None, verdict
         verdict.add_error(error)
     if not verdict.is_valid:
         return
-    opening, closing = facts["opening"], facts["closing"]
-    verdict.proposal, verdict.outcome = opening["proposal"], closing["outcome"]
+    opening = facts["opening"]
+    closing = facts["closing"]
+    verdict.proposal = opening["proposal"]
+    verdict.outcome = closing["outcome"]
     begin = hashlib.sha256(_encode_sorted(opening).encode()).digest()
     head, last = _check_votes(record, begin, verdict)
     sealed = hashlib.sha256(head + _encode_sorted(closing).encode()).hexdigest()
@@ -274,7 +278,8 @@ def _split_votes(votes: bytes, before: VoteChunk) -> Iterator[VoteChunk]:
         if final is None:
             raise ValueError(f"the vote before character {end} has another form")
         at, _, head, *_, sequence, _ = final.groups()
-        before, begin = VoteChunk(b"", int(sequence) + 1, head, at), end + 1
+        before = VoteChunk(b"", int(sequence) + 1, head, at)
+        begin = end + 1
     yield before
 
 
@@ -286,8 +291,10 @@ def _check_chunk(opening: str, closed_at: str, chunk: VoteChunk) -> tuple[Sequen
     """
     columns = _columns(_VOTE, chunk.votes)
     ats, choices, heads, leaves, mandates, salts, sequences, units = columns
-    sha256, head = hashlib.sha256, bytes.fromhex(chunk.head)
-    true_leaves, true_heads = [], []
+    sha256 = hashlib.sha256
+    head = bytes.fromhex(chunk.head)
+    true_leaves = []
+    true_heads = []
     for at, choice, mandate, salt, unit in zip(ats, choices, mandates, salts, units, strict=True):
         content = (
             f'{{"acted_at":"{at}","choice":"{choice}","mandate":"{mandate}",'
@@ -380,8 +387,11 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
 
     The required majority is a share of all members on the voter roll.
     """
-    rule, units, consenting = facts["opening"]["rule"], verdict.units, count["for"]
-    product, denominator = units * rule["numerator"], rule["denominator"]
+    rule = facts["opening"]["rule"]
+    units = verdict.units
+    consenting = count["for"]
+    product = units * rule["numerator"]
+    denominator = rule["denominator"]
     needed = -(-product // denominator) if rule["inclusive"] else product // denominator + 1
     tally = {
         "units": units,
@@ -395,7 +405,8 @@ def _check_tally(facts: Facts, count: Counter[str], verdict: Verdict) -> None:
     verdict.check(tally == recorded, f"counted {tally}, but the record says {recorded}")
     outcome = "adopted" if tally["reached"] else "rejected"
     verdict.check(verdict.outcome == outcome, f"the outcome must be {outcome}")
-    verdict.consenting, verdict.needed = consenting, needed
+    verdict.consenting = consenting
+    verdict.needed = needed
 
 
 def _check_receipts(
@@ -419,7 +430,8 @@ def _check_receipts(
         )
         verdict.check(found, f"the vote of receipt {number} is not in the record")
         if receipt.get("closes_at") is not None:  # receipts up to 0.3.0 do not have it
-            deadline, closing = parse_time(receipt["closes_at"]), record.facts["closing"]
+            deadline = parse_time(receipt["closes_at"])
+            closing = record.facts["closing"]
             later = [e for e in closing["extensions"] if _instant(e["closes_at"]) > deadline]
             _check_close(deadline, later, closing, f"receipt {number}", verdict)
 

@@ -49,8 +49,10 @@ def _errors(record: Facts, seal: str | None) -> Iterator[str]:
     if len(entry["objections"]) >= entry["objections_needed"]:
         yield "enough members objected, so a ballot had to decide"
     if entry["meeting"] is not None:
-        tally, rule = entry["tally"], entry["rule"]
-        has, needs = tally["for"] * rule["denominator"], tally["units"] * rule["numerator"]
+        tally = entry["tally"]
+        rule = entry["rule"]
+        has = tally["for"] * rule["denominator"]
+        needs = tally["units"] * rule["numerator"]
         if has < needs or (has == needs and not rule["inclusive"]):
             yield "the count of the meeting does not reach the majority"
         if tally["for"] + tally["against"] + tally["abstain"] > tally["units"]:

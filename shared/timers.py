@@ -67,7 +67,8 @@ def in_separate_transactions(
     async def run(database: Database) -> int:
         async with database.begin() as tx:
             ids = await due(tx)
-        done, errors = 0, []
+        done = 0
+        errors = []
         for id in ids:
             try:
                 async with database.begin() as tx:

@@ -16,7 +16,8 @@ from shared.logs import get_logger
 
 log = get_logger(__name__)
 
-FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 1.0, 15.0
+FIRST_PAUSE_SECONDS = 1.0
+MAX_PAUSE_SECONDS = 15.0
 FAILING_AFTER_SECONDS = 60.0
 """How long a background task must keep failing before it is reported as failing.
 

@@ -91,7 +91,8 @@ async def backup(file: Path, services: Sequence[Service]) -> bool:
                     await barrier.enter_async_context(connection.transaction())
                     await connection.execute(f"SET lock_timeout = '{LOCK_SECONDS}s'")
                     await connection.execute("LOCK TABLE outgoing_events IN SHARE MODE")
-                copies, is_advanced = {}, False
+                copies = {}
+                is_advanced = False
                 for service in services:
                     connection = await _connect(service, stack)
                     await stack.enter_async_context(

@@ -14,7 +14,8 @@ from deploy.demo.published import convention_import_body
 AMENDED_ARTICLE = "art_27"
 INITIATIVE = {"key": "amendment.initiative", "value": {"numerator": 1, "denominator": 10}}
 ADOPTION = {"key": "amendment.adoption", "value": {"numerator": 3, "denominator": 4}}
-NOTICE_DAYS, VOTING_DAYS = 16, 31
+NOTICE_DAYS = 16
+VOTING_DAYS = 31
 
 ForEach = Callable[[str, Callable[[str], Awaitable[None]]], Awaitable[None]]
 
@@ -130,7 +131,8 @@ class AmendmentScenario:
     async def _gather_support(self, draft: Mapping[str, Any]) -> Any:
         units = iter(self._representatives.values())
         proposal = await next(units).post("/v1/proposals", draft, expect=201)
-        path, needed = f"/v1/proposals/{proposal['id']}", proposal["needed"]
+        path = f"/v1/proposals/{proposal['id']}"
+        needed = proposal["needed"]
         for _ in range(needed["needed"] - 1):
             if proposal["status"] != "gathering":
                 raise UnexpectedResponse(

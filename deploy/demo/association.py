@@ -20,7 +20,8 @@ CONDUCT = {
     "from_on": "2026-01-01",
     "to_on": "2199-12-31",
 }
-RESPONSE_DAYS, HEARING_DAYS = 16, 15
+RESPONSE_DAYS = 16
+HEARING_DAYS = 15
 
 
 def finding(allegation: int, **overrides: bool) -> dict[str, Any]:

@@ -49,7 +49,8 @@ class EnforcementScenario:
 
     async def settle_a_dispute(self) -> None:
         """Have two members settle a dispute through a mediator."""
-        parties, mediator = (self._people.unit(0), self._people.unit(1)), self._people.mediator()
+        parties = (self._people.unit(0), self._people.unit(1))
+        mediator = self._people.mediator()
         dispute = await self._people.dispute(0, 1)
         for party in parties:
             await party.act(dispute, "mediation-consent")
@@ -68,7 +69,8 @@ class EnforcementScenario:
 
     async def publish_an_internal_circular(self) -> None:
         """Have two members report a third, decide the case, and publish the result as a circular."""
-        people, officer = self._people, self._people.officer(3)
+        people = self._people
+        officer = self._people.officer(3)
         reports = [await people.report(reporter, 2) for reporter in range(2)]
         opening = {"text": "予以立案。Opened.", "allegations": [CONDUCT]}
         opened = await officer.act(reports[0], "opening", opening)

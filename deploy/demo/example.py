@@ -102,19 +102,23 @@ class Example(Demo):
             self._people = _SwitchableUsers(self._http, self._issuer, self._units, self._advance)
             await self._connect_a_system()
             amending = AmendmentScenario(
-                self._secretary,
-                self._as("dev:secretary-2", Role.SECRETARY),
-                self._representatives,
-                self._advance,
-                self._for_each,
-                self._console,
-                self._convention,
+                secretary=self._secretary,
+                other_secretary=self._as("dev:secretary-2", Role.SECRETARY),
+                representatives=self._representatives,
+                advance=self._advance,
+                for_each=self._for_each,
+                console=self._console,
+                text=self._convention,
             )
             await amending.import_the_convention()
             await amending.adopt_another_majority()
             others = _SwitchableUsers(self._http, self._issuer, self._units[-4:], self._advance)
             enforcing = EnforcementScenario(
-                others, self._public, self._until, self._console, self._authority_key
+                people=others,
+                public=self._public,
+                until=self._until,
+                console=self._console,
+                authority_key=self._authority_key,
             )
             await enforcing.settle_a_dispute()
             await enforcing.publish_an_internal_circular()

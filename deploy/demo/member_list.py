@@ -58,7 +58,8 @@ def invented_member_list(count: int, seed: int = SEED) -> bytes:
     for number in range(1, count + 1):
         sector, form_zh, form_en = rng.choice(SECTORS)
         city_zh, city_en = rng.choice(CITIES)
-        first, second = rng.choice(NAMES), rng.choice(NAMES)
+        first = rng.choice(NAMES)
+        second = rng.choice(NAMES)
         serial = f"{number:04}" if seed == SEED else f"{number:04}S{seed}"
         writer.writerow(
             (

@@ -189,10 +189,8 @@ class Demo:
         }
 
     async def _apply(self, name: str, number: int) -> Any:
-        applicant, application = (
-            self._as(f"dev:applicant-{number}"),
-            self._application(name, number),
-        )
+        applicant = self._as(f"dev:applicant-{number}")
+        application = self._application(name, number)
         return await applicant.post("/v1/applications", application, expect=201)
 
     async def members_come_and_go(self) -> None:
@@ -398,13 +396,13 @@ class Demo:
     async def change_the_convention(self) -> None:
         """Run the amendment scenario, in which the members adopt one amendment and reject another."""
         await AmendmentScenario(
-            self._secretary,
-            self._as("dev:second-secretary", Role.SECRETARY),
-            self._representatives,
-            self._advance,
-            self._for_each,
-            self._console,
-            self._convention,
+            secretary=self._secretary,
+            other_secretary=self._as("dev:second-secretary", Role.SECRETARY),
+            representatives=self._representatives,
+            advance=self._advance,
+            for_each=self._for_each,
+            console=self._console,
+            text=self._convention,
         ).play()
 
     async def survive_an_outage(self, processes: Switchboard) -> None:
@@ -419,9 +417,9 @@ class Demo:
         # The newest member's representative is not dev:<id>.
         units = list(self._representatives)[-5:-1]
         await EnforcementScenario(
-            Association(self._http, self._issuer, units, self._advance),
-            self._public,
-            self._until,
-            self._console,
-            self._authority_key,
+            people=Association(self._http, self._issuer, units, self._advance),
+            public=self._public,
+            until=self._until,
+            console=self._console,
+            authority_key=self._authority_key,
         ).play()

@@ -46,7 +46,9 @@ class MembersSystems:
     """
 
     def __init__(self, *, host: str = "127.0.0.1", name: str = "127.0.0.1") -> None:
-        self._host, self._name, self._port = host, name, 0
+        self._host = host
+        self._name = name
+        self._port = 0
         self._secrets: dict[str, asyncio.Future[bytes]] = defaultdict(asyncio.Future)
         self.out_of_order: set[str] = set()
         self.told: dict[str, list[Webhook]] = defaultdict(list)
@@ -98,7 +100,8 @@ class MembersSystems:
 
 def check_signature(key: bytes, headers: Any, body: bytes) -> None:
     """Verify a webhook's signature and timestamp according to Standard Webhooks, or raise ``InvalidWebhook``."""
-    webhook_id, timestamp = headers.get("webhook-id", ""), headers.get("webhook-timestamp", "")
+    webhook_id = headers.get("webhook-id", "")
+    timestamp = headers.get("webhook-timestamp", "")
     now = datetime.now(UTC).timestamp()  # noqa: TID251 - a receiver does not use the test clock
     if not timestamp.isdigit() or abs(now - int(timestamp)) > TOLERANCE_SECONDS:
         raise InvalidWebhook

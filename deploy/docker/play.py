@@ -69,7 +69,15 @@ async def play(
                 "The register already has members. The demonstration needs a new installation with an empty register."
             )
             return
-        demo = Demo(http, issuer, _advance, systems, console, member_list=member_list, messy=messy)
+        demo = Demo(
+            http=http,
+            issuer=issuer,
+            advance=_advance,
+            systems=systems,
+            console=console,
+            member_list=member_list,
+            messy=messy,
+        )
         await demo.play()
         await _advance(1)
         await _check_all_events_handled(operator)

@@ -69,9 +69,11 @@ def _initdb(account: Account, programs: Path, cluster: Path, durable: bool, *opt
 
 
 def _upgrade(home: Path, account: Account, old: int, new: int, *, durable: bool) -> None:
-    cluster, work = home / "pgdata", home / "pgdata.upgrade"
+    cluster = home / "pgdata"
+    work = home / "pgdata.upgrade"
     _require_disk_space(cluster, f"the upgrade from PostgreSQL {old} to {new}")
-    before, after = binaries(account, old), binaries(account, new)
+    before = binaries(account, old)
+    after = binaries(account, new)
     account.mkdir(work)
     try:
         # pg_upgrade needs a cleanly shut down cluster. In single-user mode, the server recovers it and exits.
@@ -113,7 +115,8 @@ def _clear_interrupted(home: Path) -> None:
 
     If the old cluster has already been renamed, the upgraded cluster is moved into its place first.
     """
-    cluster, work = home / "pgdata", home / "pgdata.upgrade"
+    cluster = home / "pgdata"
+    work = home / "pgdata.upgrade"
     if work.exists():
         _terminate_processes_in(work)
         if not cluster.exists():

@@ -118,7 +118,8 @@ class EmbeddedPostgres:
             # Line 4 is the port, line 5 the socket folder, and line 8 the status.
             match [line.strip() for line in lines_of(home / "pgdata" / "postmaster.pid")]:
                 case [_, _, _, port, sockets, _, _, "ready", *_]:
-                    self._port, self._sockets = int(port), Path(sockets)
+                    self._port = int(port)
+                    self._sockets = Path(sockets)
                     self._bin = binaries(Account(), max(installations()))
                 case _:
                     raise PostgresUnavailable(f"{busy}, which is not ready yet") from None
@@ -147,7 +148,8 @@ class EmbeddedPostgres:
 
     def url(self, database: str = "postgres", role: str | None = None) -> str:
         """Return the SQLAlchemy (asyncpg) URL for the Unix socket. ``role`` defaults to the superuser."""
-        login, path = quote(role or "postgres", safe=""), quote(database, safe="")
+        login = quote(role or "postgres", safe="")
+        path = quote(database, safe="")
         where = f"host={quote(str(self._sockets))}&port={self._port}"
         return f"postgresql+asyncpg://{login}@/{path}?{where}"
 
@@ -157,7 +159,8 @@ class EmbeddedPostgres:
         """
         if not self._tcp:
             raise ValueError("this server does not listen on TCP")
-        login, path = quote(role or "postgres", safe=""), quote(database, safe="")
+        login = quote(role or "postgres", safe="")
+        path = quote(database, safe="")
         where = f"{self._password}@127.0.0.1:{self._port}"
         return f"postgresql+asyncpg://{login}:{where}/{path}"
 
@@ -176,9 +179,11 @@ class EmbeddedPostgres:
         home = temporary_home() if self._data is None else persistent_home(self._data)
         claim = lock_folder(home, os.O_CREAT)
         if claim is None:
-            where, owner = self._data or home, "".join(lines_of(home / "owner.pid"))
+            where = self._data or home
+            owner = "".join(lines_of(home / "owner.pid"))
             raise FolderInUse(f"data folder {where} is in use by process {owner}")
-        self._home, self._claim = home, claim
+        self._home = home
+        self._claim = claim
         return home
 
     def _start(self, home: Path) -> None:
@@ -191,7 +196,8 @@ class EmbeddedPostgres:
         self._psql(self._passwords)
 
     def _launch(self, account: Account, home: Path, cluster: Path) -> None:
-        hba, log = home / "pg_hba.conf", home / "server.log"
+        hba = home / "pg_hba.conf"
+        log = home / "server.log"
         hba.write_text(_HBA)
         hba.chmod(0o644)
         if log.exists():
@@ -216,7 +222,8 @@ class EmbeddedPostgres:
             time.sleep(0.01)
 
     def _terminate(self, how: signal.Signals) -> None:
-        server, self._server = self._server, None
+        server = self._server
+        self._server = None
         for attempt in (how, signal.SIGQUIT, signal.SIGKILL):
             if server is not None and server.poll() is None:
                 server.send_signal(attempt)

@@ -23,7 +23,8 @@ from deploy.small import deletions, settings
 from deploy.small.sftp_folder import SftpFolder
 from deploy.small.system import BACKUPS, KEYS, RELEASE, Stop, run
 
-SETTINGS, SIGN_IN = "server/.env", "server/sign-in.tar"
+SETTINGS = "server/.env"
+SIGN_IN = "server/sign-in.tar"
 LAST_UPLOAD_FILE, BACKUP_ERROR_FILE = BACKUPS / "sent", BACKUPS / "fault"
 """Status files: the first is touched after each successful upload, the second holds the error of a failed backup."""
 
@@ -31,7 +32,8 @@ DELETIONS = BACKUPS / LIST
 FORMER_MARKS = "FORMER_MARKS"
 """Name of the setting that lists the marks (backup file name suffixes) of the servers that this server replaces."""
 
-LOCAL_RETENTION_DAYS, REMOTE_RETENTION_DAYS = 7, 30
+LOCAL_RETENTION_DAYS = 7
+REMOTE_RETENTION_DAYS = 30
 
 _TIME = "%Y-%m-%d-%H%M%S"
 NAME = re.compile(r"gongyue-(\d{4}-\d\d-\d\d-\d{6})-([0-9a-f]{6})\.zip(\.age)?")

@@ -26,7 +26,8 @@ def send(file: Path, place: SftpFolder, mark: str) -> None:
     This server's shorter lists are then deleted from the SFTP folder. Raises ``Stop`` on failure.
     """
     count = len(deletion_list.lines_in(file))
-    name, remote_sizes = f"deletions-{mark}-{count}.jsonl", place.sizes()
+    name = f"deletions-{mark}-{count}.jsonl"
+    remote_sizes = place.sizes()
     if not count or remote_sizes.get(name, 0) >= file.stat().st_size:
         return
     if name in remote_sizes:

@@ -56,10 +56,14 @@ def try_to_notify_operators(subject: str, text: str) -> None:
 
 def send(settings: Mapping[str, str], to: str, subject: str, text: str) -> None:
     """Send an e-mail through the SMTP account in ``settings``. Raises ``Stop`` on failure."""
-    url, sender = settings["GONGYUE_PUBLIC_URL"], parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
+    url = settings["GONGYUE_PUBLIC_URL"]
+    sender = parseaddr(settings["NOTIFICATIONS_MAIL_FROM"])[1]
     email = EmailMessage(policy=SEVEN_BIT_POLICY)
-    email["From"], email["To"], email["Subject"] = sender, to, subject
-    email["Date"], email["Auto-Submitted"] = formatdate(), "auto-generated"
+    email["From"] = sender
+    email["To"] = to
+    email["Subject"] = subject
+    email["Date"] = formatdate()
+    email["Auto-Submitted"] = "auto-generated"
     email["Message-ID"] = make_msgid(domain=urlsplit(url).hostname)
     email.set_content(f"{text}\n\n{url}\n")
 

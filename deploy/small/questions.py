@@ -140,7 +140,9 @@ def _ask_and_test_sftp_folder(host: str, port: int) -> SftpFolder:
     account = ask("该服务器上的账号？", "User name on the SFTP server?", str)
     password = ask_secret("该账号的密码？", "SFTP password?")
     folder = ask("存放在哪个文件夹？", "Which folder should hold the backups?", str, "gongyue")
-    place = SftpFolder(host, str(port), key, account, password, folder)
+    place = SftpFolder(
+        host=host, port=str(port), host_key=key, account=account, password=password, folder=folder
+    )
     place.verify_access()
     return place
 

@@ -22,7 +22,8 @@ from deploy.small.upgrade_policy import UpgradePolicy
 
 HOME = Path("/opt/gongyue")
 REPOSITORY = Repository(HOME / "source")
-CURRENT, PREVIOUS = HOME / "current", HOME / "before"
+CURRENT = HOME / "current"
+PREVIOUS = HOME / "before"
 ABANDONED = HOME / "left"
 """Symlink to the release that failed to start or was rolled back. Automatic upgrades skip that release.
 
@@ -36,7 +37,8 @@ LOOKUP_ERROR_FILE = HOME / "lookup-error"
 """Without automatic upgrades: file with the reason why the last night could not find or announce a new release."""
 
 COMMAND = Path("/usr/local/bin/gongyue-server")
-UNITS, CADDYFILE = Path("/etc/systemd/system"), Path("/etc/caddy/Caddyfile")
+UNITS = Path("/etc/systemd/system")
+CADDYFILE = Path("/etc/caddy/Caddyfile")
 TIMERS = ("gongyue-night.timer", "gongyue-morning.timer")
 READY_SECONDS = 300
 """Starting takes about ten seconds of CPU time, which can last over a minute on a busy or throttled server."""

@@ -152,7 +152,8 @@ def _fetch(file: Path | None, copy: Path) -> str:
     if file is not None:
         shutil.copyfile(file, copy)
         return file.name
-    place, sizes = SftpFolder.of(settings.read(settings.SERVER_ENV_FILE)), {}
+    place = SftpFolder.of(settings.read(settings.SERVER_ENV_FILE))
+    sizes = {}
     try:
         sizes = place.sizes() if place else {}
         sizes = {name: size for name, size in sizes.items() if name.endswith(".age")}

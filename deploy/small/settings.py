@@ -119,7 +119,8 @@ def with_defaults(settings: Mapping[str, str]) -> dict[str, str]:
     ours = {"GONGYUE_ENVIRONMENT": "production", "GONGYUE_BROKER_URL": ""}
     ours |= {name: secrets.token_hex(32) for name in GENERATED_KEYS}
     for service in SERVICES:
-        name, password = database_of(service), secrets.token_hex(32)
+        name = database_of(service)
+        password = secrets.token_hex(32)
         url = f"postgresql+asyncpg://{name}:{password}@127.0.0.1/{name}"
         ours |= {f"{service.upper()}_DATABASE_URL": url, f"{service.upper()}_POOL_SIZE": "5"}
     return {**ours, **settings}

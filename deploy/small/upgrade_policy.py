@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Self
 
-AT_NIGHT, PUBLISHER_KEY = "UPGRADE_AT_NIGHT", "PUBLISHER_KEY"
+AT_NIGHT = "UPGRADE_AT_NIGHT"
+PUBLISHER_KEY = "PUBLISHER_KEY"
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,7 +18,8 @@ class UpgradePolicy:
     @classmethod
     def of(cls, settings: Mapping[str, str]) -> Self:
         """Read the policy from the server's settings."""
-        mode, key = settings.get(AT_NIGHT), settings.get(PUBLISHER_KEY, "")
+        mode = settings.get(AT_NIGHT)
+        key = settings.get(PUBLISHER_KEY, "")
         return cls(mode == "yes" or (mode == "signed" and bool(key)), key)
 
     @property

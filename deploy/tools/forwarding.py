@@ -61,20 +61,25 @@ class Forwarder:
     """Forwards events to the target URL one at a time, sending the next only after the previous one was accepted."""
 
     def __init__(self, route: ForwardingOptions, secret: str, echo: Callable[[str], None]) -> None:
-        self._route, self._signer, self._say = route, Webhook(secret), echo
-        self._suite, self._target = _client(route.suite), _client(route.target)
+        self._route = route
+        self._signer = Webhook(secret)
+        self._say = echo
+        self._suite = _client(route.suite)
+        self._target = _client(route.target)
         self._token = ""
 
     def run(self) -> NoReturn:
         """Forward events forever, retrying temporary failures. Raise ``SystemExit`` on a permanent error."""
         file = self._route.cursor_file
         self._say(f"Forwarding to {self._route.target}. To get all events again, delete {file}.")
-        pause, last_message = POLL_SECONDS, ""
+        pause = POLL_SECONDS
+        last_message = ""
         while True:
             try:
                 if not self._forward_next(file):
                     time.sleep(POLL_SECONDS)
-                pause, last_message = POLL_SECONDS, ""
+                pause = POLL_SECONDS
+                last_message = ""
             except TemporaryFailure as failure:
                 if str(failure) != last_message:
                     last_message = str(failure)

@@ -20,7 +20,10 @@ FORMAT = "c2sp.org/tlog-proof@v1"
 LOG, WITNESS = 1, 4
 """Signature types: a log key signs the checkpoint, and a witness key signs the checkpoint together with a timestamp."""
 
-ID_BYTES, TIME_BYTES, HASH_BYTES, KEY_BYTES = 4, 8, 32, 32
+ID_BYTES = 4
+TIME_BYTES = 8
+HASH_BYTES = 32
+KEY_BYTES = 32
 _NUMBER = re.compile(r"0|[1-9][0-9]{0,17}")
 _CONTROL = re.compile(r"[\0-\x09\x0b-\x1f\x7f]")
 _ENTRY = re.compile(r"([a-z0-9_/]+) ([0-9a-f]{64})")
@@ -81,9 +84,12 @@ class Key:
         own = [s.content for s in proof.signatures if (s.name, s.key_id) == (self.name, self.id)]
         if not own:
             return None
-        seconds, signature, text = 0, own[0], proof.text
+        seconds = 0
+        signature = own[0]
+        text = proof.text
         if self.kind == WITNESS:
-            seconds, signature = int.from_bytes(signature[:TIME_BYTES]), signature[TIME_BYTES:]
+            seconds = int.from_bytes(signature[:TIME_BYTES])
+            signature = signature[TIME_BYTES:]
             text = f"cosignature/v1\ntime {seconds}\n{text}"
         try:
             Ed25519PublicKey.from_public_bytes(self.public).verify(signature, text.encode())
@@ -187,17 +193,20 @@ def compute_root(entry: bytes, index: int, size: int, path: Sequence[bytes]) -> 
     """
     if index >= size:
         raise VerificationError(f"entry {index} is not among the first {size}")
-    found, last = sha256(b"\0" + entry).digest(), size - 1
+    found = sha256(b"\0" + entry).digest()
+    last = size - 1
     for sibling in path:
         if last == 0:
             raise VerificationError("it has too many hashes")
         if index % 2 or index == last:
             found = sha256(b"\1" + sibling + found).digest()
             while index and not index % 2:
-                index, last = index // 2, last // 2
+                index = index // 2
+                last = last // 2
         else:
             found = sha256(b"\1" + found + sibling).digest()
-        index, last = index // 2, last // 2
+        index = index // 2
+        last = last // 2
     if last:
         raise VerificationError("hashes are missing")
     return found

@@ -289,7 +289,9 @@ class RabbitNode:
         )
 
     def _terminate(self, how: signal.Signals) -> None:
-        server, epmd, guard = self._server, self._epmd, self._guard
+        server = self._server
+        epmd = self._epmd
+        guard = self._guard
         self._server = self._epmd = self._guard = None
         _stop_process(server, signal.SIGCONT, how)
         _stop_process(epmd, signal.SIGTERM)

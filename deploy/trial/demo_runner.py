@@ -38,11 +38,11 @@ async def play(
     """
     async with suite.client() as http:
         demo = Demo(
-            http,
-            suite.issuer,
-            _clock_advancer(suite, http),
-            systems,
-            console,
+            http=http,
+            issuer=suite.issuer,
+            advance=_clock_advancer(suite, http),
+            systems=systems,
+            console=console,
             member_list=member_list,
             messy=messy,
             convention=convention,
@@ -60,11 +60,11 @@ async def fill_example(
     async with suite.client() as http:
         async with MembersSystems() as systems:
             example = Example(
-                http,
-                suite.issuer,
-                _clock_advancer(suite, http),
-                systems,
-                console,
+                http=http,
+                issuer=suite.issuer,
+                advance=_clock_advancer(suite, http),
+                systems=systems,
+                console=console,
                 member_list=example_members(),
                 convention=convention,
                 authority_key=keys / AUTHORITY_KEY,

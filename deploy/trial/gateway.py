@@ -28,4 +28,6 @@ def nginx(program: str, configuration: Path, address: str, log: Path) -> Child:
         directives += f" user nobody {group};"
 
     options = ["-e", "stderr", "-p", str(folder), "-c", str(configuration), "-g", directives]
-    return Child("gateway", address, [program, *options], {}, log)
+    return Child(
+        name="gateway", address=address, command=[program, *options], environment={}, log=log
+    )

@@ -32,8 +32,11 @@ class Child:
         environment: Mapping[str, str],
         log: Path,
     ) -> None:
-        self.name, self.address, self.log = name, address, log
-        self._command, self._environment = command, environment
+        self.name = name
+        self.address = address
+        self.log = log
+        self._command = command
+        self._environment = environment
         self._process: subprocess.Popen[bytes] | None = None
         self._guard: subprocess.Popen[bytes] | None = None
         self._should_run = False
@@ -79,7 +82,10 @@ class Child:
     def stop(self) -> None:
         """Stop the process, and then kill whatever is left of its process group."""
         self.ask_to_stop()
-        process, guard, self._process, self._guard = self._process, self._guard, None, None
+        process = self._process
+        guard = self._guard
+        self._process = None
+        self._guard = None
         if process is not None:
             with suppress(subprocess.TimeoutExpired):
                 process.wait(STOP_SECONDS)

@@ -57,7 +57,9 @@ class DemonstrationProvider(Provider):
         self._http = http
         self._example = example
         self._layout = PageLayout(http, self._url, suite.organ_zone)
-        self._systems = Systems(self, issuer, http, self._url, self._layout)
+        self._systems = Systems(
+            provider=self, signer=issuer, http=http, url=self._url, layout=self._layout
+        )
 
     def routes(self) -> list[Route]:
         """Return the standard provider routes plus those of the page for connecting systems."""

@@ -58,7 +58,8 @@ class Processes:
 
     def __init__(self, node: broker.RabbitNode, pages_address: str) -> None:
         self.children: list[Child] = []
-        self._node, self._pages_address = node, pages_address
+        self._node = node
+        self._pages_address = pages_address
         self._reported: set[str] = set()
 
     def _of(self, service: str) -> list[Child]:
@@ -210,10 +211,17 @@ def _process(service: Service, role: str, address: str, broker_url: str, logs: P
         "GONGYUE_BROKER_URL": broker_url,
         "PYTHONPATH": str(Path(shared.__file__).parent.parent),
     }
-    name, port = f"{service.name}-{role}", address.rpartition(":")[2]
+    name = f"{service.name}-{role}"
+    port = address.rpartition(":")[2]
     module = [sys.executable, "-P", "-m", f"services.{service.name}"]
     command = [*module, "--port", port, "--parts", PARTS[role]]
-    return Child(name, address, command, environment, logs / f"{name}.log")
+    return Child(
+        name=name,
+        address=address,
+        command=command,
+        environment=environment,
+        log=logs / f"{name}.log",
+    )
 
 
 def as_environment(settings: BaseSettings) -> dict[str, str]:

@@ -45,8 +45,10 @@ from shared.settings import OWN_ISSUER, SuiteSettings
 
 log = get_logger(__name__)
 
-AUTHORITY_KEY, RECEIPT_KEY = "authority.pem", "receipt_key"
-WEBHOOK_KEY, LOG_KEY = "webhook_key", "log_key"
+AUTHORITY_KEY = "authority.pem"
+RECEIPT_KEY = "receipt_key"
+WEBHOOK_KEY = "webhook_key"
+LOG_KEY = "log_key"
 LOG_SECONDS = 60
 SERVICES = ("membership", "cases", "amendments", "notifications")
 

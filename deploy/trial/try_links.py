@@ -47,7 +47,8 @@ def try_routes(
     """
 
     async def lead(request: Request) -> Response:
-        language, name = request.url.path[1:3], request.path_params["name"]
+        language = request.url.path[1:3]
+        name = request.path_params["name"]
         if is_loading():
             headers = {"Refresh": "3", "Retry-After": "3", "Cache-Control": "no-store"}
             return PlainTextResponse(LOADING[language], 503, headers)

@@ -75,7 +75,9 @@ class AdmissionControl:
         cache: ResponseCache | None = None,
     ) -> None:
         self._cache = cache
-        self._app, self._slots, self._body_seconds = app, slots or Slots(), body_seconds
+        self._app = app
+        self._slots = slots or Slots()
+        self._body_seconds = body_seconds
         self._limits = RateLimiter()
         self._open = Counter[str]()
 
@@ -117,7 +119,8 @@ class AdmissionControl:
                 visit.release_slot()
             await self._app(scope, receive, send)
 
-        scope, is_delayed = {**scope, "headers": headers}, self._slots.is_waiting(visitor)
+        scope = {**scope, "headers": headers}
+        is_delayed = self._slots.is_waiting(visitor)
         await self._through_cache(
             run_in_slot, scope, visit.receive, visit.send, is_delayed=is_delayed
         )
@@ -177,9 +180,13 @@ class _Visit:
     """
 
     def __init__(self, scope: Scope, receive: Receive, send: Send, seconds: float) -> None:
-        self._scope, self._receive, self._send = scope, receive, send
+        self._scope = scope
+        self._receive = receive
+        self._send = send
         self._ahead: Message | None = None
-        self._size, self._seconds, self._seconds_left = 0, seconds, seconds
+        self._size = 0
+        self._seconds = seconds
+        self._seconds_left = seconds
         self._has_arrived = self._is_answered = self._is_refused = False
         self._take: Callable[[], Awaitable[Slot]] | None = None
         self._slot: Slot | None = None

@@ -43,7 +43,9 @@ class SingleProcessSuite:
     _host: Host
 
     def __init__(self, services: Sequence[Service], signer: Signer | None) -> None:
-        self._services, self._signer, self._suite = services, signer, services[0].suite
+        self._services = services
+        self._signer = signer
+        self._suite = services[0].suite
         bus = MemoryBus({s.name: bindings_of(s.name) for s in services if s.all_handlers()})
         self.tokens = _verifier(self._suite, signer)
         self.apps = [create_app(service, bus, tokens=self.tokens) for service in services]
@@ -56,14 +58,16 @@ class SingleProcessSuite:
         A trial has no response cache, because its scripts read at once what they have just changed.
         """
         cache = None if trial else ResponseCache()
-        trial, suite, signer = trial or Trial(), self._suite, self._signer
+        trial = trial or Trial()
+        suite = self._suite
+        signer = self._signer
         provider = self._by_mail(signer) if signer and suite.signs_in_by_mail else trial.provider
         site = Site(
-            self.api,
-            suite.public_url,
-            suite.organ_zone,
-            create_sign_in(suite, self._to_provider, self.api, is_own=provider is not None),
-            trial.people,
+            http=self.api,
+            url=suite.public_url,
+            zone=suite.organ_zone,
+            sign_in=create_sign_in(suite, self._to_provider, self.api, is_own=provider is not None),
+            people=trial.people,
             signs_in_by_mail=suite.signs_in_by_mail,
             takes_complaints=accepts_complaints(self._services),
             example=trial.example,

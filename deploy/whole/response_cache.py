@@ -107,7 +107,9 @@ class _Recorder:
     """
 
     def __init__(self, scope: Scope, send: Send, finish: Callable[[_Stored | None], None]) -> None:
-        self._scope, self._send, self._finish = scope, send, finish
+        self._scope = scope
+        self._send = send
+        self._finish = finish
         self._start: Message | None = None
         self._body = bytearray()
 
@@ -125,13 +127,20 @@ class _Recorder:
                 await stored.send(self._send)
 
     def _complete_response(self, start: Message) -> _Stored:
-        headers, scope = tuple(start["headers"]), self._scope
+        headers = tuple(start["headers"])
+        scope = self._scope
         variant = _values(Headers(scope=scope), *_varies_by(Headers(raw=list(headers))))
         # The key holds the address and some headers of the request.
         texts = [scope["raw_path"], scope["query_string"], self._body]
         texts += [name + value for name, value in (*headers, *scope["headers"])]
         size = ENTRY_BYTES + sum(map(len, texts))
-        return _Stored(start["status"], headers, bytes(self._body), variant, size)
+        return _Stored(
+            status=start["status"],
+            headers=headers,
+            body=bytes(self._body),
+            variant=variant,
+            size=size,
+        )
 
 
 def _is_anonymous(headers: Headers) -> bool:

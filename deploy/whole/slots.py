@@ -37,7 +37,8 @@ class Slot:
 
     def release(self) -> None:
         """Release the slot for the next waiting request. Further calls have no effect."""
-        give_back, self._give_back = self._give_back, None
+        give_back = self._give_back
+        self._give_back = None
         if give_back:
             self._lease.cancel()
             give_back()
@@ -52,7 +53,9 @@ class Slots:
         max_wait: float = MAX_WAIT_SECONDS,
         lease: float = LEASE_SECONDS,
     ) -> None:
-        self._free, self._patience, self._lease = size, max_wait, lease
+        self._free = size
+        self._patience = max_wait
+        self._lease = lease
         self._lines: dict[str, deque[asyncio.Future[None]]] = {}
 
     async def acquire(self, visitor: str) -> Slot:

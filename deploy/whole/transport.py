@@ -18,7 +18,8 @@ class InProcessClient(httpx.AsyncClient):
     """
 
     def __init__(self, app: ASGIApp, origin: str) -> None:
-        self._direct, self._origin = InProcessTransport(app), origin
+        self._direct = InProcessTransport(app)
+        self._origin = origin
         uncompressed = {"Accept-Encoding": "identity"}  # in-process compression only wastes time
         super().__init__(transport=self._direct, base_url=origin, headers=uncompressed)
 
@@ -40,7 +41,8 @@ class InProcessTransport(httpx.AsyncBaseTransport):
     """
 
     def __init__(self, app: ASGIApp) -> None:
-        self._app, self._buffering = app, httpx.ASGITransport(app)
+        self._app = app
+        self._buffering = httpx.ASGITransport(app)
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         if not request.extensions.get(STREAMED):

@@ -27,7 +27,8 @@ from shared.kernel.keys import KEY_BYTES, parse_keys
 _SUITE = hpke.Suite(hpke.KEM.X25519, hpke.KDF.HKDF_SHA256, hpke.AEAD.AES_256_GCM)
 _INFO = b"gongyue oversight"
 _CODE_BYTES = 17
-_PADDING_BLOCK, _OVERHEAD = 4096, 48
+_PADDING_BLOCK = 4096
+_OVERHEAD = 48
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,7 +48,8 @@ class Keyring:
 
         Return None if the key is missing, the value is corrupt, or it belongs to another row.
         """
-        nonce, ciphertext = sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:]
+        nonce = sealed[:_NONCE_BYTES]
+        ciphertext = sealed[_NONCE_BYTES:]
         for cipher in self._ciphers:
             try:
                 return cipher.decrypt(nonce, ciphertext, row.encode())

@@ -170,7 +170,14 @@ async def _render_data_of(tx: Transaction, event: Event) -> NoticeRenderData:
     if event.aggregate == "circular":
         circular = await find_circular(tx, event.aggregate_id)
 
-    return NoticeRenderData(await rulebook_in_force(tx), ballot, version, entry, step, circular)
+    return NoticeRenderData(
+        rulebook=await rulebook_in_force(tx),
+        ballot=ballot,
+        version=version,
+        entry=entry,
+        step=step,
+        circular=circular,
+    )
 
 
 async def _announcement_of(

@@ -11,8 +11,11 @@ from dataclasses import dataclass
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
-ED25519, COSIGNATURE = b"\1", b"\4"
-ID_BYTES, TIME_BYTES, KEY_BYTES = 4, 8, 32
+ED25519 = b"\1"
+COSIGNATURE = b"\4"
+ID_BYTES = 4
+TIME_BYTES = 8
+KEY_BYTES = 32
 
 
 class LogKey:
@@ -57,7 +60,8 @@ class Verifier:
             public = base64.b64decode(encoded, validate=True)
         except ValueError:
             raise ValueError(f"{text} is no public key in the form name+id+key") from None
-        kind, key = public[:1], public[1:]
+        kind = public[:1]
+        key = public[1:]
         if kind not in (ED25519, COSIGNATURE) or len(key) != KEY_BYTES:
             raise ValueError(f"{text} is no Ed25519 key")
         if _id_of(name, public).hex() != id:
@@ -75,11 +79,13 @@ class Verifier:
             signed = base64.b64decode(encoded, validate=True)
         except ValueError:
             return False
-        id, rest = signed[:ID_BYTES], signed[ID_BYTES:]
+        id = signed[:ID_BYTES]
+        rest = signed[ID_BYTES:]
         if (dash, name, id) != ("—", self.name, _id_of(self.name, self.kind + self.key)):
             return False
         if self.kind == COSIGNATURE:
-            time, rest = rest[:TIME_BYTES], rest[TIME_BYTES:]
+            time = rest[:TIME_BYTES]
+            rest = rest[TIME_BYTES:]
             text = f"cosignature/v1\ntime {int.from_bytes(time)}\n{text}"
         try:
             Ed25519PublicKey.from_public_bytes(self.key).verify(rest, text.encode())

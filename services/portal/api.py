@@ -36,7 +36,8 @@ class Refused(Exception):
 
     def __init__(self, status: int, problem: Mapping[str, Any]) -> None:
         super().__init__(status, problem.get("code"))
-        self.status, self.problem = status, problem
+        self.status = status
+        self.problem = problem
 
     @property
     def code(self) -> str:
@@ -84,7 +85,8 @@ class Visitor:
 
     def is_half_over(self, now: float) -> bool:
         """Whether half of the token's lifetime has passed at the Unix time ``now``."""
-        begun, ends = self._claims.get("iat"), self._claims.get("exp")
+        begun = self._claims.get("iat")
+        ends = self._claims.get("exp")
         if not isinstance(begun, int | float) or not isinstance(ends, int | float):
             return False
         return now > (begun + ends) / 2
@@ -156,7 +158,8 @@ class Api:
 
     async def every(self, path: str, filters: Mapping[str, str]) -> list[Any]:
         """The items on all pages of the list at ``path``. Raises Refused."""
-        items, asked = [], {**filters, "limit": MAX_PAGE_SIZE}
+        items = []
+        asked = {**filters, "limit": MAX_PAGE_SIZE}
         while asked:
             page = (await self.send("GET", path, params=asked)).body
             items += page["items"]

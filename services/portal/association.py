@@ -37,4 +37,5 @@ class KnownAssociation:
 
     def take(self, found: Mapping[str, Any]) -> None:
         """Store a response of the API."""
-        self.shown, self._expires_at = found, time.monotonic() + CACHE_SECONDS
+        self.shown = found
+        self._expires_at = time.monotonic() + CACHE_SECONDS

@@ -29,7 +29,9 @@ log = get_logger(__name__)
 COOKIE_PREFIX = "gongyue_"
 """The start of the names of all cookies that Gongyue reads."""
 
-TOKEN, MEMBER, ATTEMPT = "gongyue_token", "gongyue_member", "gongyue_sign_in"
+TOKEN = "gongyue_token"
+MEMBER = "gongyue_member"
+ATTEMPT = "gongyue_sign_in"
 TRIED = "gongyue_renewal"
 """A cookie that is kept for a while after each attempt, so that the provider is not asked again for the next page."""
 
@@ -150,7 +152,8 @@ class SignIn:
 
         ``to``: the page to return to. ``login_hint``: who signs in. ``prompt``: ``none`` if the provider must not ask.
         """
-        state, verifier = secrets.token_urlsafe(24), secrets.token_urlsafe(48)
+        state = secrets.token_urlsafe(24)
+        verifier = secrets.token_urlsafe(48)
         if request.query_params.get("prompt") == "none":
             state = SILENT_PREFIX + state
         challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest())
@@ -215,7 +218,8 @@ class SignIn:
         self, request: Request, visitor: Visitor, members: list[str], to: str
     ) -> tuple[str, str]:
         """Return the next page and the member to act for. A visitor with several members may have to choose first."""
-        page, member = own_path(to), request.cookies.get(MEMBER, "")
+        page = own_path(to)
+        member = request.cookies.get(MEMBER, "")
         before = self._kept(request)
         if before.is_private and before.sub and before.sub == visitor.sub:
             member = NO_MEMBER

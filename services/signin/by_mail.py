@@ -126,7 +126,9 @@ class SignInByMail(Provider):
         self._has_2fa = suite.has_second_factor
         self._apps = AuthenticatorStore(signer)
         self._second_factor = SecondFactor(self._apps, urlsplit(self._url).hostname or "")
-        self._systems = Systems(self, signer, api, self._url, self._layout)
+        self._systems = Systems(
+            provider=self, signer=signer, http=api, url=self._url, layout=self._layout
+        )
         self._codes_page = RecoveryCodesPage(self, self._apps, self._layout)
 
     def routes(self) -> list[Route]:
@@ -180,8 +182,10 @@ class SignInByMail(Provider):
         if request.method == "GET":
             return self._page(request, "address", 200)
         async with read_form(request, SIGN_IN_FORM) as form:
-            address, code = str(form.get("address", "")), form.get("code")
-            number, is_new_phone = form.get("number"), "new_phone" in form
+            address = str(form.get("address", ""))
+            code = form.get("code")
+            number = form.get("number")
+            is_new_phone = "new_phone" in form
         attempt = request.cookies.get(ATTEMPT_COOKIE, "")
         if number is not None:
             return await self._verify_totp(request, attempt, str(number), is_new_phone=is_new_phone)

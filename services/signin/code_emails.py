@@ -89,7 +89,8 @@ class CodeEmails:
         message = EmailMessage(policy=SEVEN_BIT_POLICY)
         message["To"] = address
         message["Subject"] = f"{grouped_code} 登录验证码 · Your code to sign in"
-        message["Date"], message["Auto-Submitted"] = formatdate(), "auto-generated"
+        message["Date"] = formatdate()
+        message["Auto-Submitted"] = "auto-generated"
         message["Message-ID"] = make_msgid(domain=urlsplit(self._url).hostname)
         message.set_content(with_signature(EMAIL.format(code=grouped_code, url=self._url), sender))
         return from_header(sender) + message.as_bytes()

@@ -94,7 +94,8 @@ class Codes:
         attempt = self._attempts.get(former)
         if attempt is None or attempt.address != address:
             code = f"{secrets.randbelow(10**DIGITS):0{DIGITS}}"
-            former, attempt = secrets.token_urlsafe(24), _Attempt(address, code, now)
+            former = secrets.token_urlsafe(24)
+            attempt = _Attempt(address, code, now)
         self._attempts.pop(former, None)  # reinsert, so that the dict stays ordered by expiry
         attempt.ends_at = now + CODE_LIFETIME_SECONDS
         self._attempts[former] = attempt

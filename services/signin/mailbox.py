@@ -50,7 +50,8 @@ class MailboxStatusCache:
         """Report the result of sending a sign-in code to the notifications service. ``fault`` is None on success."""
         if fault is None and not self.is_refusing:
             return
-        self.is_refusing, self._old_at = fault is not None, time.monotonic() + CACHE_SECONDS
+        self.is_refusing = fault is not None
+        self._old_at = time.monotonic() + CACHE_SECONDS
         token = self._signer.token(sub=REPORTER_SUBJECT, roles=[Role.OPERATOR])
         with suppress(Refused, TimeoutError):
             async with asyncio.timeout(WAIT_SECONDS):

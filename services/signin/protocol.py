@@ -161,7 +161,8 @@ class Provider(ABC):
         """Handle an authorization request: authenticate the user, then redirect to the client with an authorization
         code.
         """
-        params, session = request.query_params, request.cookies.get(SESSION_COOKIE, "")
+        params = request.query_params
+        session = request.cookies.get(SESSION_COOKIE, "")
         page = params.get("redirect_uri", "")
         if page not in self._redirects.signed_in:
             return PlainTextResponse(UNKNOWN_REDIRECT_MESSAGE, 400)
@@ -182,7 +183,8 @@ class Provider(ABC):
         if is_silent and not self._matches_hint(params, account):
             return _redirect_to_client(page, params, error="login_required")
 
-        now, code = time.time(), secrets.token_urlsafe(24)
+        now = time.time()
+        code = secrets.token_urlsafe(24)
         response = _redirect_to_client(page, params, code=code)
         if person != known:
             session = self.begin_session(request, response, person)
@@ -294,7 +296,8 @@ class Provider(ABC):
             or not self._sessions.name_in(grant.session)
         ):
             return None
-        params, page = grant.asked, grant.asked["redirect_uri"]
+        params = grant.asked
+        page = grant.asked["redirect_uri"]
         digest = hashlib.sha256(str(form.get("code_verifier")).encode()).digest()
         challenge = base64.urlsafe_b64encode(digest).decode().rstrip("=")
         if challenge != params["code_challenge"] or form.get("redirect_uri", page) != page:
@@ -321,7 +324,8 @@ class Provider(ABC):
         The session and the roles are checked on every call, so a token never outlives the session or has more roles
         than the user.
         """
-        person, ends_at = await self.person_in(renewal.session), session_expiry(renewal.session)
+        person = await self.person_in(renewal.session)
+        ends_at = session_expiry(renewal.session)
         if not person:
             return None
         sub, roles = await self.account_of(person)
@@ -360,7 +364,8 @@ class Provider(ABC):
 
         The credentials come from the form or from the ``Authorization`` header (RFC 6749, section 2.3.1).
         """
-        name, secret = str(form.get("client_id", "")), str(form.get("client_secret", ""))
+        name = str(form.get("client_id", ""))
+        secret = str(form.get("client_secret", ""))
         given = credentials_in(request.headers.get("authorization"), "Basic")
         if given is not None:
             with suppress(ValueError):  # not base64

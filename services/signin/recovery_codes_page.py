@@ -82,7 +82,8 @@ class RecoveryCodesPage:
 
     async def _serve(self, has_2fa: bool, request: Request) -> Response:
         async with read_form(request, SIGN_IN_FORM) as form:
-            number, chosen = str(form.get("number", "")), form.get("colleague")
+            number = str(form.get("number", ""))
+            chosen = form.get("colleague")
         person = await self._provider.signed_in(request)
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': request.url.path})}", 303)
@@ -95,7 +96,8 @@ class RecoveryCodesPage:
             return error_page(page, refused)
         app = self._apps.find(holder_of(own)) if has_2fa else None
         others = [o for o in everybody if o["status"] != "left" and o["id"] != own["id"]]
-        status, error = 200, ""
+        status = 200
+        error = ""
         if app and request.method == "POST":
             try:
                 check_site(request, page.site.url)
@@ -104,7 +106,8 @@ class RecoveryCodesPage:
                 colleague = next((one for one in others if one["id"] == chosen), None)
                 return await self._issue_reset_code(page, own, number, colleague)
             except Refused as refused:
-                status, error = refused.status, message_of(refused)
+                status = refused.status
+                error = message_of(refused)
         left = len(app.printed) if app else None
         return await page.render(
             "signin/recovery_codes.html",

@@ -75,7 +75,8 @@ class SecondFactor:
         ``is_recovery_code`` means that a recovery code replaced the e-mailed code, so only a TOTP code is accepted
         next.
         """
-        now, current_app = self._apps.clock(), self._apps.find(holder)
+        now = self._apps.clock()
+        current_app = self._apps.find(holder)
         self._attempts = {id: one for id, one in self._attempts.items() if one.ends_at > now}
         if current_app or not is_recovery_code:
             relies_on = current_app.salt if current_app and is_recovery_code else ""
@@ -134,11 +135,9 @@ class SecondFactor:
                 self._apps.save(holder, self._apps.verify_totp(holder, attempt.app, typed))
                 log.info("authenticator_app_set_up", address=holder.account)
             elif self._consume_code(attempt, current_app, typed) or is_new_phone:
-                attempt.relies_on, attempt.is_new_phone, attempt.tries = (
-                    current_app.salt,
-                    True,
-                    MAX_TOTP_TRIES,
-                )
+                attempt.relies_on = current_app.salt
+                attempt.is_new_phone = True
+                attempt.tries = MAX_TOTP_TRIES
                 attempt.ends_at = self._apps.clock() + ATTEMPT_LIFETIME_SECONDS
                 return None
         except WrongTotpCode:

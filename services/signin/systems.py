@@ -131,13 +131,17 @@ class Systems:
         return system
 
     async def _serve(self, request: Request) -> Response:
-        person, here = await self._provider.signed_in(request), request.url.path
+        person = await self._provider.signed_in(request)
+        here = request.url.path
         if not person:
             return RedirectResponse(f"/sign-in?{urlencode({'to': here})}", 303)
         member = quote(request.path_params["member"], safe="")
         visitor = Visitor(await self._provider.token_of(person), member)
         page = await self._layout.page_for(request, visitor)
-        api, path, refusal, typed = page.connection, f"members/{member}", None, ""
+        api = page.connection
+        path = f"members/{member}"
+        refusal = None
+        typed = ""
         if request.method == "POST":
             async with read_form(request, SIGN_IN_FORM) as form:
                 typed = str(form.get("name", "")).strip()

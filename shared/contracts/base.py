@@ -83,7 +83,9 @@ class Event(BaseModel):
     ) -> None:
         super().__init_subclass__(**kwargs)
         if type is not None and aggregate is not None and about is not None:
-            cls.type, cls.aggregate, cls.about = type, aggregate, about
+            cls.type = type
+            cls.aggregate = aggregate
+            cls.about = about
             cls.classification = classification
 
     @property

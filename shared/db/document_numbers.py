@@ -91,7 +91,8 @@ async def next_number(db: Reader, series: Series, year: int | None = None) -> st
     )
     if latest is None:
         return None
-    number, year = DocumentNumber.parse(latest), year or (await db.read_today()).year
+    number = DocumentNumber.parse(latest)
+    year = year or (await db.read_today()).year
     if not number.can_continue_in(year):
         return None
     return await _next_like(db, number, year if number.year else 0)

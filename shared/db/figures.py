@@ -22,7 +22,8 @@ from sqlalchemy import (
 from shared.db.base import Instant
 from shared.db.sql_time import TODAY
 
-FROM_DAY, TO_DAY = bindparam("from_day", type_=Date), bindparam("to_day", type_=Date)
+FROM_DAY = bindparam("from_day", type_=Date)
+TO_DAY = bindparam("to_day", type_=Date)
 SINCE, UNTIL = bindparam("since", type_=Instant), bindparam("until", type_=Instant)
 """Bind parameters for the reporting period: its first and last date, and its start and end timestamps."""
 

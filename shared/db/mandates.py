@@ -72,7 +72,8 @@ def grant_params(grant: Grant) -> dict[str, Any]:
     return {"scopes": [] if to_read else [grant, Scope.ALL], "to_read": to_read}
 
 
-_periods, _mandates = roster_periods.c, roster_mandates.c
+_periods = roster_periods.c
+_mandates = roster_mandates.c
 
 
 _member_id: Any = bindparam("member_id", type_=Text)

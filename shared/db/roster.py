@@ -219,7 +219,8 @@ def members_at(version: Any, sector: Any = None) -> Select[tuple[str, str, str]]
 
     Each row has the member's id, Chinese name and English name.
     """
-    periods, particulars = roster_periods, roster_particulars
+    periods = roster_periods
+    particulars = roster_particulars
     statement = (
         select(
             periods.c.member_id,

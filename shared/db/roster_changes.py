@@ -65,18 +65,21 @@ async def apply_register_changes(
             """)
         if not are_complete:
             return []
-        reached, changes = Watermark(0, EMPTY_HEAD), []
+        reached = Watermark(0, EMPTY_HEAD)
+        changes = []
     await _note_fork(tx, [c for c in changes if c.register_version <= reached.version])
 
     arrived = {c.register_version: c for c in changes if c.register_version > reached.version}
     next_changes = await _changes_up_to_gap(tx, arrived, after=reached.version)
-    version, head = reached.version, reached.head
+    version = reached.version
+    head = reached.head
     for change in next_changes:
         if change.head_after(head) != change.register_head:
             log.error("roster_mismatch", register_version=change.register_version)
             await rebuild_roster(tx)
             return []
-        version, head = change.register_version, change.register_head
+        version = change.register_version
+        head = change.register_head
 
     if next_changes:
         if reached.version == 0:
@@ -351,7 +354,8 @@ async def _write_particulars(
             }
         )
         next_version[c.member_id] = c.register_version
-    members, versions = list(next_version), list(next_version.values())
+    members = list(next_version)
+    versions = list(next_version.values())
     await tx.run(
         """
         UPDATE roster_particulars AS p SET until_version = next.version

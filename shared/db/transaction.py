@@ -44,7 +44,8 @@ def _upsert(table: Table, columns: frozenset[str]) -> Executable:
     return statement.on_conflict_do_update(index_elements=key, set_=changed)
 
 
-_NOW, _TODAY = select(NOW), select(TODAY)
+_NOW = select(NOW)
+_TODAY = select(TODAY)
 
 
 class Reader:

@@ -90,7 +90,8 @@ class Wakeups:
         self._read = read
         self._alarms: dict[Topic, WeakSet[Alarm]] = defaultdict(WeakSet)
         self._unsent: set[Topic] = set()
-        self._has_unsent, self._has_urgent = asyncio.Event(), asyncio.Event()
+        self._has_unsent = asyncio.Event()
+        self._has_urgent = asyncio.Event()
         self._name = token_hex(8)
 
     def alarm(self, topic: Topic) -> Alarm:
@@ -119,7 +120,8 @@ class Wakeups:
             await self._has_unsent.wait()
             self._has_unsent.clear()
             self._has_urgent.clear()
-            topics, self._unsent = self._unsent, set()
+            topics = self._unsent
+            self._unsent = set()
             try:
                 async with self._read() as db:
                     await db.rows(NOTIFY, topics=sorted(topics), sender=self._name)
@@ -138,7 +140,8 @@ class Wakeups:
         ahead = read() - loop.time()
         while True:
             await asyncio.sleep(CLOCK_CHECK_SECONDS)
-            before, ahead = ahead, read() - loop.time()
+            before = ahead
+            ahead = read() - loop.time()
             if abs(ahead - before) > CLOCK_CHECK_SECONDS / 2:
                 self._ring(Topic)
 

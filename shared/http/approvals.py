@@ -141,7 +141,8 @@ async def store_for_approval(
     If another officer has already submitted an identical request, this one counts as the approval, and the stored
     request is run.
     """
-    tx, actor = state_of(request).transaction, state_of(request).actor
+    tx = state_of(request).transaction
+    actor = state_of(request).actor
     stored = await as_pending(request, route.name, rule)
     before = await pending.find_by_digest(tx, stored.digest, lock=False)
     await tx.rollback()
@@ -177,7 +178,8 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
     if request.form_upload:
         headers["content-type"] = request.content_type
 
-    path, query = request.url.path, request.url.query
+    path = request.url.path
+    query = request.url.query
     return PendingRequest(
         digest=hashlib.sha256(f"{operation} {path}?{query}\n".encode() + content).hexdigest(),
         operation=operation,
@@ -191,7 +193,8 @@ async def as_pending(request: LimitedRequest, operation: str, rule: BodyRule) ->
 async def _create_pending_act(
     request: Request, tx: Transaction, stored: PendingRequest, approval_request: ApprovalRequest
 ) -> PendingAct:
-    (question, events), actor = approval_request, state_of(request).actor
+    (question, events) = approval_request
+    actor = state_of(request).actor
     rulebook = await rulebook_in_force(tx)
     calendar = rulebook.countries, rulebook.days
     last_day = working_days_after(tx.today, APPROVAL_WORKING_DAYS, *calendar)
@@ -224,7 +227,8 @@ async def _update_question(tx: Transaction, act: PendingAct, question: ApprovalQ
 
 async def check_action(request: Request, tx: Transaction, act: PendingAct, action: str) -> None:
     """Raise an error if the caller may not approve, decline or retract (``action``) the pending request."""
-    actor, represented = state_of(request).actor, service_state(request.app).service.represented
+    actor = state_of(request).actor
+    represented = service_state(request.app).service.represented
     act.check(
         action, actor, await pending.members_represented_by(tx, represented, actor, [act]), tx.now
     )
@@ -236,12 +240,14 @@ async def run_pending(request: Request, tx: Transaction, act: PendingAct) -> Res
     Errors raised by the stored request propagate. If its effect has changed since it was submitted, only the updated
     description of the changes is saved, and the response is the ``ChangedSince`` error.
     """
-    service, actor = service_state(request.app).service, state_of(request).actor
+    service = service_state(request.app).service
+    actor = state_of(request).actor
     await check_action(request, tx, act, PendingAction.AGREEMENT)
     if actor.subject == act.entered_by and await pending.can_another_decide(tx, act):
         raise SecondOfficerNeeded  # another officer has become eligible to decide
     act.settle(PendingAction.AGREEMENT, actor, tx.now)
-    tx.approval, author = act, Actor(act.entered_by, frozenset(act.entered_as))
+    tx.approval = act
+    author = Actor(act.entered_by, frozenset(act.entered_as))
     stored = await pending.find_request(tx, act)
     if stored is None:
         raise LookupError(f"the request of {act.id} is missing")

@@ -57,7 +57,8 @@ class _Buffer(RawIOBase):
         return len(data)
 
     def drain(self) -> bytes:
-        pieces, self._pieces = self._pieces, []
+        pieces = self._pieces
+        self._pieces = []
         return b"".join(pieces)
 
 

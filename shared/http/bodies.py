@@ -77,7 +77,8 @@ class LimitedRequest(Request):
     def __init__(self, scope: Scope, receive: Receive, rule: BodyRule, model: Any = None) -> None:
         super().__init__(scope, receive)
         self._model = model
-        self._limit, self._items = rule.limit, rule.items
+        self._limit = rule.limit
+        self._items = rule.items
         self._bytes: bytes | None = None
         self._values: list[Any] = []  # a list, because the parsed body can be None
         self._media_types = rule.media_types
@@ -147,7 +148,8 @@ class LimitedRequest(Request):
         content_length = self.headers.get("content-length", "0")
         if not content_length.isdigit() or int(content_length[:20]) > body_limit:
             raise BodyTooLarge(self._limit)
-        size, started_at = 0, asyncio.get_running_loop().time()
+        size = 0
+        started_at = asyncio.get_running_loop().time()
         try:
             async with asyncio.timeout(INITIAL_TIMEOUT_SECONDS) as deadline:
                 async for chunk in self.stream():

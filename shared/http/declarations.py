@@ -42,7 +42,11 @@ def declares(
 
     def decorate(function: F) -> F:
         vars(function)["declaration"] = Declaration(
-            frozenset(errors), etag, location, approval, runs_approved
+            errors=frozenset(errors),
+            etag=etag,
+            location=location,
+            approval=approval,
+            runs_approved=runs_approved,
         )
         return function
 

@@ -81,7 +81,8 @@ def conditional_response(request: Request, response: Response) -> Response:
     The header matches if it is ``*`` or lists the ETag of the compressed or uncompressed body. The 304 carries the ETag
     that the client sent, so that caches know which stored response is still valid.
     """
-    known, etag = _if_none_match_tags(request), response.headers.get("ETag")
+    known = _if_none_match_tags(request)
+    etag = response.headers.get("ETag")
     if etag is not None and _compressed(etag) in known:
         response.headers["ETag"] = _compressed(etag)
     elif etag not in known and "*" not in known:

@@ -8,7 +8,8 @@ from cachetools import LRUCache
 
 from shared.http.problems import Unavailable
 
-MAX_COMMON_BYTES, MAX_FILTERED_BYTES = 16 * 2**20, 4 * 2**20
+MAX_COMMON_BYTES = 16 * 2**20
+MAX_FILTERED_BYTES = 4 * 2**20
 ENTRY_BYTES = 500
 """The memory that an entry needs besides its file."""
 
@@ -27,7 +28,8 @@ class ExportCache:
     def __init__(
         self, common_bytes: int = MAX_COMMON_BYTES, filtered_bytes: int = MAX_FILTERED_BYTES
     ) -> None:
-        self._common, self._filtered = _Files(common_bytes), _Files(filtered_bytes)
+        self._common = _Files(common_bytes)
+        self._filtered = _Files(filtered_bytes)
 
     async def get(self, key: str, parameters: Collection[str], build: Build) -> bytes:
         """Return the file for ``key``, which must contain everything that the file depends on.

@@ -57,10 +57,13 @@ async def claim_key(request: Request) -> None:
     """
     if HEADER not in request.headers or request.scope["gongyue.record"].unrecorded:
         return
-    key, tx, actor = request.headers[HEADER], state_of(request).transaction, state_of(request).actor
+    key = request.headers[HEADER]
+    tx = state_of(request).transaction
+    actor = state_of(request).actor
     if not _WELL_FORMED.match(key):
         raise KeyMalformed
-    path, query = request.url.path, request.url.query
+    path = request.url.path
+    query = request.url.query
     subject = str(actor.subject or "public")
     key_row = {
         # The member id comes first, because a subject can contain anything, including a member id.

@@ -61,7 +61,8 @@ def with_spreadsheet_export(handle: Handle, operation: str, page: type[BaseModel
     async def build(request: Request, kind: str) -> bytes:
         body = bytes((await handle(request)).body)
         (view,) = get_args(page.model_fields["items"].annotation)
-        columns, released = _released_columns(request), column_order(operation)
+        columns = _released_columns(request)
+        released = column_order(operation)
         return await asyncio.to_thread(_build_spreadsheet, body, kind, view, columns, released)
 
     async def respond(request: Request) -> Response:
@@ -132,7 +133,8 @@ def _declared_columns(view: Any) -> dict[str, object]:
 def header_row(operation: str, page: type[BaseModel]) -> list[str]:
     """Return the columns of a list's spreadsheet that do not depend on the rows, for recording a release."""
     (view,) = get_args(page.model_fields["items"].annotation)
-    declared, released = _declared_columns(view), column_order(operation)
+    declared = _declared_columns(view)
+    released = column_order(operation)
     return sorted(declared, key=lambda name: released.rank(name, declared))
 
 
@@ -141,7 +143,8 @@ def _blank(kind: Any, depth: int) -> dict[str, Any] | None:
 
     Returns None if ``kind`` is not a model. ``depth`` is the number of levels of nullable nested objects to expand.
     """
-    origin, parts = get_origin(kind), get_args(kind)
+    origin = get_origin(kind)
+    parts = get_args(kind)
     if origin is Annotated:
         return _blank(parts[0], depth)
     if origin in (Union, UnionType) and (depth or NoneType not in parts):

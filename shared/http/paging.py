@@ -21,7 +21,8 @@ from shared.http.lists_as_sheets import requested_spreadsheet_type
 from shared.http.problems import CursorInvalid, TableTooLong
 from shared.http.state import state_of
 
-DEFAULT_LIMIT, MAX_PAGE_SIZE = 50, 200
+DEFAULT_LIMIT = 50
+MAX_PAGE_SIZE = 200
 MAX_SPREADSHEET_ROWS = 100_000
 MAC_BYTES = 16
 
@@ -125,7 +126,8 @@ async def _pager(
         ),
     ] = None,
 ) -> Pager:
-    query_params, actor = request.query_params, state_of(request).actor
+    query_params = request.query_params
+    actor = state_of(request).actor
     filters = {
         k: ",".join(query_params.getlist(k)) for k in query_params if k not in ("limit", "cursor")
     }

@@ -240,7 +240,8 @@ def language_of(accept_language: str, otherwise: Language = "en") -> Language:
         tag, _, quality = part.replace(" ", "").partition(";q=")
         weight = float(quality) if _QUALITY.fullmatch(quality) else 1.0
         if tag[:2] in ("zh", "en") and weight > highest:
-            preferred, highest = "zh" if tag[:2] == "zh" else "en", weight
+            preferred = "zh" if tag[:2] == "zh" else "en"
+            highest = weight
     return preferred
 
 
@@ -352,7 +353,8 @@ def _format_error(
     If the entry has an ``of`` key, the message comes from that error instead of ``refusal``.
     """
     refusal = error.get("of", refusal)
-    code, limits = str(error["code"]), error.get("limits", {})
+    code = str(error["code"])
+    limits = error.get("limits", {})
     if isinstance(refusal, InvalidRequest | BodyUnreadable):
         message = validation_message(code, limits, language)
     else:

@@ -31,7 +31,8 @@ class RateLimiter:
 
     def check(self, key: Hashable, most: int, seconds: int) -> None:
         """Count one use of ``key``. Raises TooOften if it exceeds the rate of ``most`` uses per ``seconds``."""
-        now, period = round(self._clock() * _NANOSECONDS), seconds * _NANOSECONDS
+        now = round(self._clock() * _NANOSECONDS)
+        period = seconds * _NANOSECONDS
         full_at = max(self._full_at.get(key, now), now) + period // most
         if full_at - now > period:
             raise TooOften(retry_after=ceil((full_at - now - period) / _NANOSECONDS))

@@ -10,7 +10,9 @@ from datetime import date
 
 from shared.kernel.text import shortened
 
-MAX_WATCHED_LINES, MAX_WATCHED_LINE_LENGTH, LAST_YEAR = 120, 300, 2199
+MAX_WATCHED_LINES = 120
+MAX_WATCHED_LINE_LENGTH = 300
+LAST_YEAR = 2199
 
 _ONES = "一二三四五六七八九"
 _DIGITS = str.maketrans(f"{_ONES}〇零○", "123456789000")

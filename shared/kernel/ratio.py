@@ -24,7 +24,8 @@ class Ratio:
         """Check whether ``count`` out of ``total`` meets the threshold. Return False if ``total`` is 0."""
         if total <= 0:
             return False
-        left, right = count * self.denominator, total * self.numerator
+        left = count * self.denominator
+        right = total * self.numerator
         return left >= right if self.inclusive else left > right
 
     def needed_of(self, total: int) -> int:

@@ -32,5 +32,6 @@ def format_scopes(scopes: Collection[str]) -> Text:
 def format_roles(roles: Collection[str] | None) -> Text | None:
     """Return the display names of ``roles`` as a comma-separated text in both languages, or None if there are none."""
     labels = [label for role, label in _LABELS.items() if role in (roles or ())]
-    zh, en = "、".join(one.zh for one in labels), ", ".join(one.en for one in labels)
+    zh = "、".join(one.zh for one in labels)
+    en = ", ".join(one.en for one in labels)
     return Text(zh, en) if labels else None

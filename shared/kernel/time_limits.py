@@ -29,7 +29,8 @@ class Term:
     def last_day(self, start: date) -> date:
         """Return the last day of the period counted from ``start``. The day ``start`` itself is not counted."""
         months = start.month - 1 + self.months
-        year, month = start.year + months // 12, months % 12 + 1
+        year = start.year + months // 12
+        month = months % 12 + 1
         day = min(start.day, monthrange(year, month)[1])
         return date(year, month, day) + timedelta(days=self.days)
 

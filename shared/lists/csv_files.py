@@ -52,7 +52,8 @@ def text_rows(text: TextIO, max_columns: int) -> Iterator[NumberedCells]:
 
     reader = csv.reader(lines(), strict=True, delimiter=separator)
     while True:
-        line, characters = reader.line_num + 1, 0
+        line = reader.line_num + 1
+        characters = 0
         try:
             yield line, _limit_columns(next(reader), max_columns)
         except StopIteration:

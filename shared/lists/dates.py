@@ -68,7 +68,8 @@ def both_readings(text: str) -> tuple[date, date] | None:
     if (match := _PARTS.fullmatch(_plain(text))) is None or len(match[3]) != 4:
         return None
     first, second, year = match.groups()
-    day_first, month_first = _date_or_none(year, second, first), _date_or_none(year, first, second)
+    day_first = _date_or_none(year, second, first)
+    month_first = _date_or_none(year, first, second)
     return (day_first, month_first) if day_first and month_first else None
 
 

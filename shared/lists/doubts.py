@@ -105,11 +105,27 @@ NO_ANSWERS = Answers()
 def membership_doubt(table: Table, line: int, cells: Sequence[Cell]) -> Doubt | None:
     """Return the strongest sign that a row does not describe a current member, or None."""
     row = cells if isinstance(cells, Cells) else Cells(cells)
-    place, name = table.offset + line, name_in(table, cells)
+    place = table.offset + line
+    name = name_in(table, cells)
     found = [
-        Doubt("has_left", reason, place, name, column, value, default=None)
+        Doubt(
+            kind="has_left",
+            reason=reason,
+            place=place,
+            name=name,
+            column=column,
+            value=value,
+            default=None,
+        )
         if standing is Standing.LEFT
-        else Doubt("status", f"unclear {reason}", place, name, column, value)
+        else Doubt(
+            kind="status",
+            reason=f"unclear {reason}",
+            place=place,
+            name=name,
+            column=column,
+            value=value,
+        )
         for standing, reason, column, value in _statements(table, row, name)
     ]
     if any(meaning in KEY_COLUMNS for _, meaning in crossed_columns(table, row)):

@@ -77,14 +77,18 @@ def find_header(rows: Sequence[NumberedCells], search_rows: int) -> Header:
 
 
 def _header_at(rows: Sequence[NumberedCells], index: int) -> Header:
-    names, start, end = _names_in(rows[index][1]), index, index + 1
+    names = _names_in(rows[index][1])
+    start = index
+    end = index + 1
     if index and (groups := _groups_above(rows[index - 1][1], names)):
-        names, start = _combine(groups, names, keeps_own_groups=False), index - 1
+        names = _combine(groups, names, keeps_own_groups=False)
+        start = index - 1
     while end < len(rows) and end - start < MAX_HEADER_ROWS:
         lower = _names_in(rows[end][1])
         if not _subdivides(names, lower, texts_of(rows[end][1])):
             break
-        names, end = _combine(_spread(names, lower), lower), end + 1
+        names = _combine(_spread(names, lower), lower)
+        end = end + 1
     names = _name_personal_contacts(names)
     while names and not names[-1]:
         names.pop()
@@ -134,7 +138,8 @@ def _is_note(text: str) -> bool:
 
 def _spread(upper: Sequence[str], lower: Sequence[str]) -> list[str]:
     """Return the heading over each column. A gap in ``upper`` belongs to the heading on its left."""
-    groups, group = [], ""
+    groups = []
+    group = ""
     for top, below in zip_longest(upper, lower, fillvalue=""):
         group = top or group
         groups.append(group if _own(below) else top)
@@ -175,7 +180,8 @@ def _combine(
     ranks = [_rank(group if name else "") for group, name in pairs]
     names = []
     for (group, name), meaning, rank in zip(pairs, meanings, ranks, strict=True):
-        whole, short = _joined(group, name), _joined(_GROUP_ENDING.sub("", group), name)
+        whole = _joined(group, name)
+        short = _joined(_GROUP_ENDING.sub("", group), name)
         is_outranked = any(m == meaning and r < rank for m, r in zip(meanings, ranks, strict=True))
         if not (group and name) or column_for_header(whole):
             names.append(whole)

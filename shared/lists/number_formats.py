@@ -77,7 +77,8 @@ def date_text(moment: datetime, code: str) -> str:
 
 
 def _date_part(moment: datetime, token: str, *, is_time: bool) -> str:
-    letter, length = token[0], len(token)
+    letter = token[0]
+    length = len(token)
     if letter == "y":
         return f"{moment.year}" if length > 2 else f"{moment.year % 100:02}"
     if length > 2 and letter in "md":
@@ -133,7 +134,8 @@ def _literal(token: str) -> str:
 def _fill_digits(out: list[str], tokens: list[str], places: list[int], number: Decimal) -> None:
     """Replace the digit placeholders in ``out``, which are at ``places``, with the digits of ``number``."""
     point = tokens.index(".") if "." in tokens else len(tokens)
-    whole, decimals = [n for n in places if n < point], [n for n in places if n > point]
+    whole = [n for n in places if n < point]
+    decimals = [n for n in places if n > point]
     is_grouped = False
     number *= 100 ** tokens.count("%")
     for n, token in enumerate(tokens):
@@ -145,7 +147,8 @@ def _fill_digits(out: list[str], tokens: list[str], places: list[int], number: D
                 number /= 1000
     rounded = number.scaleb(len(decimals)).to_integral_value(ROUND_HALF_UP)
     digits = f"{rounded:f}".zfill(len(decimals) + 1)
-    left, right = digits[: len(digits) - len(decimals)], digits[len(digits) - len(decimals) :]
+    left = digits[: len(digits) - len(decimals)]
+    right = digits[len(digits) - len(decimals) :]
     for order, n in enumerate(decimals):
         out[n] = right[order] if tokens[n] == "0" or right[order:].strip("0") else ""
     if decimals and not any(out[n] for n in decimals):
@@ -154,6 +157,7 @@ def _fill_digits(out: list[str], tokens: list[str], places: list[int], number: D
     if is_grouped and left:
         left = f"{int(left):,}"
     for n in reversed(whole[1:]):
-        out[n], left = left[-1:], left[:-1]
+        out[n] = left[-1:]
+        left = left[:-1]
     first = whole[0] if whole else point
     out[first] = left if whole else left + out[point]

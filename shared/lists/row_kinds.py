@@ -161,7 +161,8 @@ class _Row:
 
         ``titles`` must be normalized with ``comparison_key``.
         """
-        text, is_key = self.texts[index], index in self.keys
+        text = self.texts[index]
+        is_key = index in self.keys
         if isinstance(self._cells[index], MergedAcross) or (
             len(text) > 3 and comparison_key(text) in titles
         ):

@@ -34,7 +34,8 @@ from shared.lists.row_kinds import (
 EMPTY_PLACEHOLDERS = ("无", "暂无", "/", "-", "—", "–")
 """The placeholders that people type into a spreadsheet cell to mean "no value"."""
 
-MAX_NOTES, NOTE_LENGTH = 2_000, 200
+MAX_NOTES = 2_000
+NOTE_LENGTH = 200
 
 MEMBER_ABOVE_HEADER = "a unit stands above the column names"
 DUPLICATE = "duplicate column"
@@ -159,11 +160,11 @@ def find_table(
     rest = iter(source)
     rows = list(islice(rest, search_rows + MAX_HEADER_ROWS))
     if not rows:
-        return Table(1, (), (), (), (Problem(None, "no rows"),))
+        return Table(line=1, names=(), meanings=(), rows=(), problems=(Problem(None, "no rows"),))
     header = Header(list(names), 0, 0, 0) if names else find_header(rows, search_rows)
     line, main = rows[header.main]
     if isinstance(main, Problem):
-        return Table(line, (), (), (), (main,))
+        return Table(line=line, names=(), meanings=(), rows=(), problems=(main,))
     meanings = [column_for_header(name) for name in header.names]
     above = rows[: header.start]
     problems = _duplicates(meanings)
@@ -177,12 +178,14 @@ def find_table(
         unit_rows(chain(rows[header.end :], rest), meanings, headers, notes), meanings
     )
     return Table(
-        line,
-        header.names,
-        meanings,
-        LazyRows(lambda: unit_rows(islice(source, header.end, None), meanings, headers, [*titles])),
-        tuple(problems),
-        notes,
+        line=line,
+        names=header.names,
+        meanings=meanings,
+        rows=LazyRows(
+            lambda: unit_rows(islice(source, header.end, None), meanings, headers, [*titles])
+        ),
+        problems=tuple(problems),
+        notes=notes,
         titles=[_own_text(texts_of(cells)) for _, cells in above],
         first_unit_above=first_unit_above,
         count=count,
@@ -208,7 +211,9 @@ def _measure(
     rows: Iterable[NumberedCells], meanings: Sequence[str]
 ) -> tuple[int, Mapping[int, int], set[str]]:
     """Return the row count, the number of characters in each column, and the texts in the identifier column."""
-    count, characters, identifiers = 0, Counter[int](), set[str]()
+    count = 0
+    characters = Counter[int]()
+    identifiers = set[str]()
     place = meanings.index("identifier") if "identifier" in meanings else len(meanings)
     for _, cells in rows:
         count += 1
@@ -243,7 +248,8 @@ def unit_rows(
     ``MAX_NOTES`` indicate a mistake, so any further ones are yielded and fail validation.
     """
     unit: NumberedCells | None = None
-    titles, section = " ".join(notes), _Section(note.partition(": ")[2] for note in notes)
+    titles = " ".join(notes)
+    section = _Section(note.partition(": ")[2] for note in notes)
     # A lone 已退会 further right is a leftover status, and not a heading.
     heading_columns = 1 + max((n for n, m in enumerate(meanings) if m in KEY_COLUMNS), default=0)
     for line, cells in rows:
@@ -277,7 +283,8 @@ class _Section:
     def read(self, text: str) -> None:
         """Take note of a row that is not a unit."""
         if standing_in_heading(text):
-            self._heading, self._is_right_below = text, True
+            self._heading = text
+            self._is_right_below = True
         elif text not in self._titles and not is_note(text):
             self._heading = "" if ends_former_members(text) else self._heading
             self._is_right_below = False
@@ -286,7 +293,8 @@ class _Section:
         if not self._heading or isinstance(cells, Problem):
             return cells
         marked = Cells.of(cells)
-        marked.heading, marked.is_right_below = self._heading, self._is_right_below
+        marked.heading = self._heading
+        marked.is_right_below = self._is_right_below
         return marked
 
 

@@ -28,7 +28,8 @@ log = get_logger(__name__)
 MAX_BATCH_AGGREGATES = 500
 MAX_EVENTS_PER_AGGREGATE = 50
 MAX_BATCH_EVENTS = 1000
-POLL_SECONDS, MIN_POLL_SECONDS = 1.0, 0.05
+POLL_SECONDS = 1.0
+MIN_POLL_SECONDS = 0.05
 RETRY_SECONDS = (1, 5, 30, 120, 600, *(3600,) * 72)
 """The delay in seconds before each retry, applied with 20% jitter. After the last retry, the event is marked dead.
 
@@ -286,7 +287,8 @@ def _contiguous_runs(handled: Mapping[Aggregate, int], rows: Iterable[IncomingEv
 async def _handle(
     tx: Transaction, row: IncomingEvent, event: Event, handlers: Sequence[EventHandler]
 ) -> None:
-    tx.event_id, tx.event_time = row.event_id, datetime.fromisoformat(row.envelope["time"])
+    tx.event_id = row.event_id
+    tx.event_time = datetime.fromisoformat(row.envelope["time"])
     for handle in handlers:
         await handle.handle(tx, [event])
 

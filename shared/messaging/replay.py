@@ -155,7 +155,9 @@ async def request_missing_register(
     """
     known = await watermark(tx)
     if known.is_rebuilt:
-        asked = await _request_retained_events(tx, service, request, "membership", 10 * gap, 1)
+        asked = await _request_retained_events(
+            tx, service, request=request, publisher="membership", pause=10 * gap, register_from=1
+        )
         if asked:
             # Delete changes that were received during the rebuild but not buffered, so that their replay is not ignored
             # as a duplicate.
@@ -174,7 +176,12 @@ async def request_missing_register(
         return 0
     pause = gap if is_late else 10 * gap
     return await _request_retained_events(
-        tx, service, request, "membership", pause, known.version + 1
+        tx,
+        service,
+        request=request,
+        publisher="membership",
+        pause=pause,
+        register_from=known.version + 1,
     )
 
 

@@ -124,7 +124,8 @@ def split_lines(slip: str) -> list[str]:
     """
 
     def joined(found: re.Match[str]) -> str:
-        question, lines = read_line(found["question"]), found["options"].strip().split("\n")
+        question = read_line(found["question"])
+        lines = found["options"].strip().split("\n")
         if not isinstance(question, Question) or question.kind is not AnswerKind.TEXT:
             return found[0]
         line = f"{question.text}：{' '.join(map(str.strip, lines))}"
@@ -162,7 +163,8 @@ def _curly_quotes(text: str) -> str:
 
 def _readings(line: str) -> Iterator[tuple[str, str]]:
     """Yield the ways to divide ``line`` into a question and its answer type, the most likely first."""
-    masked, marks = mask(line), find_marks(line)
+    masked = mask(line)
+    marks = find_marks(line)
     colons = [found.start() for found in _COLON.finditer(masked)]
     first = colons[0] if colons else len(line)
     is_numbered = len(colons) == 2 and _NUMBERING.fullmatch(line[:first])
@@ -234,7 +236,8 @@ def _typed(text: str, answer: str) -> Question | None:
         note = pattern.search(answer)
         # In "A卷（单选）/B卷（多选）", the note describes one option.
         if note and allows_several(note[0]) and "单选" not in answer.replace(note[0], ""):
-            answer, multiple = pattern.sub("", answer, count=1).strip(_BLANKS), True
+            answer = pattern.sub("", answer, count=1).strip(_BLANKS)
+            multiple = True
             if not _ONLY_MULTIPLE.fullmatch(note[0]):
                 text += note[0].strip()
     if "是否" in text and re.fullmatch(_NOTE, answer):  # as in 是否参加：（是/否）
@@ -246,7 +249,8 @@ def _typed(text: str, answer: str) -> Question | None:
         if (is_title or _INTRODUCTION.fullmatch(introduction)) and _starts_options(
             answer, marks[0]
         ):
-            text, answer = f"{text}：{introduction.rstrip(':：')}", answer[marks[0] :]
+            text = f"{text}：{introduction.rstrip(':：')}"
+            answer = answer[marks[0] :]
     multiple = multiple or allows_several(text)
     options = split_options(answer, text, is_list=multiple)
     return Question(text, AnswerKind.CHOICE, options, multiple=multiple) if options else None
@@ -272,7 +276,8 @@ def _from_json(line: str) -> Question | None:
         text, kind = fields.pop("text"), AnswerKind(fields.pop("kind"))
     except (ValueError, KeyError, RecursionError):
         return None
-    options, multiple = fields.pop("options"), fields.pop("multiple")
+    options = fields.pop("options")
+    multiple = fields.pop("multiple")
     if fields or not isinstance(options, list) or not isinstance(multiple, bool):
         return None
     if not all(isinstance(one, str) and clean_option(one) for one in (text, *options)):
@@ -288,7 +293,8 @@ def write_line(text: str, kind: str, options: tuple[str, ...], *, multiple: bool
     question = Question(
         clean_question(text), AnswerKind(kind), tuple(map(clean_option, options)), multiple=multiple
     )
-    text, options = question.text, question.options
+    text = question.text
+    options = question.options
     if options:
         note = "（可多选）" if multiple and not allows_several(text) else ""
         boxed = " ".join(f"□{option}" for option in options)

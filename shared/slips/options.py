@@ -88,7 +88,8 @@ def mask(text: str) -> str:
 
     A bracket without a partner is ordinary text.
     """
-    opened, depths = defaultdict[str, list[int]](list), [0] * len(text)
+    opened = defaultdict[str, list[int]](list)
+    depths = [0] * len(text)
     for found in _BRACKET.finditer(text):
         family, is_opening = _BRACKETS[found[0]]
         if is_opening:
@@ -171,7 +172,8 @@ def _split_at_marks(text: str) -> list[str]:
 
 
 def _split_at_slashes(text: str, question: str) -> list[str]:
-    masked, asks_date = mask(text), bool(_DATE_QUESTION.search(question))
+    masked = mask(text)
+    asks_date = bool(_DATE_QUESTION.search(question))
     if "://" in masked:
         return [text]
     masked = _UNSPLITTABLE.sub(_hidden, masked)

@@ -29,7 +29,8 @@ from shared.http.strict import COPIED_LINES, Body, Prose
 from shared.http.views import View, request_example
 from shared.kernel.time_limits import CalendarOverrides, is_day_off
 
-FIRST_YEAR, LAST_YEAR = 2001, 2099
+FIRST_YEAR = 2001
+LAST_YEAR = 2099
 Days = Annotated[Prose, COPIED_LINES]
 
 router = APIRouter(
@@ -160,7 +161,8 @@ async def read_days_off(
     """Returns China's official holiday calendar, combined with the dates that the association's office has recorded.
     `year` defaults to the current year, or to the next year in December.
     """
-    today, (_, entered) = await ctx.db.read_today(), await newest_days(ctx.db)
+    today = await ctx.db.read_today()
+    (_, entered) = await newest_days(ctx.db)
     year = year or today.year + (today.month == calendar.DECEMBER)
     return await _calendar_out(ctx, year, today, entered)
 
@@ -215,7 +217,8 @@ async def enter_days_off(
     """
     state_of(request).is_preview = dry_run
     change = await record_days_off(ctx.tx, body.texts(), dry_run=dry_run)
-    before, after = change.before, change.after
+    before = change.before
+    after = change.after
     result = await _calendar_out(ctx, body.year, ctx.tx.today, after)
     changes = [
         DayChangeOut(

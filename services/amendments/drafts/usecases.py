@@ -22,9 +22,18 @@ async def draft_proposal(tx: Transaction, actor: Actor, base_version: int, draft
 
     Raises ``BaseOutdated`` or ``ChangesNotApplicable``.
     """
-    id, content = _secret_id(), await _normalize(tx, base_version, draft)
+    id = _secret_id()
+    content = await _normalize(tx, base_version, draft)
     await store.save_draft(
-        tx, ProposalDraft(id, subject_of(actor), actor.member_id, base_version, content, tx.now)
+        tx,
+        ProposalDraft(
+            id=id,
+            written_by=subject_of(actor),
+            member_id=actor.member_id,
+            base_version=base_version,
+            draft=content,
+            updated_at=tx.now,
+        ),
     )
     return id
 
@@ -116,5 +125,6 @@ async def _normalize(tx: Transaction, base_version: int, draft: Draft) -> Draft:
 
 
 async def _save_changed(tx: Transaction, stored: ProposalDraft) -> None:
-    stored.version, stored.updated_at = stored.version + 1, tx.now
+    stored.version = stored.version + 1
+    stored.updated_at = tx.now
     await store.save_draft(tx, stored)

@@ -154,7 +154,8 @@ class ProposalsContext(AmendmentsContext):
         return shown
 
     def _view(self, proposal: Proposal, row: Any) -> ProposalOut:
-        standing, status = from_row(Standing, row), proposal.status_at(row.now)
+        standing = from_row(Standing, row)
+        status = proposal.status_at(row.now)
         actions = standing.allowed_actions(self.actor, proposal, status)
         acts_for_unit = self.actor.member_id is not None and not self.actor.only_reads
         if acts_for_unit and proposal.takes_objections(row.now):
@@ -167,7 +168,9 @@ class ProposalsContext(AmendmentsContext):
 
 CurrentProposalsContext = Annotated[ProposalsContext, Depends(ProposalsContext.of_request)]
 
-PROPOSING, VOTING, READING = "Propose amendments", "Vote", "Read proposals"
+PROPOSING = "Propose amendments"
+VOTING = "Vote"
+READING = "Read proposals"
 EVERYONE = Access(public=True, scope=Scope.VOTE, systems=True)
 PROPOSERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.VOTE, seen_by=READERS)
 UNITS = Access(scope=Scope.VOTE, systems=True, seen_by=READERS)
@@ -416,7 +419,12 @@ async def extend_ballot(
     An officer who proposed, supported or voted on the amendment cannot extend its ballot.
     """
     await ballots.extend_ballot(
-        ctx.tx, proposal_id, body.last_day, body.reason, ctx.actor, expected
+        ctx.tx,
+        proposal_id,
+        last_day=body.last_day,
+        reason=body.reason,
+        actor=ctx.actor,
+        expected=expected,
     )
     return await ctx.proposal(proposal_id)
 
@@ -537,7 +545,12 @@ async def promulgate_proposal(
     """
     body = body or Promulgate()
     await promulgate(
-        ctx.tx, proposal_id, ctx.actor, body.in_force_on, expected, body.document_number
+        ctx.tx,
+        proposal_id,
+        actor=ctx.actor,
+        in_force_on=body.in_force_on,
+        expected=expected,
+        document_number=body.document_number,
     )
     return await ctx.proposal(proposal_id)
 

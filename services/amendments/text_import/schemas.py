@@ -126,16 +126,16 @@ class ImportText(Body):
     def source(self) -> TextImport:
         """Convert the request body to the input of the import use case."""
         return TextImport(
-            self.text,
-            self.title.wording(),
-            self.headings.headings() if self.headings else {},
-            [rule.rule() for rule in self.rule_changes],
-            {rule.key: rule.article for rule in self.rule_changes if rule.article},
-            [one.sector() for one in self.sectors],
-            self.valid_on,
-            self.in_force_on,
-            self.awaits_founding,
-            self.states_rules,
+            text=self.text,
+            titles=self.title.wording(),
+            headings=self.headings.headings() if self.headings else {},
+            rules=[rule.rule() for rule in self.rule_changes],
+            articles={rule.key: rule.article for rule in self.rule_changes if rule.article},
+            sectors=[one.sector() for one in self.sectors],
+            valid_on=self.valid_on,
+            in_force_on=self.in_force_on,
+            awaits_founding=self.awaits_founding,
+            states_rules=self.states_rules,
         )
 
 
@@ -275,7 +275,8 @@ class ImportedOut(View):
 
     @classmethod
     def of(cls, imported: Imported, url: str, *, dry_run: bool) -> "ImportedOut":
-        version, published = imported.version, imported.published
+        version = imported.version
+        published = imported.published
         text = version.text
         counts = {kind: len(list(text.of_kind(kind))) for kind in ProvisionKind}
         return cls(

@@ -67,7 +67,15 @@ async def file_dispute(
         earlier = await lock_named_matter(tx, follows, actor)
         content = await with_earlier_settlements(tx, content, earlier, units)
     parties = dict.fromkeys(units, Capacity.PARTY)
-    return await open_matter(tx, DISPUTE, parties, Action.FILING, actor, content, source_id=follows)
+    return await open_matter(
+        tx,
+        procedure=DISPUTE,
+        people=parties,
+        action=Action.FILING,
+        actor=actor,
+        content=content,
+        source_id=follows,
+    )
 
 
 async def make_offer(
@@ -121,7 +129,8 @@ async def take_mediation(
     The dispute is then hidden from other mediators. If a stand-in was requested for the current mediator, the caller
     replaces that mediator.
     """
-    matter, subject = await lock_matter(tx, dispute_id, actor), subject_of(actor)
+    matter = await lock_matter(tx, dispute_id, actor)
+    subject = subject_of(actor)
     is_free = may_mediate(matter, subject)
     content = with_takeover_details(content, matter, Capacity.MEDIATOR, subject)
     matter = await act(tx, matter, Action.ASSIGNMENT, actor, content)

@@ -70,7 +70,8 @@ class AccessWithOutsiders(Access):
         actor = state_of(request).actor
         represented = partial(service_state(request.app).service.represented, db)
         try:
-            actor, is_admitted = await self.check(request, actor, represented), True
+            actor = await self.check(request, actor, represented)
+            is_admitted = True
         except NotFound:
             if request.headers.get(MEMBER_HEADER, NO_MEMBER) != NO_MEMBER:
                 raise
@@ -150,7 +151,8 @@ class CasesContext(RequestContext):
 
     async def views_of(self, rows: Sequence[Any], procedure: Procedure) -> list[MatterOut]:
         """Build the responses for rows of matters. The caller's mandate is checked only if a row has a result."""
-        member_id, has_scope = self.actor.member_id, False
+        member_id = self.actor.member_id
+        has_scope = False
         if member_id and any(row.result_number for row in rows):
             has_scope = bool(
                 await self._represented(
@@ -172,7 +174,9 @@ class CasesContext(RequestContext):
         """Take an action that adds a single docket entry, and return the updated matter."""
         kind = INPUT_TYPES.get((procedure_of(matter_id), action), ActionInput)
         content = body.content(kind) if body else EMPTY
-        matter = await docket.enter(self.tx, matter_id, action, self.actor, content, expected)
+        matter = await docket.enter(
+            self.tx, matter_id, action=action, actor=self.actor, content=content, expected=expected
+        )
         return await self.matter(matter)
 
     async def matter(self, matter: Matter, *, created: bool = False) -> MatterOut:
@@ -205,7 +209,8 @@ SUMMARY_NOUNS = {
 
 def add_read_routes(router: APIRouter, procedure: Procedure) -> None:
     """Add the list, detail and docket routes for one kind of matter."""
-    name, plural = procedure.name, procedure.path.replace("-", "_")
+    name = procedure.name
+    plural = procedure.path.replace("-", "_")
     kind = SUMMARY_NOUNS.get(name, name.replace("_", " "))
     for path, route, route_name, summary in (
         ("", _list(procedure), f"list_{plural}", f"List {kind}s"),

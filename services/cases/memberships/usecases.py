@@ -44,7 +44,8 @@ def _effect_on_matters(change: RegisterChange) -> RegisterChangeRefused | None:
     Return None for any other register change.
     """
     if isinstance(change, MemberEnded):
-        case_id, successor = change.ground_case_id, change.successor_member_id
+        case_id = change.ground_case_id
+        successor = change.successor_member_id
     elif isinstance(change, MemberAcceded) and change.basis is AccessionBasis.REINSTATED:
         case_id = successor = None
     else:

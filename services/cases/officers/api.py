@@ -85,7 +85,8 @@ async def read_workload(officer_id: OfficerId, ctx: CurrentContext) -> WorkloadO
     """Returns the open violation cases and mediations assigned to an officer. Get the `officer_id` from
     `GET /v1/officers`.
     """
-    actor, person = ctx.actor, await get_subject(ctx.db, officer_id)
+    actor = ctx.actor
+    person = await get_subject(ctx.db, officer_id)
     taken_on = list[TakenOnOut]()
     for procedure, needed in ((VIOLATION_CASE, Role.CASE_OFFICER), (DISPUTE, Role.MEDIATOR)):
         for row in (
@@ -125,7 +126,8 @@ async def seek_stand_in(officer_id: OfficerId, ctx: CurrentContext) -> None:
 def _workload_items(
     row: Any, procedure: Procedure, person: Subject, actor: Actor, url: str
 ) -> Iterator[TakenOnOut]:
-    matter, caller = matter_from_row(row, procedure), subject_of(actor)
+    matter = matter_from_row(row, procedure)
+    caller = subject_of(actor)
     accused = procedure is VIOLATION_CASE and row.accused_in_file
     steps = ActionEvaluator(
         matter, capacities_of(matter, actor), row.now, caller, accused_in_file=accused

@@ -106,7 +106,8 @@ async def call_outsiders(tx: Transaction) -> int:
         steps = ActionEvaluator(
             matter, capacities_of(matter, actor), tx.now, subject, is_from_outside=True
         )
-        step, latest = steps.next_among(steps.possible()), matter.entries[-1]
+        step = steps.next_among(steps.possible())
+        latest = matter.entries[-1]
         acted_today = (
             latest.subject == subject and civil_day(latest.entered_at, tx.zone) == tx.today
         )

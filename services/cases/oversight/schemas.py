@@ -100,7 +100,8 @@ class FileOversightReport(Body):
         """Return the report as encrypted by its author, or the plaintext content that the service must encrypt."""
         if self.text:
             return self.model_dump(exclude={*_SEALED_BY_CLIENT, "code", "new_code"})
-        sealed, reply_key = base64.b64decode(self.sealed), bytes.fromhex(self.reply_key)
+        sealed = base64.b64decode(self.sealed)
+        reply_key = bytes.fromhex(self.reply_key)
         return SealedReport(sealed, self.thread, reply_key)
 
 

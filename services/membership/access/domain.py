@@ -55,9 +55,9 @@ class Invitee:
 
     def appointment(self, issuer: Issuer, now: datetime) -> Appointment:
         return Appointment(
-            MandateKind.ENTRUSTED,
-            issuer.subject(self.contact_email),
-            self.contact_person or self.contact_email,
-            frozenset({Scope.CIRCULARS}),
-            now,
+            kind=MandateKind.ENTRUSTED,
+            subject=issuer.subject(self.contact_email),
+            name=self.contact_person or self.contact_email,
+            scopes=frozenset({Scope.CIRCULARS}),
+            valid_from=now,
         )

@@ -30,7 +30,8 @@ async def invite_contacts(
         raise NobodyToInvite
     await require_approval(tx, _question(invitees))
     known = await members.get_members(tx, [invitee.id for invitee in invitees])
-    entries, notices = [], []
+    entries = []
+    notices = []
     for invitee in invitees:
         member = known[invitee.id]
         if is_represented(member, tx.now):
@@ -43,7 +44,8 @@ async def invite_contacts(
 
 
 def _question(invitees: Sequence[Invitee]) -> ApprovalQuestion:
-    first, count = invitees[0], len(invitees)
+    first = invitees[0]
+    count = len(invitees)
     title = Text(f"通过邮件邀请{count}家成员单位", f"Invite {count} members by e-mail")
     if count == 1:
         title = Text(

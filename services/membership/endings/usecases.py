@@ -90,7 +90,14 @@ async def merge_members(
         raise SuccessorNotMember from None
     awaited = await members.mergers_into(tx, member.id)
     act = apply_house_rules(act, await rulebook_in_force(tx))
-    happened = merge(member, successor, new_id("end"), act, awaited.values(), register.moment)
+    happened = merge(
+        unit=member,
+        successor=successor,
+        ending_id=new_id("end"),
+        act=act,
+        awaited_at=awaited.values(),
+        at=register.moment,
+    )
     await notify_of_unconfirmed_ending(tx, member, Ending.MERGED)
     await register.record_changes((member, happened))
 
@@ -107,7 +114,14 @@ async def dissolve_member(
     member = await members.lock_member(tx, member_id, expected)
     awaited = await members.mergers_into(tx, member.id)
     act = apply_house_rules(act, await rulebook_in_force(tx))
-    happened = dissolve(member, new_id("end"), act, dissolved_on, awaited.values(), register.moment)
+    happened = dissolve(
+        unit=member,
+        ending_id=new_id("end"),
+        act=act,
+        dissolved_on=dissolved_on,
+        awaited_at=awaited.values(),
+        at=register.moment,
+    )
     await notify_of_unconfirmed_ending(tx, member, Ending.DISSOLVED)
     await register.record_changes((member, happened))
 
@@ -121,7 +135,8 @@ async def record_withdrawal(
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
     rulebook = await rulebook_in_force(tx)
-    notice, act = rulebook.wait(WITHDRAWAL_TERM), apply_house_rules(act, rulebook)
+    notice = rulebook.wait(WITHDRAWAL_TERM)
+    act = apply_house_rules(act, rulebook)
     happened = withdraw_in_writing(member, new_id("end"), act, notice, register.moment)
     await notify_of_unconfirmed_ending(tx, member, Ending.WITHDRAWN)
     await register.record_changes((member, happened))
@@ -129,7 +144,8 @@ async def record_withdrawal(
 
 async def earliest_dates(db: Reader) -> tuple[date, date]:
     """Return the earliest effective dates of a written withdrawal, and of a merger or dissolution."""
-    rulebook, today = await rulebook_in_force(db), await db.read_today()
+    rulebook = await rulebook_in_force(db)
+    today = await db.read_today()
     after_objections = apply_house_rules(RegisteredAct(""), rulebook).objection_term.day_of_effect(
         today
     )

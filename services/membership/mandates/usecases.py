@@ -122,7 +122,8 @@ async def revoke_representative(
     """Revoke, as a registrar, the mandate of a person who has left the unit. The unit and the person are notified."""
     register = await lock_register(tx)
     member = await members.lock_member(tx, member_id, expected)
-    rulebook, revocation = await rulebook_in_force(tx), Revocation(evidence, subject_of(by))
+    rulebook = await rulebook_in_force(tx)
+    revocation = Revocation(evidence, subject_of(by))
     happened = revoke(
         member, mandate_id, revocation, register.moment, has_four_eyes=rulebook.has_four_eyes
     )
@@ -336,7 +337,8 @@ async def invite_representative(
     member = await members.lock_member(tx, member_id)
     # Dry run, to reject an invitation that could never be accepted.
     member.appoint("rep_trial", appointment, tx.now, by)
-    id, text = new_id("inv"), _new_code()
+    id = new_id("inv")
+    text = _new_code()
     code = ClaimCode(
         id,
         member_id,

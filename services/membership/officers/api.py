@@ -38,7 +38,8 @@ from shared.kernel.ids import id_pattern
 from shared.kernel.officer import Officer
 
 OFFICERS = role(*TOKEN_ROLES)
-READ, DECIDE = [Depends(OFFICERS)], [Depends(role(*DECIDERS, seen_by=OFFICERS))]
+READ = [Depends(OFFICERS)]
+DECIDE = [Depends(role(*DECIDERS, seen_by=OFFICERS))]
 OfficerId = Annotated[str, id_path("ofc")]
 GivenRole = Literal[
     "registrar", "secretary", "case_officer", "mediator", "ballot_officer", "operator"

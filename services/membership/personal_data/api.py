@@ -131,7 +131,8 @@ async def request_deletion(body: RequestDeletion, ctx: CurrentContext) -> Deleti
 
     `GET /v1/membership-personal-data` shows which data can be deleted.
     """
-    account, address = body.person_account, body.person_email
+    account = body.person_account
+    address = body.person_email
     if ctx.actor.has(Role.REGISTRAR) and (account or address):
         subject = ctx.issuer.subject(account) if account else None
     elif account:

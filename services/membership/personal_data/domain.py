@@ -69,7 +69,8 @@ class HeldData:
 
         The data can be deleted if the result's ``kept_because`` is None.
         """
-        because, until = None, None
+        because = None
+        until = None
         if self.over_on is None:
             because = KeptBecause.IN_USE
         elif self.is_basis:
@@ -77,11 +78,18 @@ class HeldData:
         elif self.is_last:
             last_day = max(rulebook.term(key).last_day(self.over_on) for key in AFTER_EXIT_TERMS)
             if today <= last_day:
-                because, until = KeptBecause.AFTER_EXIT, last_day
+                because = KeptBecause.AFTER_EXIT
+                until = last_day
             elif self.has_open_matter:
                 because = KeptBecause.OPEN_MATTER
         return Finding(
-            self.place.kind, self.path, self.unit_zh, self.unit_en, self.values, because, until
+            kind=self.place.kind,
+            path=self.path,
+            unit_zh=self.unit_zh,
+            unit_en=self.unit_en,
+            values=self.values,
+            kept_because=because,
+            kept_until=until,
         )
 
 
@@ -212,7 +220,8 @@ class DeletionRequest:
         self.status = REQUEST.after(self.status, action)
         self.findings = tuple(replace(finding, values={}) for finding in findings)
         self.subject = self.subject if self.is_own else None
-        self.address, self.answered_at = None, now
+        self.address = None
+        self.answered_at = now
         self.version += 1
 
 

@@ -60,7 +60,8 @@ MAX_LOCATIONS_PER_EVENT = 500
 
 async def find_deletable(db: Reader) -> list[HeldData]:
     """Return all stored personal data that does not have to be retained."""
-    rulebook, today = await rulebook_in_force(db), await db.read_today()
+    rulebook = await rulebook_in_force(db)
+    today = await db.read_today()
     held = await find_held_data(db)
     return [one for one in held if one.finding(rulebook, today).kept_because is None]
 
@@ -154,7 +155,8 @@ async def _response_findings(db: Reader, request: DeletionRequest, issuer: Issue
 
 
 async def _places(db: Reader, identities: Iterable[Identity]) -> dict[DataLocation, Finding]:
-    rulebook, today = await rulebook_in_force(db), await db.read_today()
+    rulebook = await rulebook_in_force(db)
+    today = await db.read_today()
     return {
         held.place: held.finding(rulebook, today)
         for identity in identities
@@ -189,7 +191,8 @@ class DeletionRequestActions:
         Raises ``AlreadyRequested`` if the caller requests the deletion of their own data and already has an open
         request.
         """
-        tx, own = self.tx, subject_of(self.by)
+        tx = self.tx
+        own = subject_of(self.by)
         if subject == own:
             await lock_requests_of(tx, own)
             if await open_requests(tx, Actor(own)):

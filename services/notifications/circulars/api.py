@@ -93,11 +93,9 @@ class CircularsContext(NotificationsContext):
 
 CurrentCircularsContext = Annotated[CircularsContext, Depends(CircularsContext.of_request)]
 
-WRITING, SENDING, ARCHIVE = (
-    "Write circulars",
-    "Send and correct circulars",
-    "Read the archive of circulars",
-)
+WRITING = "Write circulars"
+SENDING = "Send and correct circulars"
+ARCHIVE = "Read the archive of circulars"
 MEMBERS = Access(roles=frozenset({Role.SECRETARY}), scope=Scope.CIRCULARS)
 READERS = replace(MEMBERS, after_exit=True)
 READERS_AND_APPROVERS = replace(READERS, roles=READERS.roles | {Role.REGISTRAR, Role.AUTHORITY})
@@ -227,10 +225,10 @@ async def edit_circular(
     edited = await circulars.edit_circular(
         ctx.tx,
         circular_id,
-        body.content(),
-        expected,
-        body.slip,
-        body.subcategory,
+        content=body.content(),
+        expected=expected,
+        slip=body.slip,
+        subcategory=body.subcategory,
         keep_subcategory="subcategory" not in body.model_fields_set,
     )
     return await ctx.circular(edited)
@@ -294,7 +292,13 @@ async def schedule_circular(
     remains, the circular becomes a draft again, and `scheduling_refused` holds the error code.
     """
     scheduled = await circulars.schedule_circular(
-        ctx.tx, circular_id, body.issue_at, ctx.actor, expected, body.new_number, body.document_ids
+        ctx.tx,
+        circular_id,
+        issue_at=body.issue_at,
+        actor=ctx.actor,
+        expected=expected,
+        document_number=body.new_number,
+        files_seen=body.document_ids,
     )
     return await ctx.circular(scheduled)
 
@@ -346,11 +350,11 @@ async def issue_circular(
     issued = await circulars.issue_circular(
         ctx.tx,
         circular_id,
-        ctx.actor,
-        expected,
-        body.new_number,
-        body.register_version,
-        body.document_ids,
+        actor=ctx.actor,
+        expected=expected,
+        document_number=body.new_number,
+        register_version=body.register_version,
+        files_seen=body.document_ids,
     )
     return await ctx.circular(issued)
 

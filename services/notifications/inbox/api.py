@@ -506,7 +506,12 @@ async def enter_reply(
     and is visible to the unit.
     """
     await replies.submit_reply(
-        ctx.tx, notice_id, await body.validated(), ctx.actor, member_id, body.seen
+        ctx.tx,
+        notice_id,
+        given=await body.validated(),
+        actor=ctx.actor,
+        unit=member_id,
+        seen=body.seen,
     )
 
 
@@ -528,7 +533,9 @@ async def enter_reply_file(
     """Uploads a file for a unit's reply, such as a scan of a stamped paper reply slip. The request body is the file, at
     most 20 MiB. Submit the returned id as the answer to a file question.
     """
-    row = await replies.add_file(ctx.tx, notice_id, title, upload, ctx.actor, member_id)
+    row = await replies.add_file(
+        ctx.tx, notice_id, title=title, upload=upload, actor=ctx.actor, unit=member_id
+    )
     return ReplyFileOut.from_row(row)
 
 

@@ -190,7 +190,8 @@ async def read_invitation_email(
     name_en: Annotated[Line | None, Query(description="Defaults to the Chinese name.")] = None,
 ) -> InvitationEmailOut:
     """Returns the e-mail that `POST /v1/member-access/invitations` sends to a contact address. Nothing is sent."""
-    name, now = Text(name_zh, name_en or name_zh), await ctx.db.read_now()
+    name = Text(name_zh, name_en or name_zh)
+    now = await ctx.db.read_now()
     zh, en = invitation_text(name, now, ctx.db.zone, ctx.settings.mail_from)
     return InvitationEmailOut(
         subject=SentenceOut(zh=zh[0], en=en[0]), body=SentenceOut(zh=zh[1], en=en[1])

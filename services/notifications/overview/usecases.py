@@ -82,7 +82,13 @@ async def email_former_members(
             texts = email_parts(AFTER_EXIT_EMAIL, tx.zone, fields | names[unit])
             columns = {"member_id": unit, "notice_id": notice.id}
             await emails.add_email(
-                tx, new_id("ltr"), address, texts, notice.link, due_at, **columns
+                tx,
+                id=new_id("ltr"),
+                address=address,
+                texts=texts,
+                link=notice.link,
+                due_at=due_at,
+                **columns,
             )
 
 

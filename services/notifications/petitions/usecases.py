@@ -59,7 +59,8 @@ async def correct_answer(tx: Transaction, petition_id: str, answer: Step) -> Pet
         raise NotFound
     petition.correct(answer)
     await store.save_petitions(tx, petition)
-    title, unit = petition.title, petition.member_id
+    title = petition.title
+    unit = petition.member_id
     await tx.publish(PetitionCorrected(petition_id=petition_id, member_id=unit, title=title))
     question = ApprovalQuestion(
         title=Text(f"更正对“{title}”的答复", f"Correct the answer to “{title}”"),

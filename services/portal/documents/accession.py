@@ -40,7 +40,8 @@ class Accession:
         )
 
     def instrument(self) -> Document:
-        name, signed_at = localized(self.application.particulars.name), self.application.signed_at
+        name = localized(self.application.particulars.name)
+        signed_at = self.application.signed_at
         declaration = _(
             "%(name)s has read the %(convention)s, accedes to it of its own free will, and undertakes to comply "
             "with it.",
@@ -79,7 +80,8 @@ class Accession:
 
     def _authorization(self) -> list[tuple[str, str]]:
         """State the applicant's mandate. If none was applied for, the signer can fill it in by hand."""
-        application, clerk = self.application, self.application.clerk
+        application = self.application
+        clerk = self.application.clerk
         if application.signed_at and not clerk:
             return []
         scopes = {
@@ -98,7 +100,8 @@ class Accession:
         ]
 
     def _text(self) -> str:
-        title, version = title_of(self.convention), self.convention.version.version
+        title = title_of(self.convention)
+        version = self.convention.version.version
         if self.convention.is_summary:
             return title
         return _("%(title)s (version %(number)s)", title=title, number=version)

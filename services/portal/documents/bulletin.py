@@ -22,7 +22,8 @@ def bulletin_document(office: Office, bulletin: Bulletin) -> Document:
 
 
 def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
-    first, last = office.day(bulletin.from_day), office.day(bulletin.to_day)
+    first = office.day(bulletin.from_day)
+    last = office.day(bulletin.to_day)
     if bulletin.correction:
         yield from written(bulletin.correction)
     elif bulletin.movements:
@@ -66,7 +67,8 @@ def _table(office: Office, bulletin: Bulletin, section: str) -> list[Table]:
 
 
 def _name_of(movement: Movement) -> str:
-    name, former = localized(movement.name), movement.former_name
+    name = localized(movement.name)
+    former = movement.former_name
     if not (former.zh or former.en):
         return name
     if movement.is_name_correction:

@@ -310,7 +310,8 @@ class CaseLetter:
         return False
 
     def _period(self, allegation: Allegation) -> str:
-        first, last = self.office.day(allegation.from_on), self.office.day(allegation.to_on)
+        first = self.office.day(allegation.from_on)
+        last = self.office.day(allegation.to_on)
         return first if first == last else _("%(first)s to %(last)s", first=first, last=last)
 
     def _provisions(self) -> list[Paragraph]:
@@ -379,7 +380,8 @@ class CaseLetter:
 
         ruling = self._last("decision", "discontinuance", "reconsideration")
         if review and ruling:
-            decided, day = self.office.day(ruling.entered_at), self.office.day(review.entered_at)
+            decided = self.office.day(ruling.entered_at)
+            day = self.office.day(review.entered_at)
             if number := ruling.details.document_number:
                 line = _(
                     "The case was decided on %(date)s (%(number)s).", date=decided, number=number
@@ -501,7 +503,8 @@ class CaseLetter:
             )
 
     def _measure(self) -> str:
-        measure, effective_on = self.standing.measure, self.standing.effective_on
+        measure = self.standing.measure
+        effective_on = self.standing.effective_on
         if measure == "circular":
             return _("The respondent is reprimanded in an internal circular to all members.")
         is_ahead = effective_on and effective_on >= self.office.formats.local_date(

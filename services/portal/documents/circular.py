@@ -186,7 +186,8 @@ def _title_of_correction(title: str) -> str:
 
 
 def _address_of(member: MemberWithoutEmail) -> list[str]:
-    recipient, extras = localized(member.name), member.extras
+    recipient = localized(member.name)
+    extras = member.extras
     if extras is None:
         return [recipient]
     if person := extras.contact_person:

@@ -47,7 +47,8 @@ class Office:
 
     def letter(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
         """Start a letter to one party, with the association's name above its title."""
-        document, issuer = self.document(title, at, body), Issuer(self.name, self.day(at))
+        document = self.document(title, at, body)
+        issuer = Issuer(self.name, self.day(at))
         return replace(document, heading=self.name, number=number, issuer=issuer)
 
     def official(self, title: str, at: date, body: Iterable[Block], number: str) -> Document:
@@ -125,7 +126,9 @@ def _with_table(lines: Sequence[str]) -> list[Block]:
     first = next(starts, None)
     if first is None or first == rows[-1]:
         return [*written("\n".join(lines))]
-    before, table, after = lines[:first], lines[first : rows[-1] + 1], lines[rows[-1] + 1 :]
+    before = lines[:first]
+    table = lines[first : rows[-1] + 1]
+    after = lines[rows[-1] + 1 :]
     return [*written("\n".join(before)), _pasted(table), *written("\n".join(after))]
 
 

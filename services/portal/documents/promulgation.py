@@ -40,7 +40,8 @@ class Promulgation:
     is_republished: bool
 
     def document(self) -> Document:
-        convention, office = title_of(self.convention), self.office
+        convention = title_of(self.convention)
+        office = self.office
         opening = _(
             "The amendment %(title)s to the %(convention)s has been adopted, and is hereby published.",
             title=quoted(localized(self.proposal.title)),
@@ -95,7 +96,8 @@ class Promulgation:
             yield from written(sub_numbered(number, line) if len(lines) > 1 else line)
 
     def _adoption(self) -> str:
-        tally, entry = self.proposal.tally, self.proposal.without_ballot
+        tally = self.proposal.tally
+        entry = self.proposal.without_ballot
         if tally and self.proposal.has_ballot and self.proposal.closes_at:
             return _(
                 "Voting ended on %(date)s. Of the %(units)s members entitled to vote, %(consenting)s voted for the "
@@ -119,10 +121,8 @@ class Promulgation:
 
 def _change(change: ProvisionRedline, label: Text, text: Text) -> str:
     """Describe the change of one provision. A translation that lacks the change is not quoted."""
-    article, words = (
-        localized(label),
-        localized(Text(zh=text.zh) if change.is_translation_older else text),
-    )
+    article = localized(label)
+    words = localized(Text(zh=text.zh) if change.is_translation_older else text)
     if change.difference == "repealed":
         return _("%(article)s is repealed.", article=article)
     if change.difference == "inserted":

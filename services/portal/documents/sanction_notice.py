@@ -25,7 +25,8 @@ class SanctionNotice:
     cleared: Sequence[Citation]
 
     def document(self) -> Document:
-        result, convention = self.result, title_of(self.convention)
+        result = self.result
+        convention = title_of(self.convention)
         if self.company:
             title = _("Notice of a breach of the convention by %(company)s", company=self.company)
             opening = _(
@@ -64,7 +65,8 @@ class SanctionNotice:
     def _replaces(self) -> list[Paragraph]:
         if self.previous is None:
             return []
-        day, number = self.office.day(self.previous.published_at), self.previous.document_number
+        day = self.office.day(self.previous.published_at)
+        number = self.previous.document_number
         if number and number != self.result.document_number:
             return [
                 Paragraph(

@@ -87,7 +87,8 @@ class Settlement:
         )
 
     def _acceptance(self) -> Iterator[Block]:
-        rows, remarks = [], []
+        rows = []
+        remarks = []
         for label, party in self._labelled():
             entry = self.consents[party.id]
             how = _("Proposed these terms") if entry is self.offer else _("Accepted these terms")

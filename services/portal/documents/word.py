@@ -111,7 +111,8 @@ class _Writer:
         )
         for footer, side in sides:
             paragraph = footer.paragraphs[0]
-            paragraph.style, paragraph.alignment = self._styles["Footer"], side
+            paragraph.style = self._styles["Footer"]
+            paragraph.alignment = side
             paragraph.add_run("— ")
             field = element("w:fldSimple", instr="PAGE")
             field.append(paragraph.add_run("1").element)
@@ -137,7 +138,8 @@ class _Writer:
 
         paragraph = WordParagraph(self._add_block((text, style), build), self._file)
         if self._needs_new_page:
-            paragraph.paragraph_format.page_break_before, self._needs_new_page = True, False
+            paragraph.paragraph_format.page_break_before = True
+            self._needs_new_page = False
         self._last = paragraph
         return paragraph
 
@@ -169,7 +171,8 @@ class _Writer:
 
     def _title(self, document: Document) -> None:
         """Break a long Chinese title between its parts, or else into lines of equal length."""
-        title, limit = document.title, TITLE_LENGTH
+        title = document.title
+        limit = TITLE_LENGTH
         if self._language != "zh" or len(title) <= limit:
             self._write(title, "Title")
             return
@@ -190,12 +193,14 @@ class _Writer:
     def _letterhead(self, document: Document) -> None:
         """A Chinese letterhead stays on one line: its characters get narrower, and then smaller."""
         paragraph = self._write(document.letterhead, "Letterhead")
-        is_chinese, is_first = self._language == "zh", not (document.address or document.remark)
+        is_chinese = self._language == "zh"
+        is_first = not (document.address or document.remark)
         paragraph.paragraph_format.space_before = Mm((30 if is_first else 12) if is_chinese else 5)
         size = LETTERHEAD_SIZE["zh"]
         share = 0.97 * TYPE_WIDTH.pt / (size * len(document.letterhead))
         if is_chinese and share < 1:
-            run, width = paragraph.runs[0], max(share, _MIN_CHARACTER_WIDTH)
+            run = paragraph.runs[0]
+            width = max(share, _MIN_CHARACTER_WIDTH)
             run.font.size = Pt(int(size * share / width))
             add_character_property(run.element.get_or_add_rPr(), "w:w", int(100 * width))
 

@@ -82,9 +82,12 @@ def blank_file(language: str) -> bytes:
             style.delete()
     _use_current_word(file.settings.element)
     section = file.sections[0]
-    section.page_width, section.page_height = Mm(210), Mm(297)
-    section.top_margin, section.bottom_margin = Mm(37), Mm(35)
-    section.left_margin, section.right_margin = Mm(28), Mm(26)
+    section.page_width = Mm(210)
+    section.page_height = Mm(297)
+    section.top_margin = Mm(37)
+    section.bottom_margin = Mm(35)
+    section.left_margin = Mm(28)
+    section.right_margin = Mm(26)
     section.footer_distance = Mm(24)
     _Styles(file.styles, language).define()
     saved = BytesIO()
@@ -94,7 +97,8 @@ def blank_file(language: str) -> bytes:
 
 class _Styles:
     def __init__(self, styles: Styles, language: str) -> None:
-        self._styles, self._language = styles, language
+        self._styles = styles
+        self._language = language
         self._is_chinese = language == "zh"
         self._size: float = 16 if self._is_chinese else 11.5
         self._line: float = 28.95 if self._is_chinese else 17
@@ -117,16 +121,16 @@ class _Styles:
         """Add a style. ``before`` and ``after`` are in lines, and ``scale`` is relative to the text's size."""
         is_builtin = name in ("Body Text", "Title", "Heading 1", "Footer")
         style: ParagraphStyle = self._styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH, is_builtin)  # type: ignore[no-untyped-call]  # python-docx does not annotate it
-        style.base_style, style.quick_style = self._styles["Normal"], True
+        style.base_style = self._styles["Normal"]
+        style.quick_style = True
         style.font.size = Pt(round(2 * self._size * scale) / 2)
         if font:
             _set_fonts(style, font)
         layout = style.paragraph_format
-        layout.alignment, layout.line_spacing = (
-            align,
-            Pt(self._line * (1.15 if scale > 1 else scale)),
-        )
-        layout.space_before, layout.space_after = Pt(before * self._line), Pt(after * self._line)
+        layout.alignment = align
+        layout.line_spacing = Pt(self._line * (1.15 if scale > 1 else scale))
+        layout.space_before = Pt(before * self._line)
+        layout.space_after = Pt(after * self._line)
         return style
 
     def _text_styles(self) -> None:
@@ -134,17 +138,14 @@ class _Styles:
         _set_fonts(normal, "仿宋")
         normal.font.size = Pt(self._size)
         normal.element.rPr.append(element("w:lang", val="en-GB", eastAsia="zh-CN"))
-        normal.paragraph_format.space_after, normal.paragraph_format.line_spacing = (
-            Pt(0),
-            Pt(self._line),
-        )
+        normal.paragraph_format.space_after = Pt(0)
+        normal.paragraph_format.line_spacing = Pt(self._line)
         normal.paragraph_format.widow_control = True
         gap = 0 if self._is_chinese else 0.45
-        text, heading = (
-            self._add("Body Text", after=gap),
-            self._add("Heading 1", font="黑体", before=gap),
-        )
-        heading.paragraph_format.keep_with_next, heading.font.bold = True, not self._is_chinese
+        text = self._add("Body Text", after=gap)
+        heading = self._add("Heading 1", font="黑体", before=gap)
+        heading.paragraph_format.keep_with_next = True
+        heading.font.bold = not self._is_chinese
         self._add("Flush Text", after=gap)
         enclosure = self._add("Enclosure")
         if self._is_chinese:
@@ -159,14 +160,17 @@ class _Styles:
         self._add("Gap").paragraph_format.line_spacing = Pt(self._line / 2)
 
     def _opening_styles(self) -> None:
-        centre, is_chinese = WD_ALIGN_PARAGRAPH.CENTER, self._is_chinese
+        centre = WD_ALIGN_PARAGRAPH.CENTER
+        is_chinese = self._is_chinese
         self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._size * 1.25)
         self._add("Remark", font="黑体", align=WD_ALIGN_PARAGRAPH.RIGHT).font.bold = not is_chinese
         self._add("Label", font="黑体")
         letterhead = self._add("Letterhead", font="宋体", align=centre, after=1)
         size = LETTERHEAD_SIZE[self._language]
-        letterhead.font.size, letterhead.paragraph_format.line_spacing = Pt(size), Pt(size * 1.3)
-        letterhead.font.bold, letterhead.font.color.rgb = True, RGBColor.from_string(RED)
+        letterhead.font.size = Pt(size)
+        letterhead.paragraph_format.line_spacing = Pt(size * 1.3)
+        letterhead.font.bold = True
+        letterhead.font.color.rgb = RGBColor.from_string(RED)
         _add_borders(self._add("Letterhead Number", align=centre, after=1), RED, 12, "bottom")
         self._add("Issuer", scale=1.125, font="宋体", align=centre).font.bold = True
         self._add("Title", scale=1.375, font="宋体", align=centre, after=0.7).font.bold = True

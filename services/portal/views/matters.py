@@ -31,7 +31,8 @@ class StatementForm(Form):
         return Statement(text=self.text.value, documents=self.documents.attachments)
 
     def label_text(self, step: "Step") -> None:
-        self.text.label.text, self.text.description = step.label, step.hint
+        self.text.label.text = step.label
+        self.text.description = step.hint
 
 
 @dataclass(frozen=True)

@@ -40,13 +40,15 @@ class Charge:
 
 def citations_of(convention: Convention) -> dict[str, Citation]:
     """Return the citation of every provision, by id."""
-    labels, version = full_labels(convention.provisions), convention.version.version
+    labels = full_labels(convention.provisions)
+    version = convention.version.version
     return {p.id: Citation(p.id, version, labels[p.id], p.texts) for p in convention.provisions}
 
 
 def provision_choices(convention: Convention) -> dict[str, str]:
     """Return the provisions that a form can offer, by id: each with its label and its first words."""
-    labels, choices = full_labels(convention.provisions), {}
+    labels = full_labels(convention.provisions)
+    choices = {}
     for one in convention.provisions:
         if one.kind not in ("chapter", "section"):
             words = _("(repealed)") if one.is_repealed else localized(one.texts)
@@ -65,7 +67,8 @@ def full_labels(provisions: Sequence[Provision]) -> dict[str, Text]:
             zh, en = (shortened(words.partition("\n")[0], 20) for words in _both(one.texts))
         if one.kind in ("item", "section") and one.parent in labels:
             parent_zh, parent_en = _both(labels[one.parent])
-            zh, en = _below(parent_zh, zh, " " if is_english else ""), _below(parent_en, en, " ")
+            zh = _below(parent_zh, zh, " " if is_english else "")
+            en = _below(parent_en, en, " ")
         labels[one.id] = Text(zh=zh, en=en)
     return labels
 
@@ -76,5 +79,6 @@ def _below(parent: str, label: str, gap: str) -> str:
 
 
 def _both(text: Text) -> tuple[str, str]:
-    zh, en = text.zh or "", text.en or ""
+    zh = text.zh or ""
+    en = text.en or ""
     return zh or en, en or zh

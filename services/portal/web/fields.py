@@ -38,7 +38,8 @@ class Field(wtforms.Field):
         **options: Any,
     ) -> None:
         super().__init__(label, description=hint, **options)
-        self.required, self.when = required, when
+        self.required = required
+        self.when = when
         self.controller: Field | None = None
         self.is_omitted = False
 
@@ -62,7 +63,9 @@ class Field(wtforms.Field):
         return str(entered or "")
 
     def take_over(self, other: "Field") -> None:
-        self.data, self.raw_data, self.process_errors = other.data, None, []
+        self.data = other.data
+        self.raw_data = None
+        self.process_errors = []
 
     def is_selected(self, option: str | bool) -> bool:
         return bool(self.data == option)

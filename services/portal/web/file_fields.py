@@ -51,7 +51,9 @@ class FileField(Field):
         **options: Any,
     ) -> None:
         super().__init__(label, hint, **options)
-        self.accept, self.multiple, self.max_bytes = accept, multiple, max_bytes
+        self.accept = accept
+        self.multiple = multiple
+        self.max_bytes = max_bytes
         self.files: list[ChosenFile] = []
 
     def process_formdata(self, valuelist: list[Any]) -> None:
@@ -124,7 +126,8 @@ class UploadsField(FileField):
         self.uploaded: list[Attachment] = []
 
     def process_data(self, value: Sequence[Attachment] | None) -> None:
-        self.data, self.uploaded = [], list(value or ())
+        self.data = []
+        self.uploaded = list(value or ())
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         super().process_formdata(valuelist)

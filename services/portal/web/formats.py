@@ -24,7 +24,8 @@ class Formats:
     """The formats of one language. Times are shown in ``zone``."""
 
     def __init__(self, language: str, zone: ZoneInfo) -> None:
-        self._language, self._zone = language, zone
+        self._language = language
+        self._zone = zone
 
     def url(self, *path: object, **query: object) -> str:
         """The address of a page in this language. Query parameters that are None or empty are left out."""

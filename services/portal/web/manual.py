@@ -91,7 +91,8 @@ def _render(text: str) -> Chapter:
     from markdown_it import MarkdownIt  # noqa: PLC0415 - most processes never show Help
 
     title, _, body = text.partition("\n")
-    markdown, sections = MarkdownIt().enable("table"), list[str]()
+    markdown = MarkdownIt().enable("table")
+    sections = list[str]()
     tokens = markdown.parse(body)
     for index, token in enumerate(tokens):
         if token.type == "heading_open":

@@ -70,7 +70,8 @@ class MemberField(TextAreaField):
                 self.ids.append(id)
 
     async def _resolve(self, api: LookupsApi, typed: str) -> str | None:
-        matches, key = await find_members(api, typed), comparison_key(typed)
+        matches = await find_members(api, typed)
+        key = comparison_key(typed)
         named = [
             m for m in matches if key in (comparison_key(n or "") for n in (m.name.zh, m.name.en))
         ]

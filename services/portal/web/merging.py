@@ -58,7 +58,9 @@ def merge(
     except (ValueError, TypeError):  # the form was opened before an upgrade
         return
     for name, field in own.items():
-        before, theirs, mine = opened.get(name), _digest(present[name]), _digest(field)
+        before = opened.get(name)
+        theirs = _digest(present[name])
+        mine = _digest(field)
         if theirs not in (before, mine):
             if mine == before:
                 field.take_over(present[name])

@@ -24,7 +24,8 @@ from shared.http.export_cache import ExportCache
 T = TypeVar("T")
 People = Sequence[tuple[str, str, str]]
 
-MAX_CHARTS, MAX_LETTERS = 32, 256
+MAX_CHARTS = 32
+MAX_LETTERS = 256
 CITATION_RETRY_SECONDS = 2
 """How long a text that could not be read is not requested for citations. A list would request it for each row."""
 
@@ -83,7 +84,8 @@ class PublicTexts:
             return {}
 
     async def applied(self, provision: str, version: int | None) -> Applied:
-        citation, today = await self.cite(provision, version), await self.cite(provision)
+        citation = await self.cite(provision, version)
+        today = await self.cite(provision)
         return Applied(citation, citation.text != today.text)
 
     async def charges(

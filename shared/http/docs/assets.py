@@ -78,7 +78,8 @@ def cacheable_response(
     if len(body) >= COMPRESSED_FROM_BYTES:
         headers["Vary"] = "Accept-Encoding"
         if "gzip" in request.headers.get("accept-encoding", ""):
-            body, headers["Content-Encoding"] = _compressed(body), "gzip"
+            body = _compressed(body)
+            headers["Content-Encoding"] = "gzip"
     response = Response(body, media_type=media_type, headers=headers)
     add_etag(response)
     return conditional_response(request, response)

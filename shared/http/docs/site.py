@@ -272,11 +272,11 @@ class _Pages:
                 titles.setdefault(kind, []).append(service_state(app).service.title)
         pages = [
             ProblemPage(
-                kind.code,
-                HTTPStatus(status_of(kind)),
-                kind.title,
-                inspect.cleandoc(kind.__doc__ or ""),
-                tuple(services),
+                code=kind.code,
+                status=HTTPStatus(status_of(kind)),
+                title=kind.title,
+                meaning=inspect.cleandoc(kind.__doc__ or ""),
+                services=tuple(services),
             )
             for kind, services in titles.items()
         ]

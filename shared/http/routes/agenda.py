@@ -29,7 +29,8 @@ from shared.kernel.errors import NotFound
 from shared.kernel.time_limits import civil_day, end_of
 
 DAYS = 90
-DEFAULT_LIMIT, MAX_AGENDA_ITEMS = 100, 500
+DEFAULT_LIMIT = 100
+MAX_AGENDA_ITEMS = 500
 CALENDAR_SECRET_PATTERN = r"^[A-Za-z0-9_-]{43}$"  # noqa: S105 - a pattern, not a secret
 
 DeadlineFinder = Callable[[Reader, Actor, AgendaQuery], Awaitable[Sequence[Due]]]
@@ -172,7 +173,14 @@ def agenda_router(service: str, allowed: Access, find_deadlines: DeadlineFinder)
         action.
         """
         until = await _end_of_day(db, days)
-        span = AgendaQuery(until, limit, after or LONG_AGO, mine, about, overdue)
+        span = AgendaQuery(
+            until=until,
+            limit=limit,
+            after=after or LONG_AGO,
+            mine=mine,
+            about=about,
+            overdue=overdue,
+        )
         return _agenda(span, await find_deadlines(db, actor, span), public_url, db)
 
     _add_calendar(router, service, allowed, find_deadlines)

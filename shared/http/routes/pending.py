@@ -153,7 +153,8 @@ def _add_read_route(router: APIRouter, service: str) -> None:
         """Returns the changes that the request would make, and the submitted data. Members can also read a request if
         it was submitted when no other officer was eligible to decide.
         """
-        actor, represented = state_of(request).actor, service_state(request.app).service.represented
+        actor = state_of(request).actor
+        represented = service_state(request.app).service.represented
         act, now = await pending.get_pending(db, act_id, actor)
         own = await pending.members_represented_by(db, represented, actor, [act])
         is_orphaned = bool(await pending.ids_with_dismissed_author(db, [act]))

@@ -40,7 +40,8 @@ class Framing:
         if scope["type"] == "http":
             scope = {**scope, "headers": _with_lists_joined(Headers(scope=scope))}
             headers = Headers(scope=scope)
-        length, is_chunked = int(headers.get("content-length", 0)), "transfer-encoding" in headers
+        length = int(headers.get("content-length", 0))
+        is_chunked = "transfer-encoding" in headers
         if not length and not is_chunked:
             await self._app(scope, receive, send)
             return
@@ -88,7 +89,9 @@ class _Exchange:
     """
 
     def __init__(self, receive: Receive, send: Send, *, is_small: bool) -> None:
-        self._receive, self._send, self._is_small = receive, send, is_small
+        self._receive = receive
+        self._send = send
+        self._is_small = is_small
         self._has_arrived = self._is_early = self._is_open = False
 
     async def receive(self) -> Message:

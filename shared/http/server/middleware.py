@@ -40,7 +40,8 @@ COMPRESSED_ALREADY = (
 PROBES = ("/livez", "/readyz", "/metrics")
 """Paths that get no span. Probes and scrapes would make up half of all spans."""
 
-HEADER_FIELDS, HEADER_BYTES = 100, 16 * 1024
+HEADER_FIELDS = 100
+HEADER_BYTES = 16 * 1024
 
 _REQUEST_ID = re.compile(r"^[A-Za-z0-9._-]{1,64}$")
 _TRACEPARENT = re.compile(r"^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$")
@@ -136,7 +137,8 @@ class RecordingMiddleware:
             finally:
                 self._record(scope["method"], record, time.perf_counter() - started)
                 if record.should_log and scope["path"] not in PROBES:
-                    name, status = f"{scope['method']} {record.route}", record.status
+                    name = f"{scope['method']} {record.route}"
+                    status = record.status
                     end_span(span, name, {"http.response.status_code": status})
 
     def _preflight_response(self, request_headers: Headers) -> ASGIApp:

@@ -60,13 +60,15 @@ class Grid:
 
     def sheet(self) -> Sheet:
         return Sheet(
-            self.name,
-            LazyRows(lambda: grid_rows(((n, Cells.of(row)) for n, row in self.rows), self.merges)),
-            self.is_hidden,
-            not self.rows,
-            frozenset(self.hidden_columns),
-            self.far_columns,
-            self.may_hide_crossed,
+            name=self.name,
+            rows=LazyRows(
+                lambda: grid_rows(((n, Cells.of(row)) for n, row in self.rows), self.merges)
+            ),
+            is_hidden=self.is_hidden,
+            is_empty=not self.rows,
+            hidden_columns=frozenset(self.hidden_columns),
+            far_columns=self.far_columns,
+            may_hide_crossed=self.may_hide_crossed,
         )
 
 
@@ -139,6 +141,7 @@ def grid_rows(
                 cells.spans = {**cells.spans, index: span}
             if span >= MIN_WIDE_MERGE_COLUMNS and isinstance(value, str):
                 cells[index] = MergedAcross(value)
-        width, cells.is_grid = len(cells), True
+        width = len(cells)
+        cells.is_grid = True
         is_too_long = any(isinstance(c, str) and len(c) > MAX_CELL_LENGTH for c in cells)
         yield line, TOO_LONG if is_too_long else cells

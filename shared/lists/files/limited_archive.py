@@ -162,7 +162,9 @@ class _Scan:
             if MAX_COLUMNS <= self._column < LAST_COLUMN:
                 self._found.far_columns.add(self._column)
         elif kind in ("row", "si", "table-row"):
-            self._between, self._column, self._within = 0, -1, kind
+            self._between = 0
+            self._column = -1
+            self._within = kind
             self._repeated += 1
             self._begin(int(float(attributes.get("r", self._line + 1))))
             if kind != "si":

@@ -98,7 +98,9 @@ class _Styles:
 
 class _SheetReader:
     def __init__(self, table: Element, styles: _Styles, budget: Budget) -> None:
-        self._table, self._styles, self._budget = table, styles, budget
+        self._table = table
+        self._styles = styles
+        self._budget = budget
         attributes = table.attributes
         is_hidden = attributes.get("table:style-name") in styles.hiding
         self._grid = Grid(attributes.get("table:name", ""), is_hidden)
@@ -128,10 +130,13 @@ class _SheetReader:
         return self._grid
 
     def _cells(self, row: Element, line: int, row_style: str) -> Cells:
-        cells, beyond, index = Cells(), dict[int, str](), 0
+        cells = Cells()
+        beyond = dict[int, str]()
+        index = 0
         for element in row.children:
             attributes = element.attributes
-            first, index = index, min(index + _count(attributes, "columns-repeated"), LAST_COLUMN)
+            first = index
+            index = min(index + _count(attributes, "columns-repeated"), LAST_COLUMN)
             # A covered cell can still hold the value that it had before it was merged.
             paragraphs = element.children if element.tag == "table:table-cell" else []
             paragraphs = [one for one in paragraphs if one.tag in ("text:p", "text:h")]
@@ -151,10 +156,8 @@ class _SheetReader:
                 if self._styles.crossing & {style, *spans}:
                     cells.crossed |= {column}
                 self._grid.may_hide_crossed |= style in self._styles.conditional
-            height, width = (
-                _count(attributes, "rows-spanned"),
-                _count(attributes, "columns-spanned"),
-            )
+            height = _count(attributes, "rows-spanned")
+            width = _count(attributes, "columns-spanned")
             if height > 1 or width > 1:
                 self._grid.merges.append(Merge(line, line + height - 1, first, width))
         self._grid.far_columns.update(beyond)

@@ -68,7 +68,8 @@ def _grid(book: Any, sheet: Any, budget: Budget) -> Grid:
         hidden_columns={n for n, column in sheet.colinfo_map.items() if column.hidden},
     )
     for number in range(sheet.nrows):
-        cells, beyond = Cells(), {}
+        cells = Cells()
+        beyond = {}
         for index, cell in enumerate(sheet.row(number)):
             if cell.ctype in _BLANK or cell.value == "":
                 continue

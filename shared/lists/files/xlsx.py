@@ -110,7 +110,9 @@ class _SheetReader:
     """Reads a sheet. ``crossed`` holds the shared strings in which some characters are crossed out."""
 
     def __init__(self, source: Any, outline: Outline, crossed: set[str]) -> None:
-        self._source, self._outline, self._crossed = source, outline, crossed
+        self._source = source
+        self._outline = outline
+        self._crossed = crossed
         self._styles: dict[tuple[int, int], _Style] = {}
         self._beyond: dict[int, dict[int, str]] | None = None
 
@@ -170,7 +172,8 @@ class _SheetReader:
         return self._beyond
 
     def _style(self, cell: Any) -> _Style:
-        code, is_crossed = "General", False
+        code = "General"
+        is_crossed = False
         # Some programs refer to styles or fonts that they do not write.
         with suppress(IndexError):
             ids = cell.style_array

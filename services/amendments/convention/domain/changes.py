@@ -191,7 +191,8 @@ class _Outline:
 
 def apply(text: ConventionText, changes: Sequence[Change]) -> ConventionText:
     """Apply ``changes`` to the convention text in order and return the new text. Raises ``ChangesNotApplicable``."""
-    outline, changed = _Outline(text), set[str]()
+    outline = _Outline(text)
+    changed = set[str]()
     for place, change in enumerate(changes):
         at = f"/changes/{place}"
         if change.id in changed:
@@ -246,7 +247,9 @@ def _insert(text: _Outline, change: InsertProvision, at: str) -> None:
     parent = _parent(text, place, _predecessor(text, place, at), change.parent, at)
     texts = _validate_texts(change.texts, place.kind, text.binding, at)
     text.children[parent].insert(_insertion_index(text, parent, place), change.id)
-    text.by_id[change.id] = Provision(change.id, place.kind, str(place.number), parent, texts)
+    text.by_id[change.id] = Provision(
+        id=change.id, kind=place.kind, number=str(place.number), parent=parent, texts=texts
+    )
 
 
 def _predecessor(text: _Outline, place: ParsedProvisionId, at: str) -> Provision | None:

@@ -67,7 +67,8 @@ _ONES = [
     "Nineteen",
 ]
 _TENS = ["Twenty", "Thirty", "Forty", "Fifty", "Sixty", "Seventy", "Eighty", "Ninety"]
-HIGHEST_WORD, HIGHEST_LETTER = 99, 26
+HIGHEST_WORD = 99
+HIGHEST_LETTER = 26
 
 
 def word(number: int) -> str:

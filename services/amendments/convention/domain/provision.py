@@ -122,7 +122,8 @@ class Numbering:
 
     def next(self, provision: Provision) -> str:
         """Return the printed number of ``provision``, which must be the next provision in document order."""
-        key, number = (provision.parent, provision.kind), Number.parse(provision.number)
+        key = (provision.parent, provision.kind)
+        number = Number.parse(provision.number)
         own = provision.labels.get(self._language)
         if own is not None:
             candidates = sorted(parse_labels(f"{own} A"), key=lambda way: way.number != number)

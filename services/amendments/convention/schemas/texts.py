@@ -121,7 +121,8 @@ def provisions_out(
     ``versions`` are all versions of the convention, used to find where each provision last changed. ``interpretations``
     are the rows of all current interpretations.
     """
-    text, changed = version.text, changed_in(versions, version.number)
+    text = version.text
+    changed = changed_in(versions, version.number)
     by_provision: dict[str, list[InterpretationBesideOut]] = {}
     for row in interpretations:
         embedded = InterpretationBesideOut.from_row(row, text=WordingOut.of(row.text))
@@ -176,7 +177,8 @@ class VersionOut(View):
     @classmethod
     def of(cls, version: VersionHead | Any, url: str) -> "VersionOut":
         """Build the response from a version object or its database row."""
-        before, base = version.follows or version.number - 1, f"{url}/v1/convention"
+        before = version.follows or version.number - 1
+        base = f"{url}/v1/convention"
         return cls.from_row(
             version,
             version=version.number,

@@ -28,7 +28,8 @@ def format_date_ranges(days: Iterable[date]) -> Text:
 
 
 COUNTRY = "CN"
-DECEMBER, SATURDAY = 12, 5
+DECEMBER = 12
+SATURDAY = 5
 MIN_HOLIDAY_MONTHS = 4
 """Minimum number of months with recorded holidays for a year's calendar to count as known.
 
@@ -38,7 +39,8 @@ The official notice for a year has holidays in at least five months, so a single
 DayEntry = tuple[date, bool | None]
 """A date and its status: non-working (True), working (False), or reset to the official calendar (None)."""
 
-_OFF, _WORKING = Text("休息日", "Days off"), Text("上班日", "Working days")
+_OFF = Text("休息日", "Days off")
+_WORKING = Text("上班日", "Working days")
 _TAKEN_BACK = Text("撤销登记（恢复原有安排）", "Removed (the usual calendar applies)")
 
 

@@ -122,7 +122,13 @@ class Line:
         is_implied = self._confirms_default(clause, dates[-1])
         for at, token in enumerate(clause):
             if token.kind == "date":
-                entry = Entry(token, clause, _names(clause, at), is_implied, self._leading)
+                entry = Entry(
+                    token=token,
+                    clause=clause,
+                    names=_names(clause, at),
+                    is_implied=is_implied,
+                    leading=self._leading,
+                )
                 self.entries.append(entry)
                 self._pending.append(entry)
                 continue
@@ -133,7 +139,8 @@ class Line:
             elif token.kind == "status":
                 self._add_status(token, clause, leads=_leads(clause, at))
         if of_kind(clause, "move"):
-            self._leading, self._pending = None, []
+            self._leading = None
+            self._pending = []
 
     def _move(self, token: Token, last: Token) -> None:
         """Read "2月20日公休日调至2月11日", the wording of the notices until 2009."""
@@ -145,7 +152,8 @@ class Line:
 
     def _read_remark(self, clause: list[Token]) -> None:
         """Read a clause without a date. It can hold the status of the dates around it, as in "2月20日，上班"."""
-        is_short, statuses = modifiers.is_short(clause), of_kind(clause, "status")
+        is_short = modifiers.is_short(clause)
+        statuses = of_kind(clause, "status")
         last = self.entries[-1] if self.entries else None
         names_weekday = statuses and of_kind(clause, "neutral")
         if last and last.status and (names_weekday or find(words.OTHER_DAYS, clause)):
@@ -175,7 +183,8 @@ class Line:
         return any(entry.is_off(self.default) == status.is_off for entry in self.entries)
 
     def _add_leading(self, status: Token, clause: list[Token]) -> None:
-        earlier, last = self._leading, self._pending[-1] if self._pending else None
+        earlier = self._leading
+        last = self._pending[-1] if self._pending else None
         is_open = last and last.clause is not clause and last.is_off(self.default) != status.is_off
         if last and is_open and not _is_label(clause, clause.index(status)):
             # In "2月20日，上班 2月12日放假", the first status can belong to either date.
@@ -190,7 +199,8 @@ class Line:
             is_unused = (earlier, status) in pairwise(of_kind(clause, "date", "status"))
             if is_unused:
                 raise Ambiguous(status, "unclear")
-        self._leading, self._pending = status, []
+        self._leading = status
+        self._pending = []
 
     def _add_status(self, status: Token, clause: list[Token], *, leads: bool) -> None:
         last = self.entries[-1] if self.entries else None
@@ -237,7 +247,8 @@ def _is_courtesy(clause: list[Token]) -> bool:
 
 def _leads(clause: list[Token], at: int) -> bool:
     """Check whether the status at position ``at`` belongs to the dates after it."""
-    status, later = clause[at], of_kind(clause[at:], "date")
+    status = clause[at]
+    later = of_kind(clause[at:], "date")
     if not later or not of_kind(clause[:at], "date"):
         return bool(later)
     if status.in_brackets:
@@ -272,7 +283,8 @@ def _names(clause: list[Token], at: int) -> list[Token]:
 
 def _is_in_list(entry: Entry, last: Entry, status: Token) -> bool:
     """Check whether ``status``, which follows the date ``last``, also applies to the earlier date ``entry``."""
-    days, names = entry.token.days, of_kind(entry.following, "word", "count")
+    days = entry.token.days
+    names = of_kind(entry.following, "word", "count")
     is_joined = any(not token.in_brackets for token in of_kind(entry.following, "and"))
     if status.in_brackets or (status.text in words.SINGLE_CHARACTERS and not is_joined):
         return False
@@ -324,7 +336,8 @@ def _check_reach(before: Entry, entry: Entry, default: bool) -> None:
 
 def _check_hints(entry: Entry, introduction: list[Token], default: bool) -> None:
     """Reject the words around a date that suggest the opposite of its status."""
-    status, is_off = entry.status, entry.is_off(default)
+    status = entry.status
+    is_off = entry.is_off(default)
     around = entry.clause + ([] if entry.trailing else entry.remarks + introduction)
     if not (status and find(words.OTHER_DAYS, entry.clause)):
         modifiers.check_absent(words.HINTS[not is_off], _without_subject(entry, around), "unclear")

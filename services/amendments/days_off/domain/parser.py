@@ -64,7 +64,13 @@ def parse_days(texts: DayTexts, stored: CalendarOverrides = NO_CALENDAR_OVERRIDE
     """
     parsed = ParsedDays()
     for name, default in (("days_off", True), ("working_days", False), ("days_taken_back", None)):
-        _Field(f"/{name}", default, Years(texts.year), stored, parsed).read(getattr(texts, name))
+        _Field(
+            pointer=f"/{name}",
+            default=default,
+            years=Years(texts.year),
+            stored=stored,
+            parsed=parsed,
+        ).read(getattr(texts, name))
     return parsed
 
 
@@ -149,7 +155,8 @@ class _Field:
 
     def _read_dateless(self, line: str, *, is_followed: bool) -> None:
         tokens = _tokens(line)
-        statuses, is_label = of_kind(tokens, "status"), line.rstrip().endswith(":")
+        statuses = of_kind(tokens, "status")
+        is_label = line.rstrip().endswith(":")
         is_heading = is_followed and _is_heading(tokens)
         is_prose = words.PREAMBLE.search(line) or "《" in line
         if (words.DATE_FRAGMENT.search(line) and not is_prose) or (
@@ -188,7 +195,8 @@ class _Field:
         for day in tokenizer.wrong_weekdays:
             self._warn("weekday_differs", str(day))
         for entry in reading.entries:
-            is_off, days = entry.is_off(reading.default), entry.token.days
+            is_off = entry.is_off(reading.default)
+            days = entry.token.days
             if entry.token.start in extensions:
                 if not is_off:
                     raise Ambiguous(entry.trailing or entry.token, "unclear")

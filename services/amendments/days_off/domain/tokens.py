@@ -27,9 +27,11 @@ class Ambiguous(Exception):
 
     def __init__(self, token: "Token", reason: words.Reason, part: re.Match[str] | None = None):
         self.reason = reason
-        self.start, self.end = token.start, token.end
+        self.start = token.start
+        self.end = token.end
         if part and len(token.text) > MAX_QUOTED_WHOLE:
-            self.start, self.end = token.start + part.start(), token.start + part.end()
+            self.start = token.start + part.start()
+            self.end = token.start + part.end()
 
 
 @dataclass(eq=False)
@@ -60,7 +62,9 @@ class Tokenizer:
     """
 
     def __init__(self, line: str, years: Years) -> None:
-        self._line, self._years, self._year = line, years, years.default
+        self._line = line
+        self._years = years
+        self._year = years.default
         self._stated_here: set[int] = set()
         self._last: Token | None = None
         self._since_last: list[Token] = []
@@ -207,14 +211,17 @@ def _weekday_after(match: re.Match[str]) -> int | None:
 
 def scan(line: str) -> Iterator[tuple[Token, re.Match[str] | None]]:
     """Yield the tokens of a line with their matches, without interpreting the dates."""
-    position, depth, last_close = 0, 0, line.rfind(")")
+    position = 0
+    depth = 0
+    last_close = line.rfind(")")
     for match in (*words.TOKEN.finditer(line), None):
         for word in words.WORD.finditer(line, position, match.start() if match else len(line)):
             is_off = words.SINGLE_CHARACTERS.get(word[0])
             kind = "word" if is_off is None else "status"
             yield Token(kind, word[0], *word.span(), depth > 0, is_off), None
         if match:
-            kind, position = str(match.lastgroup), match.end()
+            kind = str(match.lastgroup)
+            position = match.end()
             depth += kind == "open" and position <= last_close
             is_off = bool(match["work"]) == bool(match["negated"]) if kind == "status" else None
             yield Token(kind, match[0], *match.span(), depth > 0, is_off), match
@@ -248,7 +255,8 @@ def clauses(tokens: list[Token]) -> list[list[Token]]:
         else:
             main += inside
         main.append(token)
-        follows_date, inside = follows_date or "date" in (*kinds, token.kind), []
+        follows_date = follows_date or "date" in (*kinds, token.kind)
+        inside = []
     found: list[list[Token]] = [[]]
     for token in (*main, *asides):
         if token.kind in ("comma", "stop") and not token.in_brackets:

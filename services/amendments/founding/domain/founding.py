@@ -113,7 +113,8 @@ class Founding:
             raise SectorGone
         after = FOUNDING.after(self.status, FoundingAction.SIGNATURE)
         for unit in unsigned:
-            unit.signed_by, unit.signed_at = subject, now
+            unit.signed_by = subject
+            unit.signed_at = now
             unit.bears_changes = len(self.units) // 3
         self._move(after, now)
         return self.complete(rulebook, now, today)
@@ -126,7 +127,8 @@ class Founding:
         if self.unsigned:
             return False
         self.status = FOUNDING.after(self.status, FoundingAction.COMPLETION)
-        self.valid_at, self.valid_on = now, today
+        self.valid_at = now
+        self.valid_on = today
         self.publish_by = rulebook.last_day(PUBLICATION_TERM, today)
         self.basis = rulebook.basis(PUBLICATION_TERM)
         return True
@@ -154,7 +156,8 @@ class Founding:
         for unit in self.units:
             old = before.get(unit.identifier)
             if old and unit.is_same_as(old) and changes <= old.bears_changes:
-                unit.signed_by, unit.signed_at = old.signed_by, old.signed_at
+                unit.signed_by = old.signed_by
+                unit.signed_at = old.signed_at
                 unit.bears_changes = old.bears_changes - changes
         self.version = earlier.version + 1
 
@@ -175,7 +178,8 @@ class Founding:
         (Art. 26).
         """
         after = FOUNDING.after(self.status, FoundingAction.PUBLICATION)
-        self.published_at, self.published_on = now, today
+        self.published_at = now
+        self.published_on = today
         self._move(after, now)
 
     def is_late(self, today: date) -> bool:
@@ -185,7 +189,8 @@ class Founding:
         return self.publish_by is not None and (self.published_on or today) > self.publish_by
 
     def _move(self, status: FoundingStatus, now: datetime) -> None:
-        self.status, self.updated_at = status, now
+        self.status = status
+        self.updated_at = now
         self.version += 1
 
 

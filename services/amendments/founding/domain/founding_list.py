@@ -73,7 +73,9 @@ def parse_initiating_units(
     if not table.count or table.count > limit:
         raise _list_error("too_many_units" if table.count else "no_units")
     known = {comparison_key(name): s.key for s in sectors for name in (s.key, s.name_zh, s.name_en)}
-    found, identifiers, mistakes = FoundingList(), set[str](), list[ListErrorDetail]()
+    found = FoundingList()
+    identifiers = set[str]()
+    mistakes = list[ListErrorDetail]()
     for line, row in table.rows:
         texts = [normalize_name(unescape_cell(cell)) for cell in texts_of(row)]
         cells = dict.fromkeys(KNOWN_COLUMNS, "") | dict(zip(table.meanings, texts, strict=False))

@@ -25,7 +25,8 @@ def merge_paragraphs(origin: str | None, ours: str | None, theirs: str | None) -
     if origin is None or ours is None or theirs is None:
         return None
     old = origin.split("\n")
-    mine, others = _edits(old, ours.split("\n")), _edits(old, theirs.split("\n"))
+    mine = _edits(old, ours.split("\n"))
+    others = _edits(old, theirs.split("\n"))
     if any(place % 2 for place in mine.keys() & others.keys()):
         return None
     if set(ours.split("\n")) & set(theirs.split("\n")) - set(old):
@@ -56,9 +57,12 @@ def _match_paragraphs(old: list[str], new: list[str]) -> list[int]:
 
     Paragraphs are matched by similarity or, if none are similar, by position.
     """
-    places, at, found = [], 0, False
+    places = []
+    at = 0
+    found = False
     for paragraph in new:
         if similar := get_close_matches(paragraph, old[at : at + MATCH_WINDOW], 1):
-            at, found = old.index(similar[0], at), True
+            at = old.index(similar[0], at)
+            found = True
         places.append(at)
     return places if found else [min(n, len(old) - 1) for n in range(len(new))]

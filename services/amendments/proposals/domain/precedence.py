@@ -17,7 +17,9 @@ from shared.kernel.rulebook import Rulebook
 from shared.kernel.time_limits import civil_day
 
 IN_FORCE_TERM = "promulgation.in_force_term"
-ADOPTED, CLOSED, OPEN = ProposalStatus.ADOPTED, ProposalStatus.CLOSED, ProposalStatus.OPEN
+ADOPTED = ProposalStatus.ADOPTED
+CLOSED = ProposalStatus.CLOSED
+OPEN = ProposalStatus.OPEN
 
 
 def rivals_among(
@@ -96,7 +98,8 @@ def _rank(proposal: Proposal) -> tuple[int, datetime, str]:
 
 def postpone_stage(proposal: Proposal, until: datetime, now: datetime, zone: ZoneInfo) -> None:
     """Postpone the end of a proposal's current stage to ``until``, while it waits for another proposal."""
-    proposal.due_at, proposal.updated_at = until, now
+    proposal.due_at = until
+    proposal.updated_at = now
     proposal.version += 1
     if proposal.status is ADOPTED:
         proposal.promulgate_by = civil_day(until - until.resolution, zone)

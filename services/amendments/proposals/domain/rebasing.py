@@ -95,7 +95,8 @@ class Amendment:
                 [p.legal_content for p in each.within(change.id)] for each in (self.origin, text)
             )
             return change if was == now else None
-        old, present = self.origin.get(change.id), text.get(change.id)
+        old = self.origin.get(change.id)
+        present = text.get(change.id)
         if old.legal_content == present.legal_content:
             return change
         texts = {

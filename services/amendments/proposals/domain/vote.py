@@ -69,11 +69,19 @@ class VoteChain:
 
     def add(self, unit: str, choice: Choice, acted_at: datetime, mandate: str, salt: bytes) -> Link:
         """Append a vote to the hash chain and return the new link."""
-        leaf = leaf_of(self.opening, unit, choice, acted_at, mandate, salt)
+        leaf = leaf_of(
+            self.opening, unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt
+        )
         self.sequence += 1
         self.acted_at = acted_at
         self.head = hashlib.sha256(self.head + leaf).digest()
-        return Link(self.sequence, Vote(unit, choice, acted_at, mandate, salt, leaf), self.head)
+        return Link(
+            self.sequence,
+            Vote(
+                unit=unit, choice=choice, acted_at=acted_at, mandate=mandate, salt=salt, leaf=leaf
+            ),
+            self.head,
+        )
 
 
 def leaf_of(

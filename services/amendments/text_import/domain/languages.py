@@ -17,7 +17,8 @@ def by_language(lines: list[Line]) -> Parts:
     is detected, all lines are returned under ``zh``.
     """
     numbered = _split([line for line in lines if line.labels or line.mark == PROVISION])
-    chinese, english = numbered["zh"], numbered["en"]
+    chinese = numbered["zh"]
+    english = numbered["en"]
     if not _is_translation(english, chinese):
         return {"zh": lines}
     before = [line for line in english if line.number < chinese[0].number]
@@ -31,7 +32,8 @@ def by_language(lines: list[Line]) -> Parts:
 
 
 def _language(line: Line) -> Language:
-    chinese, latin = len(CHINESE.findall(line.text)), len(re.findall("[A-Za-z]", line.text))
+    chinese = len(CHINESE.findall(line.text))
+    latin = len(re.findall("[A-Za-z]", line.text))
     label_language = line.labels[0].language if line.labels else None
     return label_language or ("zh" if chinese and chinese * 4 >= latin else "en")
 

@@ -73,7 +73,8 @@ def without_added_spaces(text: str, *, everywhere: bool = False) -> str:
     if label is None or label.printed.endswith(("）", "、")):
         return tight
     number = re.compile(r"\s*".join(map(re.escape, "".join(label.printed.split()))) + r"(\s?)")
-    before, after = number.match(text), number.match(tight)
+    before = number.match(text)
+    after = number.match(tight)
     if before and after and before[1] and not after[1]:
         return f"{after[0]} {tight[after.end() :]}"
     return tight

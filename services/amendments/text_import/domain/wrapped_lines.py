@@ -18,7 +18,9 @@ from services.amendments.text_import.domain.typography import (
 )
 
 ENDS = tuple("。；：！？…”’」』）】.;:!?\"')")
-FULL_LINE, SHORT_LINE, NARROWEST_PAGE = 60, 25, 28
+FULL_LINE = 60
+SHORT_LINE = 25
+NARROWEST_PAGE = 28
 _BULLETS = "*•·–-"
 _PAGE_NUMBER = re.compile(r"(?i)\W*(?:page |第 ?)?\d{1,3}(?: ?(?:of|/) ?\d+| ?页.*)?\W*")
 _LEADER = re.compile(r"\.{4}|…{3}|·{4}")
@@ -69,7 +71,8 @@ def take_out_page_margins(lines: list[Line]) -> list[Line]:
     for above, line in pairwise(lines):
         line.has_gap = line.has_gap and above not in margins
     for line in margins:
-        line.mark, line.labels = LEFT_OUT, ()
+        line.mark = LEFT_OUT
+        line.labels = ()
     lines[:] = [line for line in lines if line not in margins]
     return sorted(margins, key=lambda line: line.number)
 
@@ -89,9 +92,12 @@ def join_wrapped(lines: list[Line], taken_out: Sequence[Line]) -> set[Line]:
     spaced = {one.form for line in lines for one in line.labels if not one.is_close}
     bare = _styles_without_punctuation(lines)
     whole: list[Line] = []
-    broken, last = set[Line](), ""
+    broken = set[Line]()
+    last = ""
     for line in lines:
-        above, printed, last = whole[-1] if whole else Line(), last, line.text
+        above = whole[-1] if whole else Line()
+        printed = last
+        last = line.text
         is_free = printed and not (above.mark or line.mark or line.text[0] in _BULLETS)
         is_risky = above in margins or line in margins or above.text.endswith("-")
         is_open = is_free and not above.text.endswith(ENDS)

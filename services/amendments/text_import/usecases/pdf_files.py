@@ -44,7 +44,8 @@ _COMPATIBILITY_FORMS = re.compile("[\uf900-\ufb06]")
 
 def read_pdf(data: bytes) -> Extraction | Failure:
     """Read a file, and watch the log, which is the only place where pypdf reports skipping damaged parts."""
-    log, logger = BufferingHandler(sys.maxsize), logging.getLogger("pypdf")
+    log = BufferingHandler(sys.maxsize)
+    logger = logging.getLogger("pypdf")
     log.setLevel(logging.WARNING)
     logger.addHandler(log)
     try:
@@ -106,7 +107,8 @@ class _Visitor:
             return
         a, b, c, d, x, y = mult(tm, cm)
         angle = math.atan2(b, a)
-        cos, sin = math.cos(angle), math.sin(angle)
+        cos = math.cos(angle)
+        sin = math.sin(angle)
         height = abs(size * (d * cos - c * sin))
         start = x * cos + y * sin + self._advance * height
         piece = Row(text, start, y * cos - x * sin, height)
@@ -115,7 +117,8 @@ class _Visitor:
         self.pieces.append((round(math.degrees(angle) / 10) * 10, piece))
         if self.is_split:
             self._advance += printed_width(text.strip()) / 2 + self._kerning
-        self._kerning, self._space = 0, ""
+        self._kerning = 0
+        self._space = ""
 
     def read(self, page: PageObject) -> tuple[list[Row], list[Row]]:
         """Return the pieces in the page's main direction, and the others."""
@@ -244,7 +247,8 @@ def _lines(pieces: Sequence[Row], reach: float) -> list[list[Row]]:
 
 
 def _is_near(piece: Row, line: Sequence[Row], reach: float) -> bool:
-    start, end = min(one.x for one in line), max(one.x + one.length for one in line)
+    start = min(one.x for one in line)
+    end = max(one.x + one.length for one in line)
     return start - max(reach, 0) < piece.x + piece.length and piece.x < end + reach
 
 

@@ -226,7 +226,15 @@ async def translate(
     ]
     await convention.save_version(tx, *translated)
     number = await convention.last_translation_number(tx) + 1
-    translation = Translation(number, provision_id, before, text, reasons, by, tx.now)
+    translation = Translation(
+        number=number,
+        provision_id=provision_id,
+        before=before,
+        after=text,
+        reasons=reasons,
+        translated_by=by,
+        translated_at=tx.now,
+    )
     await convention.save_translation(tx, translation)
     await tx.publish(
         ConventionTranslated(convention_id=locked.id, number=number, provision=provision_id)

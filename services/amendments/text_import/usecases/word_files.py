@@ -87,7 +87,8 @@ class _Reader:
     """Reads paragraphs in document order, which the counters of the lists depend on."""
 
     def __init__(self, styles: Styles, numbering: Sequence[Element]) -> None:
-        self._styles, self._lists = styles, read_lists(numbering, styles)
+        self._styles = styles
+        self._lists = read_lists(numbering, styles)
         self.warnings: set[str] = set()
         self.hidden: list[str] = []
 
@@ -195,7 +196,8 @@ def _keyword_label(line: str) -> Label | None:
 def _with_marked_rows(lines: Sequence[str]) -> list[str]:
     """Mark table rows as paragraphs if they stand between provisions or in an annex. The check asks about the rest."""
     labels = {n: label for n, line in enumerate(lines) if (label := _keyword_label(line))}
-    first, last = min(labels, default=0), max(labels, default=0)
+    first = min(labels, default=0)
+    last = max(labels, default=0)
     end = len(lines) if labels and labels[last].is_annex else last
     return [
         (f"{PARAGRAPH} {line}" if first < n < end else f"\n{line}")

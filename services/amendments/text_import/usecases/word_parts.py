@@ -108,7 +108,8 @@ def read_lists(parts: Sequence[Element], styles: Styles) -> dict[str | None, Num
         levels = {int(one.get("ilvl", 0)): _level(one) for one in definitions[key].iter("lvl")}
         restarts = {}
         for override in instance.iter("lvlOverride"):
-            depth, own = int(override.get("ilvl", 0)), override.find("lvl")
+            depth = int(override.get("ilvl", 0))
+            own = override.find("lvl")
             if own is not None:
                 levels[depth] = _level(own)
             if (start := value_of(override, "startOverride")) and depth in levels:

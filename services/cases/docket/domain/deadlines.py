@@ -73,7 +73,15 @@ def deadlines_after(
         return list(_running(moved, payload.until, rulebook, zone))
     today = resumption_date(matter, entered_on)
     met = _met_by(matter, action, payload, running)
-    due_dates = _started_by(matter, action, payload, party, running, rulebook, today)
+    due_dates = _started_by(
+        matter,
+        action,
+        payload=payload,
+        party=party,
+        running=running,
+        rulebook=rulebook,
+        today=today,
+    )
     for key in (running.keys() & due_dates) - met:
         due_dates[key] = max(due_dates[key], running[key].due_on)
     due_dates |= _moved_by(matter, payload, party, rulebook, today)
@@ -93,11 +101,19 @@ def replay(
 
     A matter stores only the latest state of its deadlines.
     """
-    then, changed = replace(matter, entries=[], deadlines={}), list[Deadline]()
+    then = replace(matter, entries=[], deadlines={})
+    changed = list[Deadline]()
     for entry in matter.entries[:number]:
-        action, party = entry.action, entry.member_id
+        action = entry.action
+        party = entry.member_id
         changed = deadlines_after(
-            then, action, entry.payload, rulebook, entry.entered_at, zone, party
+            matter=then,
+            action=action,
+            payload=entry.payload,
+            rulebook=rulebook,
+            now=entry.entered_at,
+            zone=zone,
+            party=party,
         )
         deadlines = {**then.deadlines, **{d.rule: d for d in changed}}
         then = replace(then, entries=[*then.entries, entry], deadlines=deadlines)
@@ -182,7 +198,13 @@ def _running(
         remind_on = rulebook.working_day(halfway) if is_reminded_of(key) else None
         article = rulebook.basis(key).article
         remind_at = morning_of(remind_on, zone) if remind_on else None
-        yield Deadline(key, article, due_on, end_of(due_on, zone), remind_at)
+        yield Deadline(
+            rule=key,
+            article=article,
+            due_on=due_on,
+            ends_at=end_of(due_on, zone),
+            remind_at=remind_at,
+        )
 
 
 def _took_last_step(matter: Matter, party: str | None) -> bool:
@@ -213,7 +235,8 @@ def has_made_statement(matter: Matter, rule: str, zone: ZoneInfo) -> bool:
     A letter counts from the day of its receipt. A statement that was entered in error does not count, but such an
     appeal does, because its review goes on.
     """
-    rules, since = matter.procedure.rules, entries_since(matter, rule)
+    rules = matter.procedure.rules
+    since = entries_since(matter, rule)
     in_error = letters_in_error(matter)
     return any(
         (_received_on(e.payload) or date.max) >= civil_day(since[0].entered_at, zone)
@@ -245,7 +268,8 @@ def due_date_if_refused(matter: Matter, rule: str, today: date) -> date:
 
     The unit keeps as many days as it had left when it made the request, and at least one.
     """
-    request, due_on = pending_extension_request(matter, rule), matter.deadlines[rule].due_on
+    request = pending_extension_request(matter, rule)
+    due_on = matter.deadlines[rule].due_on
     if request is None:
         return due_on
     return min(due_on, resumption_date(matter, today) + timedelta(days=max(request.days_left, 1)))

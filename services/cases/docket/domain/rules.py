@@ -152,7 +152,8 @@ def extension_is_valid(matter: Matter, act: Act[Extension | ExtensionRequest]) -
 
     If the respondent has requested an extension, the association may grant only part of it.
     """
-    rule, until = act.payload.deadline, act.payload.until
+    rule = act.payload.deadline
+    until = act.payload.until
     if rule == SUSPENSION_KEY:
         check_suspension_end(matter, until, act.today)
         return

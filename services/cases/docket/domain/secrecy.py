@@ -115,7 +115,8 @@ def _names_in(text: str, secret: Mapping[str, str], known: Collection[str]) -> s
         character: "".join(filter(str.isalnum, unicodedata.normalize("NFKC", character).casefold()))
         for character in set(text)
     }
-    folded, found = "".join(map(letters_of.__getitem__, text)), set[str]()
+    folded = "".join(map(letters_of.__getitem__, text))
+    found = set[str]()
     if not any(form in folded for form in secret):
         return found
     letters = [(letter, position) for position, c in enumerate(text) for letter in letters_of[c]]
@@ -135,5 +136,6 @@ def _in_a_word(letters: Sequence[tuple[str, int]], position: int) -> bool:
     """Check whether ``position`` lies inside a word, between two adjacent ASCII letters or digits."""
     if not 0 < position < len(letters):
         return False
-    (before, at), (after, next_at) = letters[position - 1], letters[position]
+    (before, at) = letters[position - 1]
+    (after, next_at) = letters[position]
     return next_at - at <= 1 and before.isascii() and after.isascii()

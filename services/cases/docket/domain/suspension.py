@@ -79,7 +79,8 @@ def check_suspension_limit(
     A single suspension lasts at most a year, and after a year in total another officer must renew it. This prevents one
     officer from shelving a case indefinitely.
     """
-    alone, since = timedelta(), resumption_date(matter, today)
+    alone = timedelta()
+    since = resumption_date(matter, today)
     for entry, added in suspension_shifts(matter, zone):
         is_second_look = entry.subject != officer and added > timedelta()
         alone = timedelta() if is_second_look else max(alone + added, timedelta())

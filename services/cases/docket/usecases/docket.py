@@ -299,9 +299,21 @@ async def _append_entry(
 
     salt = secrets.token_hex(16)
     digest = content_digest(
-        salt, content.text, details, author.subject, author.member_id, checksums
+        salt,
+        content.text,
+        details=details,
+        subject=author.subject,
+        member_id=author.member_id,
+        checksums=checksums,
     )
-    head = head_after(matter.head, stored.number, stored.action, tx.now, author.capacity, digest)
+    head = head_after(
+        matter.head,
+        stored.number,
+        action=stored.action,
+        entered_at=tx.now,
+        capacity=author.capacity,
+        digest=digest,
+    )
 
     await matters.add_entry(
         tx,
@@ -337,7 +349,13 @@ async def _update_deadlines(
 ) -> list[Deadline]:
     """Save and return the deadlines that the entry starts, moves or meets."""
     changed = deadlines_after(
-        matter, entry.action, entry.payload, rulebook, tx.now, tx.zone, party=entry.member_id
+        matter,
+        entry.action,
+        payload=entry.payload,
+        rulebook=rulebook,
+        now=tx.now,
+        zone=tx.zone,
+        party=entry.member_id,
     )
     for deadline in changed:
         await matters.save_deadline(tx, matter.id, deadline)
@@ -405,7 +423,15 @@ async def _publish(
         if entry.action is Action.MISSED and payload.deadline in ORGAN_DEADLINES:
             step = ""  # a unit would think that it has missed the deadline itself
         announced = [] if concludes_dispute(matter) else changed
-        await notify_units(tx, matter, recipients, step, payload, announced, reminder)
+        await notify_units(
+            tx,
+            matter,
+            recipients=recipients,
+            step=step,
+            payload=payload,
+            changed=announced,
+            reminder=reminder,
+        )
 
 
 async def _alert_to_submission(tx: Transaction, matter: Matter) -> None:
@@ -440,7 +466,8 @@ async def notify_units(
     elif step in get_args(Step):
         await tx.publish(MatterStepNamed(matter_id=matter.id, step=cast("Step", step)))
     last_day = reminder.due_on if reminder else last_day_for_units(changed)
-    outcome, term = outcome_of(payload), deadline_name_of(changed, reminder)
+    outcome = outcome_of(payload)
+    term = deadline_name_of(changed, reminder)
     if outcome in ("circular", "cancellation") and matter.accused not in recipients:
         outcome = None  # a successor would think that the measure is against itself
     if outcome or term:

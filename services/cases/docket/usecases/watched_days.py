@@ -87,7 +87,12 @@ async def review_day(
     readers = day.visible_to - {Capacity.AUTHORITY}
     content = replace(content, more={"watched_day": line, "words": day.words, "is_done": is_done})
     return await record_action(
-        tx, matter, Action.REMINDER, actor, content, EntryAccess(by=own, visible_to=readers)
+        tx,
+        matter,
+        action=Action.REMINDER,
+        actor=actor,
+        content=content,
+        instead=EntryAccess(by=own, visible_to=readers),
     )
 
 
@@ -106,7 +111,8 @@ async def move_days(tx: Transaction, moves: Mapping[date, date]) -> None:
     Closed lines are moved too, because they can be reopened.
     """
     for id in await matters_watching(tx, list(moves)):
-        matter, days = await lock_matter(tx, id), await watched_days_of(tx, id)
+        matter = await lock_matter(tx, id)
+        days = await watched_days_of(tx, id)
         moved = [replace(day, due_on=moves[day.due_on]) for day in days if day.due_on in moves]
         await save_watched_days(tx, *moved)
         await _notify(tx, matter, [day for day in moved if not day.closed_at])
@@ -130,7 +136,13 @@ async def _notify(tx: Transaction, matter: Matter, days: Collection[WatchedDay])
     for due_on, units in units_by_date.items():
         if units:
             await notify_units(
-                tx, matter, sorted(units), "commitment", NOTHING, [], Due(due_on=due_on)
+                tx,
+                matter,
+                recipients=sorted(units),
+                step="commitment",
+                payload=NOTHING,
+                changed=[],
+                reminder=Due(due_on=due_on),
             )
 
 

@@ -42,10 +42,12 @@ async def alerts_for(db: Reader, actor: Actor) -> list[Due]:
         return []
     ids = [alert.matter_id for alert in alerts]
     rows = await db.rows(_visible(CallerTraits.of(actor)), ids=ids, **caller_params(actor))
-    seen, ends_at = {row.id: row for row in rows}, end_of(await db.read_today(), db.zone)
+    seen = {row.id: row for row in rows}
+    ends_at = end_of(await db.read_today(), db.zone)
     found = []
     for alert in (alert for alert in alerts if alert.matter_id in seen):
-        row, is_dispute = seen[alert.matter_id], procedure_of(alert.matter_id) is DISPUTE
+        row = seen[alert.matter_id]
+        is_dispute = procedure_of(alert.matter_id) is DISPUTE
         due = Due(
             path=f"{procedure_of(row.id).path}/{row.id}",
             title_zh=row.title,

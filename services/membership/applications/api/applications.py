@@ -161,7 +161,12 @@ async def return_application(
     missing = body.missing
     return ctx.application(
         await applications.return_application(
-            ctx.tx, application_id, ctx.actor, missing, expected, ctx.issuer
+            ctx.tx,
+            application_id,
+            registrar=ctx.actor,
+            missing=missing,
+            expected=expected,
+            issuer=ctx.issuer,
         )
     )
 
@@ -226,10 +231,16 @@ async def name_successor(
     """Names a new legal representative. The previous one can then neither sign the instrument of accession nor receive
     the unit's mandate. An approved application is reviewed again.
     """
-    name, subject = body.legal_representative, account_of(body.subject, ctx.issuer)
+    name = body.legal_representative
+    subject = account_of(body.subject, ctx.issuer)
     return ctx.application(
         await applications.name_successor(
-            ctx.tx, application_id, ctx.actor, name, subject, expected
+            ctx.tx,
+            application_id,
+            applicant=ctx.actor,
+            name=name,
+            subject=subject,
+            expected=expected,
         )
     )
 
@@ -315,7 +326,13 @@ async def refuse_application(
     """Refuses the application. The request must state one of the two lawful grounds and give reasons (Art. 28)."""
     return ctx.application(
         await applications.refuse_application(
-            ctx.tx, application_id, ctx.actor, body.ground, body.reasons, expected, ctx.issuer
+            ctx.tx,
+            application_id,
+            registrar=ctx.actor,
+            ground=body.ground,
+            reasons=body.reasons,
+            expected=expected,
+            issuer=ctx.issuer,
         )
     )
 

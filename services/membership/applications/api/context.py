@@ -72,7 +72,8 @@ class ApplicationsContext(MembershipContext):
         is_registrar = self.actor.has(Role.REGISTRAR)
         is_open = application.status is ApplicationStatus.SUBMITTED
         today = civil_day(now, self.db.zone)
-        action_args, clerk = (application, self.own_subject, now), application.clerk
+        action_args = (application, self.own_subject, now)
+        clerk = application.clerk
         withheld = withheld_application_actions(*action_args, is_registrar=is_registrar)
         return ApplicationOut.from_row(
             application,

@@ -73,7 +73,12 @@ async def return_paper(
     """Tells the applicant that the paper is not valid or has not arrived. The period for signing starts again."""
     return ctx.application(
         await paper.return_paper(
-            ctx.tx, application_id, ctx.actor, body.reasons, expected, ctx.issuer
+            ctx.tx,
+            application_id,
+            registrar=ctx.actor,
+            reasons=body.reasons,
+            expected=expected,
+            issuer=ctx.issuer,
         )
     )
 

@@ -69,7 +69,13 @@ async def correct_refusal(
     """
     return ctx.application(
         await refusals.correct_refusal(
-            ctx.tx, application_id, ctx.own_subject, body.ground, body.reasons, expected, ctx.issuer
+            ctx.tx,
+            application_id,
+            by=ctx.own_subject,
+            ground=body.ground,
+            reasons=body.reasons,
+            expected=expected,
+            issuer=ctx.issuer,
         )
     )
 
@@ -87,6 +93,11 @@ async def reopen_application(
     """
     return ctx.application(
         await refusals.reopen_application(
-            ctx.tx, application_id, ctx.own_subject, body.reasons, expected, ctx.issuer
+            ctx.tx,
+            application_id,
+            by=ctx.own_subject,
+            reasons=body.reasons,
+            expected=expected,
+            issuer=ctx.issuer,
         )
     )

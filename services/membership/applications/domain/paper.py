@@ -49,7 +49,8 @@ def return_paper(application: Application, by: Subject, reasons: str, due_on: da
     if not reasons.strip():
         raise ReasonsMissing
     application.paper = Paper(returned_because=reasons.strip())
-    application.signature_due_on, application.reminded_at = due_on, None
+    application.signature_due_on = due_on
+    application.reminded_at = None
     application.handlers |= {by}
     application.version += 1
 
@@ -74,13 +75,27 @@ def record_paper(
         rule(application, by)
     if not application.submitted_at.date() - MAX_PAPER_AGE <= signed_on <= today:
         raise PaperDateNotValid
-    application.status, application.signed_at, application.clerk = status, now, clerk
+    application.status = status
+    application.signed_at = now
+    application.clerk = clerk
     application.paper = replace(application.paper, signed_on=signed_on, returned_because=None)
     application.member_id = application.member_id or new_member_id
     application.handlers |= {by}
     application.version += 1
-    kind, account = MandateKind.ENTRUSTED, application.applicant
-    appointment = Appointment(kind, account, clerk.name, clerk.scopes, now) if clerk else None
+    kind = MandateKind.ENTRUSTED
+    account = application.applicant
+    appointment = (
+        Appointment(
+            kind=kind, subject=account, name=clerk.name, scopes=clerk.scopes, valid_from=now
+        )
+        if clerk
+        else None
+    )
     return Accession(
-        application.id, application.member_id, application.kind, None, now, appointment
+        application_id=application.id,
+        member_id=application.member_id,
+        kind=application.kind,
+        signed_by=None,
+        signed_at=now,
+        appointment=appointment,
     )

@@ -105,7 +105,8 @@ async def record_paper(
 
 
 def _question(application: Application, signed_on: date, zone: ZoneInfo) -> ApprovalQuestion:
-    unit, clerk = application.particulars, application.clerk
+    unit = application.particulars
+    clerk = application.clerk
     changes = [
         Change("signed_on", None, signed_on.isoformat()),
         Change("legal_representative", None, unit.legal_representative),

@@ -49,7 +49,7 @@ async def reopen_application(
     expected.check(application.version)
     unit = await members.lock_member_by_identifier(tx, application.identifier)
     due_on = (await rulebook_in_force(tx)).last_day(REVIEW_TERM, tx.today)
-    refusals.reopen(application, by, reasons, unit, due_on, tx.now)
+    refusals.reopen(application, by, because=reasons, unit=unit, review_due_on=due_on, now=tx.now)
     await notify_registrars_of_application(tx, application, "submitted")
     await _approve_and_save(
         tx, application, Text("撤回对{}不予批准的决定", "Withdraw the refusal of {}"), issuer
@@ -64,7 +64,8 @@ async def _approve_and_save(
 
     ``title`` is the title of the approval request, with a ``{}`` placeholder for the unit's name.
     """
-    unit, earlier = application.particulars, application.earlier_refusals[-1]
+    unit = application.particulars
+    earlier = application.earlier_refusals[-1]
     question = ApprovalQuestion(
         title=Text(title.zh.format(unit.legal_name_zh), title.en.format(unit.legal_name_en)),
         changes=(

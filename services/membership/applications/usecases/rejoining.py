@@ -32,7 +32,8 @@ async def require_approval_to_rejoin(tx: Transaction, application: Application) 
     former = await members.lock_member_by_identifier(tx, application.identifier)
     if former is None or not former.memberships:
         return
-    was, becomes = _last_particulars(former), application.particulars
+    was = _last_particulars(former)
+    becomes = application.particulars
     account = application.legal_representative_subject.sub or None
     question = ApprovalQuestion(
         title=Text(f"批准{was.legal_name_zh}重新加入", f"Readmit {was.legal_name_en}"),

@@ -75,11 +75,11 @@ def annul(
     """End the unit's current period at the moment when it opened, so that it covers no date."""
     period = unit.require_active_period(at.now)
     ending = AnnouncedEnding(
-        ending_id,
-        Ending.WITHDRAWN,
-        period.opened_at,
-        period.opened_on,
-        at.now,
+        id=ending_id,
+        kind=Ending.WITHDRAWN,
+        effective_at=period.opened_at,
+        effective_on=period.opened_on,
+        announced_at=at.now,
         evidence=reason,
         entered_by=by,
         confirmed_by=approver,

@@ -217,7 +217,8 @@ def explain_problem(problem: str) -> tuple[str | None, Text]:
         # The column may be an extra field, whose name can contain a colon.
         column, _, reason = problem.rpartition(": ")
         if problem in REASONS or reason not in REASONS:
-            column, reason = "", problem
+            column = ""
+            reason = problem
     found = (
         errors.IdentifierNotValid.reasons.get(reason) if column == "identifier" else None
     ) or errors.ParticularsNotValid.reasons.get(reason)

@@ -91,15 +91,26 @@ class Reviewer:
     def _row(
         self, table: Table, names: Mapping[str, str], line: int, cells: Sequence[Cell]
     ) -> ReviewedRow:
-        place, name, found = table.offset + line, name_in(table, cells), table.cells_of(cells)
+        place = table.offset + line
+        name = name_in(table, cells)
+        found = table.cells_of(cells)
         original = {} if isinstance(found, Problem) else dict(found)
-        doubt, column = membership_doubt(table, line, cells), None
+        doubt = membership_doubt(table, line, cells)
+        column = None
         # A change of details admits no one, and in an exported register only the exit date counts.
         if doubt and (self.has_changes or "id" in table.meanings):
             doubt = replace(doubt, default="include")
         if not self.has_changes and (ended := excerpt(original.get("ceased_on", ""))):
             column = "ceased_on"
-            doubt = Doubt("has_left", "status", place, name, names[column], ended, default=None)
+            doubt = Doubt(
+                kind="has_left",
+                reason="status",
+                place=place,
+                name=name,
+                column=names[column],
+                value=ended,
+                default=None,
+            )
         doubts = [self.answers.to(doubt)] if doubt else []
         is_rejected = bool(doubts) and doubts[0].outcome is None and not self.answers.asks
         if not isinstance(found, Problem) and not Review(doubts=tuple(doubts)).is_left_out:
@@ -110,7 +121,14 @@ class Reviewer:
             joins_today = not self.has_changes and self.default_day == today
             if joins_today and table.with_extras and original.get("acceded_on") == "":
                 doubts.append(
-                    Doubt("no_date", "no_date", place, name, names["acceded_on"], detail=today)
+                    Doubt(
+                        kind="no_date",
+                        reason="no_date",
+                        place=place,
+                        name=name,
+                        column=names["acceded_on"],
+                        detail=today,
+                    )
                 )
         problems = (Problem(column, HAS_LEFT),) if is_rejected else ()
         return ReviewedRow(place, found, Review(name, original, tuple(doubts)), problems)
@@ -122,7 +140,10 @@ class _RowEditor:
     def __init__(
         self, reviewer: Reviewer, cells: dict[str, Cell], names: Mapping[str, str], blank: Doubt
     ) -> None:
-        self._reviewer, self._cells, self._names, self._blank = reviewer, cells, names, blank
+        self._reviewer = reviewer
+        self._cells = cells
+        self._names = names
+        self._blank = blank
         self.doubts: list[Doubt] = []
 
     def edit(self, table: Table, row: Sequence[Cell]) -> None:

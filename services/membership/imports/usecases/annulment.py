@@ -21,7 +21,8 @@ from shared.kernel.ids import new_id
 from shared.kernel.pending import ApprovalQuestion, Change
 from shared.kernel.text import Text
 
-MEMBER, MISTAKE = Text("成员单位", "Member"), Text("误录入", "Entered by mistake")
+MEMBER = Text("成员单位", "Member")
+MISTAKE = Text("误录入", "Entered by mistake")
 
 
 async def annul_entries(
@@ -42,7 +43,14 @@ async def annul_entries(
     for unit in units.values():
         if detach_earlier_membership(unit, at):
             continuing.append(unit)
-        changes.append((unit, annul(unit, new_id("end"), reason, by, approver, at)))
+        changes.append(
+            (
+                unit,
+                annul(
+                    unit, ending_id=new_id("end"), reason=reason, by=by, approver=approver, at=at
+                ),
+            )
+        )
         at = replace(at, register_version=at.register_version + 1)
     await register.record_changes(*changes)
 
@@ -66,7 +74,8 @@ async def annul_entries(
 
 
 def _question(entries: Sequence[ImportedEntry]) -> ApprovalQuestion:
-    first, count = entries[0], len(entries)
+    first = entries[0]
+    count = len(entries)
     title = Text(f"撤销误录入的{count}家单位", f"Annul {count} entries that were made by mistake")
     if count == 1:
         title = Text(

@@ -88,7 +88,9 @@ async def check_list(
         await store.save_layout(tx, job.id, left_out, columns)
         await store.save_checked(tx, job.id, total, 0)
     rows = _parsed_rows(job, tables, answers, today, sectors, names_addresses=names_addresses)
-    checked, is_refused, names = 0, False, DuplicateNameChecker(answers)
+    checked = 0
+    is_refused = False
+    names = DuplicateNameChecker(answers)
     while batch := await asyncio.to_thread(_next_batch, rows):
         async with database.begin() as tx:
             named = await names.check_rows(tx, batch)
@@ -101,7 +103,8 @@ async def check_list(
                     report if index < PREVIEW_ROWS else replace(report, entry=None)
                     for index, report in enumerate(reports, start=checked)
                 ]
-            checked, total = checked + len(reports), total - len(batch) + len(reports)
+            checked = checked + len(reports)
+            total = total - len(batch) + len(reports)
             await store.save_checked(tx, job.id, max(total, checked), checked, reports)
     async with database.begin() as tx:
         await store.save_findings(tx, job.id, findings)
@@ -132,7 +135,9 @@ def _read(
     tables = selection.tables
     if job.with_extras:
         tables = [with_extras(t, has_sectors=has_sectors({*sectors.values()})) for t in tables]
-    characters, ignored, notes = 0, list[str](), list[str]()
+    characters = 0
+    ignored = list[str]()
+    notes = list[str]()
     for table in tables:
         used = [*(CHANGE_LIST_COLUMNS if job.has_changes else MEMBER_LIST_COLUMNS), *table.extras]
         characters += table.characters_in(used)

@@ -88,7 +88,8 @@ async def issue_claim_code(
     immediately. The code stops working if the legal representative in the register changes, so record a new name before
     issuing the code.
     """
-    lifetime, reasons = ctx.settings.claim_code_lifetime, body.reasons if body else None
+    lifetime = ctx.settings.claim_code_lifetime
+    reasons = body.reasons if body else None
     issued, code = await usecases.issue_claim_code(
         ctx.tx, member_id, ctx.own_subject, lifetime, reasons
     )

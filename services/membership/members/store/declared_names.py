@@ -73,6 +73,15 @@ async def record_new_names(
         own = [name for name in declared if name.member_id == id]
         if names := names_to_declare(row, history, own):
             status = NameStatus.CONFIRMED if row.by_registrar else NameStatus.UNCHECKED
-            zh, en = names.get("legal_name_zh"), names.get("legal_name_en")
-            new = DeclaredName(new_id("nam"), id, zh, en, row.valid_from, tx.now, status)
+            zh = names.get("legal_name_zh")
+            en = names.get("legal_name_en")
+            new = DeclaredName(
+                id=new_id("nam"),
+                member_id=id,
+                legal_name_zh=zh,
+                legal_name_en=en,
+                effective_on=row.valid_from,
+                declared_at=tx.now,
+                status=status,
+            )
             await save_declared_names(tx, new)

@@ -220,10 +220,25 @@ class Member:
         else:
             self._start_particulars(ParticularsRow(day, at.register_version, particulars))
         self.periods.append(
-            Period(period_id, day, opened_at, at.register_version, basis, application_id)
+            Period(
+                id=period_id,
+                opened_on=day,
+                opened_at=opened_at,
+                opened_version=at.register_version,
+                basis=basis,
+                application_id=application_id,
+            )
         )
         self.version += 1
-        return (PeriodOpened(period_id, basis, application_id, day, at.register_version),)
+        return (
+            PeriodOpened(
+                period_id=period_id,
+                basis=basis,
+                application_id=application_id,
+                effective_on=day,
+                register_version=at.register_version,
+            ),
+        )
 
     def _annulled_since_leaving(self) -> list[Period]:
         """Return the annulled entries that were made after the unit's latest real period had ended."""
@@ -384,8 +399,13 @@ class Member:
         self, mandate_id: str, subject: Subject, name: str, now: datetime
     ) -> tuple[Fact, ...]:
         """Appoint the person who redeemed a claim code (a one-time access code) as the unit's legal representative."""
-        kind, scopes = MandateKind.LEGAL_REPRESENTATIVE, frozenset({Scope.ALL})
-        return self.appoint(mandate_id, Appointment(kind, subject, name, scopes, now), now)
+        kind = MandateKind.LEGAL_REPRESENTATIVE
+        scopes = frozenset({Scope.ALL})
+        return self.appoint(
+            mandate_id,
+            Appointment(kind=kind, subject=subject, name=name, scopes=scopes, valid_from=now),
+            now,
+        )
 
     def appoint_contact(
         self, mandate_id: str, appointment: Appointment, now: datetime
@@ -452,20 +472,23 @@ class Member:
         return (EndingAnnounced(ending.kind, ending.effective_on),)
 
     def _end(self, ending: AnnouncedEnding, at: Moment) -> tuple[Fact, ...]:
-        period, version = self.latest_period, at.register_version
-        period.ended, period.ended_version = ending, version
+        period = self.latest_period
+        version = at.register_version
+        period.ended = ending
+        period.ended_version = version
         losers = [other for other in self.pending if other is not ending]
-        self.pending, self.correction = [], None
+        self.pending = []
+        self.correction = None
         self.version += 1
         return (
             PeriodEnded(
-                period.id,
-                ending.kind,
-                ending.effective_on,
-                ending.case_id,
-                version,
-                ending.successor_id,
-                ending.entered_by_mistake,
+                period_id=period.id,
+                ending=ending.kind,
+                effective_on=ending.effective_on,
+                ground_case_id=ending.case_id,
+                register_version=version,
+                successor_id=ending.successor_id,
+                entered_by_mistake=ending.entered_by_mistake,
             ),
             # After an annulment, the unit is gone because its latest real period has ended.
             *self._make_moot(losers, self.latest_period.ended or ending, at.now),
@@ -500,7 +523,10 @@ class Member:
     ) -> None:
         by, on = (winner.kind, winner.effective_on) if winner else (None, None)
         self.pending = [ending for ending in self.pending if ending not in endings]
-        self.settled += [SettledEnding(ending, outcome, now, by, on) for ending in endings]
+        self.settled += [
+            SettledEnding(ending=ending, outcome=outcome, settled_at=now, ended_by=by, ended_on=on)
+            for ending in endings
+        ]
 
 
 def _end_mandate(mandate: Mandate, removed_at: datetime) -> MandateRemoved:

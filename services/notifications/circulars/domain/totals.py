@@ -61,7 +61,8 @@ def leading_choice(questions: Sequence[Question]) -> Question | None:
 
 def totals_of(questions: Sequence[Question], groups: Sequence[ReplyGroup]) -> Totals:
     """Add up ``groups``. Questions and options that were never answered get a count of 0."""
-    answered, sums = Counter[str](), Counter[str]()
+    answered = Counter[str]()
+    sums = Counter[str]()
     chosen = Counter[tuple[str, str]]()
     for answer in (answer for group in groups for answer in group.answers):
         answered[answer.question] += answer.count
@@ -91,7 +92,8 @@ def totals_by_first_answer(
 
     A member that declines an invitation may leave names in the form, so the overall totals can overstate attendance.
     """
-    choice, by_option = leading_choice(questions), {group.first_answer: group for group in groups}
+    choice = leading_choice(questions)
+    by_option = {group.first_answer: group for group in groups}
     return {
         option: totals_of(questions[1:], [by_option[option]])
         for option in (choice.options if choice else ())

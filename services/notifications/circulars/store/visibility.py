@@ -196,9 +196,11 @@ def select_inbox(columns: Iterable[ColumnElement[Any]], filters: frozenset[str])
     """Build a query for ``columns`` of the notices in a member's or officer's inbox that match the named
     ``filters``.
     """
-    received, conditions = _received, INBOX_FILTERS
+    received = _received
+    conditions = INBOX_FILTERS
     if "roles" in filters:
-        received, conditions = _received_by_officers, OFFICER_FILTERS
+        received = _received_by_officers
+        conditions = OFFICER_FILTERS
     return received(columns).where(*(conditions[name] for name in sorted(filters)))
 
 

@@ -77,7 +77,8 @@ async def block_document(
     """
     circular, editions = await _lock_for_blocking(tx, circular_id)
     check_not_blocked(circular.blocked, document_id)
-    file, same = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id), {}
+    file = await CIRCULAR_FILES.get(tx, document_id, circular_id=circular_id)
+    same = {}
     for one in editions:
         for copy in await circulars.documents_of(tx, one.id):
             if copy.sha256 == file.sha256:
@@ -129,7 +130,8 @@ async def _finish_blocking(
             await tx.publish(CircularBlocked(**about, members=batch))
 
     sent = [await blocking.notice_about(tx, edition.id) for edition in issued]
-    zh, en = circular.content.title.zh, circular.content.title.en or circular.content.title.zh
+    zh = circular.content.title.zh
+    en = circular.content.title.en or circular.content.title.zh
     title = (
         Text(
             f"撤回通知{quoted_title(zh, 'zh')}的附件“{file}”",
@@ -219,4 +221,12 @@ async def write_to_those_who_left(tx: Transaction, event: Event) -> None:
         if not await emails.has_former_member_email(tx, notice.id, row.member_id, row.address):
             recipient = {"member_id": row.member_id, "notice_id": notice.id}
             id = new_id("ltr")
-            await emails.add_email(tx, id, row.address, texts, notice.link, due_at, **recipient)
+            await emails.add_email(
+                tx,
+                id,
+                address=row.address,
+                texts=texts,
+                link=notice.link,
+                due_at=due_at,
+                **recipient,
+            )

@@ -59,7 +59,13 @@ async def draft_supplement(tx: Transaction, notice_id: str, public_url: str) -> 
     else:
         zh, en = (f"{public_url}/{to}{notice.link.removeprefix('/v1')}" for to in ("zh", "en"))
         body = Wording(f"{notice.body.zh}\n\n{zh}", notice.body.en and f"{notice.body.en}\n\n{en}")
-        content = Content(CircularCategory.SELF_DISCIPLINE, notice.title, body, audience, False)
+        content = Content(
+            category=CircularCategory.SELF_DISCIPLINE,
+            title=notice.title,
+            body=body,
+            audience=audience,
+            acknowledgement_required=False,
+        )
         draft = await draft_circular(tx, content)
     await missed.record_supplement(tx, notice_id, ids, draft.id)
     return draft

@@ -83,7 +83,8 @@ def parse_bounces(report: bytes) -> list[Bounce]:
     for part in message.walk():
         address = _recipient_in(part)
         if address and str(part["Action"]).strip().lower() == "failed":
-            status, diagnostic = str(part["Status"] or ""), _diagnostic_in(part)
+            status = str(part["Status"] or "")
+            diagnostic = _diagnostic_in(part)
             # Some servers report 5.0.0 for every failure and give the remote server's response in the diagnostic.
             response = _DIAGNOSTIC.sub("", diagnostic) if _VAGUE.match(status) else status
             words = redact_address(f"{status} {diagnostic}", address)

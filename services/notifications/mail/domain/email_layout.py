@@ -80,7 +80,13 @@ def render_notice_email(
     """
     issued_on = civil_day(notice.issued_at, zone)
     email = render_email(
-        list(_parts(notice)), link, sender, notice.cited_number, unit, issued_on, part_of=part_of
+        parts=list(_parts(notice)),
+        link=link,
+        sender=sender,
+        number=notice.cited_number,
+        unit=unit,
+        issued_on=issued_on,
+        part_of=part_of,
     )
     if checkpoint is None:
         return email

@@ -141,7 +141,9 @@ class EmailQueue:
         contact address. Both are checked at send time, because an e-mail can stay queued for a week. The subject names
         the unit, because a person can represent several units.
         """
-        id, member_id, notice_id = queued.representative_id, queued.member_id, queued.notice_id
+        id = queued.representative_id
+        member_id = queued.member_id
+        notice_id = queued.notice_id
         if id is None or member_id is None or notice_id is None:
             raise ValueError(f"{queued.id} is not about a notice to a representative")
 
@@ -253,7 +255,8 @@ async def _notify_registrars(tx: Transaction, failed: QueuedEmail) -> None:
     if failed.link.startswith(APPLICATION_LINK_PREFIX):
         application_id = failed.link.removeprefix(APPLICATION_LINK_PREFIX)
         await tx.publish(ApplicantUnreachable(application_id=application_id))
-    id, member_id = failed.representative_id, failed.member_id
+    id = failed.representative_id
+    member_id = failed.member_id
     if id is None and member_id is not None and failed.notice_id is not None:
         notice = await read_notice(tx, failed.notice_id)
         if notice.category in (NoticeCategory.CASE, NoticeCategory.PETITION):

@@ -28,7 +28,7 @@ async def queue_email(
     """
     rulebook = await rulebook_in_force(tx)
     due_at = rulebook.office_time(tx.now + wait, tx.zone)
-    await emails.add_email(tx, id, address, texts, link, due_at)
+    await emails.add_email(tx, id, address=address, texts=texts, link=link, due_at=due_at)
 
 
 async def queue_urgent_email(
@@ -43,7 +43,15 @@ async def queue_urgent_email(
 
     Extra keyword arguments are passed to ``add_email``.
     """
-    await emails.add_email(tx, id, address, texts, link, tx.now - emails.URGENT_BACKDATE, **columns)
+    await emails.add_email(
+        tx,
+        id,
+        address=address,
+        texts=texts,
+        link=link,
+        due_at=tx.now - emails.URGENT_BACKDATE,
+        **columns,
+    )
 
 
 async def email_replaced_contacts(
@@ -57,5 +65,6 @@ async def email_replaced_contacts(
         if row.url != MAILTO + contacts[row.member_id]:
             fields = {**asdict(row), "contact": parseaddr(sender)[1]}
             texts = email_parts(CONTACT_REPLACED, tx.zone, fields)
-            address, link = row.url.removeprefix(MAILTO), f"/v1/members/{row.member_id}"
+            address = row.url.removeprefix(MAILTO)
+            link = f"/v1/members/{row.member_id}"
             await queue_email(tx, f"{tx.event_id}-{number}", address, texts, link)

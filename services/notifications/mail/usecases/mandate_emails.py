@@ -58,10 +58,8 @@ async def email_mandate_ended(
     mandate = await find_mandate(tx, representative_id)
     if mandate and not mandate.is_machine and (address := issuer.email_of(mandate.subject)):
         texts = email_parts(MANDATE_ENDED, tx.zone, _fields(mandate, sender))
-        id, link = (
-            emails.ENDED_MANDATE_PREFIX + representative_id,
-            f"/v1/members/{mandate.member_id}",
-        )
+        id = emails.ENDED_MANDATE_PREFIX + representative_id
+        link = f"/v1/members/{mandate.member_id}"
         await queue_email(tx, id, address, texts, link, wait=REPLACEMENT_DELAY)
 
 
@@ -79,10 +77,13 @@ async def _email_mandate_started(tx: Transaction, representative_id: str, sender
         raise NotFound
     texts = email_parts(MANDATE_EMAIL, tx.zone, _fields(mandate, sender))
     columns = {"representative_id": representative_id, "member_id": mandate.member_id}
-    id, address = representative_id, mandate.subject.sub
+    id = representative_id
+    address = mandate.subject.sub
     if mandate.scopes == [Scope.CIRCULARS]:
         # Thousands of contact addresses can be invited at once. They must not delay urgent e-mails.
-        await emails.add_email(tx, id, address, texts, HOME_LINK, tx.now, **columns)
+        await emails.add_email(
+            tx, id, address=address, texts=texts, link=HOME_LINK, due_at=tx.now, **columns
+        )
     else:
         await queue_urgent_email(tx, id, address, texts, HOME_LINK, **columns)
 

@@ -32,7 +32,8 @@ async def record_missing_contacts(tx: Transaction, urls: Mapping[str, str]) -> N
 
 async def tell_of_missing_contacts(tx: Transaction) -> int:
     """Notify the registrars of newly detected dead contact addresses, and return their number."""
-    now, count = await machine_now(tx), 0
+    now = await machine_now(tx)
+    count = 0
     for suspect in await missing_contacts.unreported_contacts(tx):
         contact = replace(suspect.contact, told_at=now)
         is_dead = suspect.is_disabled or contact.is_dead(

@@ -34,7 +34,8 @@ async def follow_officer(tx: Transaction, event: OfficerChanged) -> None:
     subject = Subject(event.subject_issuer, event.subject_sub)
     before = await find_officer_copy(tx, subject)
     await save_officer_copy(tx, event)
-    after, morning = await get_officer_copy(tx, subject), await _next_morning(tx)
+    after = await get_officer_copy(tx, subject)
+    morning = await _next_morning(tx)
     if before is not None and before.account != after.account and is_mail_address(after.account):
         await officer_emails.move_address(tx, subject, before.account, after.account, morning)
         await emails.redirect_work_emails(tx, before.account, after.account)

@@ -20,7 +20,9 @@ ATTEMPT_TIMEOUT = timedelta(seconds=20)
 MAX_STORED_RESPONSE_BYTES = 1024
 """Maximum number of bytes of a response body that are stored in the delivery log."""
 
-_SECONDS, _MINUTES, _HOURS = timedelta(seconds=1), timedelta(minutes=1), timedelta(hours=1)
+_SECONDS = timedelta(seconds=1)
+_MINUTES = timedelta(minutes=1)
+_HOURS = timedelta(hours=1)
 
 RETRY_SCHEDULE: Sequence[timedelta] = (
     5 * _SECONDS,
@@ -236,7 +238,8 @@ def decide_retry(
     if result.outcome is AttemptOutcome.DELIVERED:
         action = DeliveryAction.DELIVERY
     elif result.outcome is AttemptOutcome.INTERRUPTED:
-        action, pause = DeliveryAction.RETRY, timedelta(0)
+        action = DeliveryAction.RETRY
+        pause = timedelta(0)
     else:
         pause = retry_delay(
             result, failures + 1, now=now, random_factor=random_factor, schedule=schedule

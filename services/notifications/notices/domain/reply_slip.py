@@ -28,10 +28,13 @@ def parse_questions(
     """
     if corrected and corrected.questions and _cleaned(slip) == _cleaned(corrected.reply_slip):
         return corrected.questions
-    found, counts, repeated = dict[str, Question](), dict[str, int](), False
+    found = dict[str, Question]()
+    counts = dict[str, int]()
+    repeated = False
     for question in map(read_line, split_lines(slip or "")):
         if isinstance(question, Question):
-            text, count = question.text, counts.get(question.text, 1)
+            text = question.text
+            count = counts.get(question.text, 1)
             while text in found:
                 count += 1
                 text = f"{question.text} ({count})"

@@ -258,7 +258,8 @@ class MembersApi(Endpoints):
 
     async def audit_log(self, id: str, cursor: str | None = None) -> Listing[AuditEntry]:
         """List the changes that anybody made to the member's entry."""
-        path, resource = ("/operations", "membership", "acts"), f"/v1/members/{id}"
+        path = ("/operations", "membership", "acts")
+        resource = f"/v1/members/{id}"
         return await self._get(Listing[AuditEntry], *path, resource=resource, cursor=cursor)
 
     async def change(self, id: str, changes: Changes) -> None:

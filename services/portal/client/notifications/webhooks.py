@@ -131,7 +131,8 @@ class WebhooksApi(Endpoints):
         await self._request("DELETE", "webhook-endpoints", id)
 
     async def rotate_secret(self, id: str, compromised: bool) -> EndpointWithSecret:
-        path, body = ("webhook-endpoints", id, "secret-rotation"), {"compromised": compromised}
+        path = ("webhook-endpoints", id, "secret-rotation")
+        body = {"compromised": compromised}
         return await self._send("POST", EndpointWithSecret, *path, body=body)
 
     async def send_test(self, id: str, type: str) -> None:

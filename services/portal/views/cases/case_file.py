@@ -10,9 +10,11 @@ from services.portal.client.cases.violation_cases import Allegation, Case, CaseE
 from services.portal.views.cases.labels import STAGES
 from services.portal.web.progress import Stage, progress_line
 
-RESPONSE, HEARING = "violation.response_term", "violation.hearing_term"
+RESPONSE = "violation.response_term"
+HEARING = "violation.hearing_term"
 APPEAL = "violation.reconsideration_term"
-INVESTIGATION, PUBLICATION = "violation.investigation_term", "violation.publication_term"
+INVESTIGATION = "violation.investigation_term"
+PUBLICATION = "violation.publication_term"
 SUSPENSION = "violation.waiting"
 """Not a deadline: an extension with this key suspends the whole case."""
 
@@ -227,7 +229,8 @@ class CaseFile:
 
     @property
     def next_step(self) -> NextStep | None:
-        case, action = self.case, self.case.next_action
+        case = self.case
+        action = self.case.next_action
         if case.waits_until:
             return None
         if (deadline := self.member_deadline) and action in (None, "response"):
@@ -262,5 +265,6 @@ class CaseFile:
 
 
 def has_same_text(first: CaseEntry, second: CaseEntry) -> bool:
-    one, other = first.details, second.details
+    one = first.details
+    other = second.details
     return (one.text, one.summary) == (other.text, other.summary)

@@ -105,7 +105,8 @@ def other_actions(file: CaseFile, others: list[Case]) -> tuple[list[str], list[s
 
     The API always allows a merger, because it must not tell a recused officer that a hidden case exists.
     """
-    case, step = file.case, file.next_step
+    case = file.case
+    step = file.next_step
     hidden = {step.action if step else None, None if any(map(can_absorb, others)) else "joining"}
     hidden.add("response")  # its button is always beside the next step
     names = [name for name in ACTIONS if name in case.allowed_actions and name not in hidden]

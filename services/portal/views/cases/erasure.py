@@ -43,7 +43,8 @@ class ErasureForm(Form):
 async def erase_file(page: CurrentPage, id: str, matter: str = "") -> Response:
     """``matter`` is the id of the matter whose page links here. Links from earlier releases do not have it."""
     page.require("case_officer")
-    back, file = Back("violation-cases", _("Violation cases")), None
+    back = Back("violation-cases", _("Violation cases"))
+    file = None
     if kind := KINDS.get(matter[:3]):
         back = Back(f"{kind}/{matter}", short_id(matter))
         file = await _find_file(page, kind, matter, id)

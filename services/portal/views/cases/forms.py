@@ -125,7 +125,8 @@ class FindingRow(Row):
 
     @property
     def finding(self) -> NewFinding:
-        verdict, number = self.verdict.value, self.allegation.value
+        verdict = self.verdict.value
+        number = self.allegation.value
         return NewFinding(
             allegation=int(number) if number.isdecimal() else 0,
             breach=verdict in ("harmful", "harmless"),
@@ -244,7 +245,8 @@ class CorrectionForm(Form):
 
     @property
     def result_summary(self) -> ResultText | None:
-        zh, en = self.summary_zh.value, self.summary_en.value
+        zh = self.summary_zh.value
+        en = self.summary_en.value
         return ResultText(zh=zh, en=en or None) if zh else None
 
 

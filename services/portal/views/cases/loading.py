@@ -89,7 +89,9 @@ async def load_case(page: Page, id: str) -> LoadedCase:
 def _postal_papers(page: Page, file: CaseFile, postings: Postings) -> dict[int, PostalPaper]:
     by_number = {posting.number: posting for posting in postings.papers}
     return {
-        entry.number: PostalPaper(file, entry, posting, postings.as_of, page.formats)
+        entry.number: PostalPaper(
+            file=file, entry=entry, posting=posting, today=postings.as_of, formats=page.formats
+        )
         for entry in file.docket
         if (posting := by_number.get(entry.number))
     }

@@ -265,7 +265,8 @@ async def _officer_options(
     """Offer these capacities, each with the name of the officer who holds it."""
     options = {}
     for capacity in capacities:
-        holder, hint = file.holder_of(capacity), ""
+        holder = file.holder_of(capacity)
+        hint = ""
         if holder and holder.subject:
             names = await page.officer_names([holder.subject.sub])
             hint = _("Currently %(name)s", name=names[holder.subject.sub])

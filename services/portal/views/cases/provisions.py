@@ -10,7 +10,8 @@ async def citable_provisions(page: Page) -> dict[str, str]:
     convention = await page.optional(page.site.texts.convention())
     if convention is None:
         return {}
-    choices, labels = provision_choices(convention), full_labels(convention.provisions)
+    choices = provision_choices(convention)
+    labels = full_labels(convention.provisions)
     for one in convention.provisions:
         if one.id in choices and one.changed_in > 1:
             label = localized(labels[one.id])

@@ -186,7 +186,8 @@ async def _approve_text(page: Page, file: LoadedCase) -> Response:
     if await form.is_valid():
         shown = next((one for one in file.docket if str(one.number) == form.entry.value), None)
         if shown and latest and shown.details.text and has_same_text(shown, latest):
-            text, summary = shown.details.text, shown.details.summary
+            text = shown.details.text
+            summary = shown.details.summary
             with form.sending() as api:
                 case = await api.violation_cases.correct_result(
                     file.case.id, _as_input(text), _as_input(summary) if summary else None

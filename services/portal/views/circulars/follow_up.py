@@ -83,7 +83,13 @@ def tally_of(totals: ReplyTotals, slip: str | None) -> Tally:
             for group in totals.by_first_answer
             for label, count in _figures(group, rows)
         ]
-    return Tally(totals.addressed, totals.replied, totals.outstanding, figures, totals.files)
+    return Tally(
+        addressed=totals.addressed,
+        answered=totals.replied,
+        outstanding=totals.outstanding,
+        figures=figures,
+        files=totals.files,
+    )
 
 
 def _figures(totals: Totals, rows: str) -> Iterator[tuple[str, int]]:

@@ -204,7 +204,8 @@ async def message_page(page: CurrentPage, id: str) -> Response:
     document = None
     if papers is None and (is_circular or message.number):
         office = await office_at(page, message.issued_at)
-        title, text = localized(message.title), letter_text(message.body)
+        title = localized(message.title)
+        text = letter_text(message.body)
         document = office.official(title, message.issued_at, text, message.number or "")
     return await page.render(
         "inbox/message.html",

@@ -168,7 +168,8 @@ async def download_replies(page: CurrentPage, id: str) -> Response:
 @router.get("/{id}/outstanding.xlsx")
 async def download_outstanding(page: CurrentPage, id: str) -> Response:
     """The members that have not answered, with whom to call."""
-    rows, cursor = [], None
+    rows = []
+    cursor = None
     while True:
         record = await page.api.notices.receipts(id, cursor, status="outstanding")
         ids = [one.member_id for one in record.items]

@@ -114,7 +114,8 @@ def _form_class(questions: Sequence[Question]) -> type[ReplyForm]:
 
 def _field(question: Question, is_first: bool) -> Field:
     """Only the first question is required. Optional choices are lists, because a radio button cannot be cleared."""
-    label, required = question.text, is_first and not question.repeated
+    label = question.text
+    required = is_first and not question.repeated
     match question.kind:
         case "choice" if question.multiple:
             hint = _("Select all that apply.") if question.needs_hint else ""

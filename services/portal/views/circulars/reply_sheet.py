@@ -26,7 +26,8 @@ def replies_workbook(
 def _rows(
     questions: Sequence[Question], member: MemberReply, zone: ZoneInfo
 ) -> Iterator[list[object]]:
-    reply, status = member.reply, _status(member)
+    reply = member.reply
+    status = _status(member)
     if reply is None:
         yield [member.legal_name_zh, *(None for _question in questions), None, status]
         return

@@ -38,13 +38,23 @@ def doubts_in(marked: str, errors: Sequence[Mapping[str, Any]]) -> list[Doubt]:
     messages: dict[int | None, list[str]] = {}
     for error in errors:
         messages.setdefault(error.get("line"), []).append(error["message"])
-    lines, doubts = marked.split("\n"), []
+    lines = marked.split("\n")
+    doubts = []
     for number, own in messages.items():
         line = lines[number - 1].strip() if number and number <= len(lines) else ""
         guess = _GUESS.fullmatch(line)
         marks = _marks(guess[1], lines[: number - 1]) if guess and number else []
         precedes = bool(marks) and number is not None and _precedes_text(lines, number)
-        doubts.append(Doubt(number, line, guess[2] if guess else line, own, marks, precedes))
+        doubts.append(
+            Doubt(
+                number=number,
+                line=line,
+                words=guess[2] if guess else line,
+                messages=own,
+                marks=marks,
+                precedes_text=precedes,
+            )
+        )
     return doubts
 
 

@@ -82,7 +82,8 @@ class TableForm(ListForm):
 
 
 def _line_error(error: Mapping[str, Any]) -> str:
-    message, line = str(error["message"]), error.get("line")
+    message = str(error["message"])
+    line = error.get("line")
     column = localized(COLUMNS.get(error.get("column", ""), Text()))
     if line and column:
         return _(
@@ -145,7 +146,8 @@ class FoundersForm(ListForm):
 
 def row_of(founder: FounderDetails) -> dict[str, Any]:
     """Return the data of a ``FounderRow``."""
-    legal, entrusted = founder.legal_representative_subject, founder.entrusted_subject
+    legal = founder.legal_representative_subject
+    entrusted = founder.entrusted_subject
     return founder.model_dump() | {
         "legal_name_en": _english_name(founder),
         "account": legal.sub,

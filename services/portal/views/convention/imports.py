@@ -79,7 +79,8 @@ async def _read_files(page: Page, form: ImportForm) -> dict[str, Extraction]:
     for chooser in (form.file, form.translation):
         await chooser.prepare(page.api)
         # The text replaces the file, so the form must not ask for the file again.
-        chosen, chooser.files = chooser.files, []
+        chosen = chooser.files
+        chooser.files = []
         for file in chosen[:1]:
             try:
                 found[file.name] = await page.api.convention.extract(file.content)

@@ -83,7 +83,8 @@ async def new_interpretation(
     page: PublicPage, provision_id: str = "", supersedes: str = ""
 ) -> Response:
     page.require("secretary")
-    text, back = await page.api.convention.text(), Back("interpretations", _("Interpretations"))
+    text = await page.api.convention.text()
+    back = Back("interpretations", _("Interpretations"))
     if page.formdata is None and not text.can_be_interpreted:
         return await render_without_text(page, NEW.label, text, back)
     earlier = await page.api.interpretations.get(supersedes) if supersedes else None

@@ -61,7 +61,8 @@ async def months_of_request(page: Page, approval: Approval) -> list[Month]:
         if isinstance(change.name, Text) and isinstance(change.new, Text):
             status = _STATUSES.get(change.name.en or "")
             for start, end in _RANGE.findall(change.new.en or ""):
-                first, last = date.fromisoformat(start), date.fromisoformat(end or start)
+                first = date.fromisoformat(start)
+                last = date.fromisoformat(end or start)
                 for day in (first + timedelta(days=n) for n in range((last - first).days + 1)):
                     statuses[day] = is_day_off(day, "CN") if status is None else status
     return await _months(page, statuses)

@@ -82,7 +82,8 @@ class RuleFields(Row):
 
     @property
     def rule_value(self) -> RatioInput | TermInput:
-        present, on = self.rule.value, self.switch.value == "on"
+        present = self.rule.value
+        on = self.switch.value == "on"
         if isinstance(present, Term):
             if self.switch.is_active:
                 return TermInput(months=0, days=int(on))

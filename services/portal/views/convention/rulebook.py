@@ -156,7 +156,8 @@ async def _change_rule(page: Page, rule: Rule, rulebook: Rulebook, text: FullTex
 
 
 def _interpretation(form: HouseRuleForm, text: FullText) -> InterpretationInput:
-    key, value = form.rule.key, form.rule_value
+    key = form.rule.key
+    value = form.rule_value
     languages = ("zh", "en") if text.binding == "zh" else ("en",)
     return InterpretationInput(
         provision_id=provision_for(form.rule, text),

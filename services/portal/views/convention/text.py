@@ -93,12 +93,14 @@ async def change_translation(page: PublicPage, provision_id: str = "") -> Respon
     if page.formdata is None and not page.has_role("secretary"):
         return RedirectResponse(page.formats.url("convention"))
     page.require("secretary")
-    text, back = await _read_latest(page), Back("convention", _("Convention"))
+    text = await _read_latest(page)
+    back = Back("convention", _("Convention"))
     if text.is_summary or text.binding != "zh":
         return RedirectResponse(page.formats.url("convention"), HTTPStatus.SEE_OTHER)
     present = {one.id: one for one in text.provisions if not one.is_repealed}
     if provision_id not in present:
-        labels, choices = full_labels(text.provisions), provision_choices(text)
+        labels = full_labels(text.provisions)
+        choices = provision_choices(text)
         return await page.render(
             "convention/choose_provision.html",
             action=TRANSLATE,

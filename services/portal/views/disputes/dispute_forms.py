@@ -252,7 +252,8 @@ class OfferForm(Form):
         }
         if self.dates_seen.value == seen or not seen:
             return [one for key, one in found.items() if key in self.tracked.data]
-        self.tracked.data, self.dates_seen.data = list(found), seen
+        self.tracked.data = list(found)
+        self.dates_seen.data = seen
         self.tracked.is_omitted = False
         if found:
             self.tracked.add_error(_("Untick any date that is not a deadline."))

@@ -102,7 +102,8 @@ async def new_dispute(page: CurrentPage, parties: str = "", follows: str = "") -
 @router.get("/{id}")
 async def dispute_page(page: CurrentPage, id: str) -> Response:
     file = await _read(page, id)
-    dispute, docket = file.dispute, file.docket
+    dispute = file.dispute
+    docket = file.docket
     subjects = [one.subject for one in dispute.participants]
     subjects += [s for e in docket for s in (e.details.taken_over_from, e.details.taken_over_by)]
     accounts = [subject.sub for subject in subjects if subject]
@@ -141,7 +142,8 @@ async def make_offer(page: CurrentPage, id: str) -> Response:
         ),
     )
     form.omit(form.tracked)
-    is_valid, chosen = await form.is_valid() and await _are_not_past(page, dates), None
+    is_valid = await form.is_valid() and await _are_not_past(page, dates)
+    chosen = None
     if form.is_posted:
         chosen = form.chosen_dates((await page.api.public.register()).as_of, page.formats)
     if is_valid and chosen is not None:
@@ -165,7 +167,8 @@ async def refuse_offer(page: CurrentPage, id: str, offer: str = "") -> Response:
 
 async def _answer_offer(page: Page, id: str, action: OfferAction, number: str) -> Response:
     """Answer the offer with this entry ``number``. Without a number, answer the only open offer."""
-    file, is_acceptance = await _read(page, id), action == "acceptance"
+    file = await _read(page, id)
+    is_acceptance = action == "acceptance"
     is_open = offers.Offer.can_be_accepted_by if is_acceptance else offers.Offer.can_be_refused_by
     open_offers = [str(n) for n, one in file.offers.items() if is_open(one, page.visitor.member)]
     if page.formdata is None and not number and len(open_offers) > 1:
@@ -274,7 +277,8 @@ async def report_on_commitment(page: CurrentPage, id: str, watched_day: str = ""
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
-    file, step = await _read(page, id), forms.STATEMENTS[action]
+    file = await _read(page, id)
+    step = forms.STATEMENTS[action]
     form = await page.form(StatementForm, file.dispute, action)
     form.label_text(step)
     if await form.is_valid():

@@ -42,7 +42,8 @@ async def case_letter(page: CurrentPage, id: str, number: int) -> Response:
     posting = postings.get(number)
     if not (so_far and so_far[-1].number == number and (posting or so_far[-1].action in TITLES)):
         raise not_found()
-    entry, later = so_far[-1], docket[len(so_far) :]
+    entry = so_far[-1]
+    later = docket[len(so_far) :]
     at = entry.entered_at
     respondents = [
         one.member_id
@@ -148,7 +149,8 @@ def choose_edition(editions: Sequence[Result], edition: int | None) -> Result:
 
 
 async def sanction_notice(page: Page, editions: Sequence[Result], result: Result) -> Document:
-    texts, at = page.site.texts, result.published_at
+    texts = page.site.texts
+    at = result.published_at
     version = max((one.convention_version for one in result.applied), default=None)
     office, convention, members = await asyncio.gather(
         office_at(page, at),

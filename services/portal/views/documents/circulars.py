@@ -154,11 +154,11 @@ async def papers_of(
     )
     due_on = request.acknowledge_by.on if request and request.acknowledge_by else None
     return CircularPapers(
-        office,
-        circular,
-        files.items,
-        request.questions if request else (),
-        due_on or circular.acknowledge_by,
+        office=office,
+        circular=circular,
+        attachments=files.items,
+        questions=request.questions if request else (),
+        due_on=due_on or circular.acknowledge_by,
         corrected=await page.optional(api.get(circular.corrects)) if circular.corrects else None,
     )
 

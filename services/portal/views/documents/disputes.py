@@ -51,12 +51,12 @@ async def settlement_agreement(page: CurrentPage, id: str, number: int) -> Respo
     claim = next(one for one in docket if one.action == "filing")
     office, members = await asyncio.gather(office_at(page, at), members_at(page, consents, at))
     settlement = Settlement(
-        office,
-        short_id(id).removeprefix("#"),
-        claim,
-        offer,
-        conclusion,
-        consents,
+        office=office,
+        reference=short_id(id).removeprefix("#"),
+        claim=claim,
+        offer=offer,
+        conclusion=conclusion,
+        consents=consents,
         parties=list(members.values()),
         labels=labels_in_settlement(
             dispute, offer, claimant=claim.member_id, signers=members, concluded_at=at

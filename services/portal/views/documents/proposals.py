@@ -31,12 +31,12 @@ async def announcement(page: CurrentPage, id: str) -> Response:
         page.site.texts.rulebook(previous.rulebook_version),
     )
     promulgation = Promulgation(
-        office,
-        proposal,
-        convention,
-        redline.provisions,
-        first.promulgated_at,
-        first.in_force_on,
+        office=office,
+        proposal=proposal,
+        convention=convention,
+        changes=redline.provisions,
+        promulgated_at=first.promulgated_at,
+        in_force_on=first.in_force_on,
         earlier_rules=rules,
         is_republished=first.replaced_by is not None,
     )

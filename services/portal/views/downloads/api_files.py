@@ -38,7 +38,8 @@ async def api_file(page: PublicPage, path: str) -> Response:
 def _as_file(found: httpx.Response) -> Response:
     passed_on = ("content-type", "content-disposition")
     headers = {name: found.headers[name] for name in passed_on if name in found.headers}
-    content, media_type = found.content, media_type_in(headers.get("content-type"))
+    content = found.content
+    media_type = media_type_in(headers.get("content-type"))
     if media_type == CSV and not content.startswith(BOM_UTF8):
         content = BOM_UTF8 + content  # for Excel
     if media_type == BYTES and (title := headers.get("content-disposition", "").partition("''")[2]):

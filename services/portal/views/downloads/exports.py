@@ -38,7 +38,8 @@ async def export_list(page: PublicPage, path: str, format: Format) -> Response:
     key = re.sub(r"/[a-z]+_[0-9a-f]+/", "/*/", path)
     if key not in SHEETS or "*" in path:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
-    api, name = page.connection, str(SHEETS[key].file_name)
+    api = page.connection
+    name = str(SHEETS[key].file_name)
     media_type = XLSX if format == "xlsx" else CSV
     if key == "members" and not page.visitor.token:
         return page.download(await _public_register(page, format), f"{name}.{format}", media_type)

@@ -12,7 +12,8 @@ SIGNATURES = (
 )
 """The first bytes of a file type, and its extensions."""
 
-ZIP, OLD_OFFICE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+ZIP = b"PK\x03\x04"
+OLD_OFFICE = b"\xd0\xcf\x11\xe0"
 CONTAINERS = (
     (ZIP, b"word/document.xml", "docx"),
     (ZIP, b"xl/workbook.xml", "xlsx"),

@@ -41,39 +41,39 @@ async def association_steps(
     steps = [
         Step(_("Enter the association’s name and logo"), "association", "secretary", has_name),
         Step(
-            _("Import the convention and choose the sectors"),
-            "convention/imports",
-            "secretary",
-            not text.is_summary,
-            notifies
+            label=_("Import the convention and choose the sectors"),
+            path="convention/imports",
+            role="secretary",
+            is_done=not text.is_summary,
+            hint=notifies
             if has_members
             else _("Do this before there are members, so that nobody gets an e-mail about it."),
         ),
         Step(
-            _("Enter your staff"),
-            "officers",
-            "registrar" if page.has_role("registrar") else "secretary",
-            has_staff,
-            _(
+            label=_("Enter your staff"),
+            path="officers",
+            role="registrar" if page.has_role("registrar") else "secretary",
+            is_done=has_staff,
+            hint=_(
                 "Enter your names and add your colleagues. Two-person approval needs two registrars."
             ),
         ),
         Step(_("Import the list of members"), "imports", "registrar", has_members),
         Step(
-            _("Invite the members"),
-            "member-access",
-            "registrar",
-            has_members and has_people,
-            _("This sends e-mail to members. You see a preview first.")
+            label=_("Invite the members"),
+            path="member-access",
+            role="registrar",
+            is_done=has_members and has_people,
+            hint=_("This sends e-mail to members. You see a preview first.")
             if page.site.signs_in_by_mail
             else "",
         ),
         Step(
-            _("Send the first circular"),
-            "circulars/new",
-            "secretary",
-            has_circular,
-            _("This sends e-mail to members. You see a preview first."),
+            label=_("Send the first circular"),
+            path="circulars/new",
+            role="secretary",
+            is_done=has_circular,
+            hint=_("This sends e-mail to members. You see a preview first."),
         ),
     ]
     if not any(step.is_done is False and page.has_role(step.role) for step in steps):
@@ -86,7 +86,8 @@ async def member_steps(page: Page, summary: OwnSummary, member: OwnMember) -> li
     since = max(page.formats.local_date(member.created_at), member.member_since)
     if member.status != "member" or summary.today - since > NEW_FOR or not page.may("all"):
         return []
-    path, has_colleague = f"members/{member.id}", member.id not in summary.alone_for
+    path = f"members/{member.id}"
+    has_colleague = member.id not in summary.alone_for
     webhooks = await page.optional.items(page.api.dashboard.webhooks())
     has_webhook = any(not one.target_url.startswith("mailto:") for one in webhooks)
     steps = [

@@ -42,7 +42,8 @@ IN_PROGRESS = ("submitted", "returned", "approved")
 async def home(page: CurrentPage) -> Response:
     if not page.visitor.token:
         return await _public_home(page)
-    api, is_guest = page.api.dashboard, page.has_role("guest")
+    api = page.api.dashboard
+    is_guest = page.has_role("guest")
     limit = MAX_TASKS if is_guest else ROWS  # a guest's applications are also tasks
     text, _refreshed = await asyncio.gather(_current_text(page), page.site.association.refresh())
     (register, member, tasks, unread, deletions), in_progress, mailbox = await asyncio.gather(
@@ -66,7 +67,8 @@ async def home(page: CurrentPage) -> Response:
     )
     circulars, proposals, applications, cases, disputes = in_progress
     if is_guest:
-        tasks, applications = [*application_tasks(applications), *tasks], applications[:ROWS]
+        tasks = [*application_tasks(applications), *tasks]
+        applications = applications[:ROWS]
     overdue = await read_overdue(page) if page.has_role("secretary") else None
     today = register.as_of if register else page.summary.today if page.summary else None
     steps = []
@@ -107,7 +109,8 @@ async def menu(page: PublicPage) -> Response:
 
 
 async def _public_home(page: Page) -> Response:
-    api, optional = page.api, page.optional
+    api = page.api
+    optional = page.optional
     text, register, movements = await asyncio.gather(
         optional(api.lookups.convention()),
         optional(api.lookups.register()),

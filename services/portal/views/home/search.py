@@ -26,12 +26,14 @@ MAX_HITS = 8
 @router.get("/search")
 async def search(page: CurrentPage, q: str = "") -> Response:
     """Show the first hits of each list that the visitor may read."""
-    q, api = q.strip()[:200], page.api
+    q = q.strip()[:200]
+    api = page.api
 
     async def hits(roles: set[str], read: Callable[[], Awaitable[Items[T]]]) -> list[T]:
         return await page.optional.items(read()) if q and page.has_role(*roles) else []
 
-    everybody, office = {"public", "signed-in"}, {"member", "secretary"}
+    everybody = {"public", "signed-in"}
+    office = {"member", "secretary"}
     (members, former, applications), (circulars, petitions, messages), text = await asyncio.gather(
         asyncio.gather(
             hits(everybody, lambda: api.dashboard.members(MAX_HITS, q=q)),

@@ -142,7 +142,8 @@ async def _for_secretaries(page: Page) -> list[Task]:
     lists, holidays = await asyncio.gather(
         asyncio.gather(*map(page.optional, calls)), page.optional(page.api.dashboard.holidays())
     )
-    tasks, label = [], pgettext("task", "Answer a member")
+    tasks = []
+    label = pgettext("task", "Answer a member")
     for status, petitions in zip(statuses, lists, strict=True):
         tasks += [
             Task(f"petitions/{one.id}", label, one.title, received_at=one.created_at)
@@ -157,7 +158,8 @@ async def _for_secretaries(page: Page) -> list[Task]:
 
 
 async def _for_registrars(page: Page) -> list[Task]:
-    api, optional = page.api.dashboard, page.optional
+    api = page.api.dashboard
+    optional = page.optional
     approvals, incomplete, unreachable, names = await asyncio.gather(
         read_register_approvals(page, MAX_TASKS),
         optional(api.members(1, lacks="anything")),
@@ -286,7 +288,8 @@ async def _founding(page: Page, text: Convention | None) -> list[Task]:
     """The steps before the convention is published."""
     if text and not text.is_summary and text.version.in_force_on:
         return []
-    founding, tasks = await page.optional(page.api.dashboard.founding()), []
+    founding = await page.optional(page.api.dashboard.founding())
+    tasks = []
     if founding and "signature" in founding.allowed_actions:
         tasks.append(Task("founding", pgettext("task", "Sign the convention")))
     needs_list = not founding or any(member.has_lost_sector for member in founding.units)

@@ -90,7 +90,8 @@ async def assessment_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) -> Response:
-    (assessment, docket), step = await _read(page, id), STEPS[action]
+    (assessment, docket) = await _read(page, id)
+    step = STEPS[action]
     form = await page.form(StatementForm, assessment, action)
     form.label_text(step)
     if await form.is_valid():

@@ -128,7 +128,8 @@ async def inspection_list(
 async def new_inspection(page: CurrentPage) -> Response:
     page.require("case_officer")
     form = await page.form(InspectionForm)
-    convention, sectors = await page.site.texts.convention(), await page.site.texts.sectors()
+    convention = await page.site.texts.convention()
+    sectors = await page.site.texts.sectors()
     repealed = {one.id for one in convention.provisions if one.is_repealed}
     choices = provision_choices(convention).items()
     form.provisions.choices = {id: label for id, label in choices if id not in repealed}

@@ -44,7 +44,8 @@ async def annul_member(page: CurrentPage, id: str) -> Response:
 @router.api_route("/imports/{id}/annulment", methods=FORM)
 async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Response:
     page.require("registrar")
-    form, path = await page.form(AnnulmentForm), f"members/{member}" if member else f"imports/{id}"
+    form = await page.form(AnnulmentForm)
+    path = f"members/{member}" if member else f"imports/{id}"
     if await form.is_valid():
         with form.sending() as api:
             await api.imports.annul(id, member, form.reason.value)

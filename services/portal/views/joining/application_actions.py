@@ -113,7 +113,8 @@ async def authorize_signatory(page: PublicPage, id: str) -> Response:
     if await form.is_valid():
         with form.sending() as api:
             first_day = form.valid_from.optional or (await page.api.lookups.register()).as_of
-            start, end = datetime.combine(first_day, time.min, page.site.zone), None
+            start = datetime.combine(first_day, time.min, page.site.zone)
+            end = None
             if last_day := form.valid_until.optional:
                 end = datetime.combine(last_day, time(23, 59, 59), page.site.zone)
             await api.applications.authorize_signatory(

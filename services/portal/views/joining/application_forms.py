@@ -180,7 +180,8 @@ class AccountField(TextField):
         """Ask for an e-mail address, because no other account could ever sign in."""
         self.label.text = _("This person’s e-mail address")
         self.description = _("They sign in with a code sent to this address, and then sign.")
-        self.input_type, self.validators = "email", [_is_email]
+        self.input_type = "email"
+        self.validators = [_is_email]
 
 
 class DocumentsField(FileField):
@@ -271,7 +272,8 @@ class ApplicationForm(Form):
 
 def initial_values(application: Application, visitor: str) -> dict[str, Any]:
     """Fill the form from an earlier or returned application. ``visitor`` is the applicant's account."""
-    particulars, account = application.particulars, application.legal_representative_subject.sub
+    particulars = application.particulars
+    account = application.legal_representative_subject.sub
     has_english_name = particulars.legal_name_en != particulars.legal_name_zh
     clerk = application.clerk
     return dict(particulars) | {

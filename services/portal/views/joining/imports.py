@@ -151,7 +151,9 @@ async def import_page(
     job = await page.api.imports.get(id)
     questions = questions_of(job)
     form = await page.form(form_for(questions))
-    return await _report(page, job, form, questions, only_refused, rows_at)
+    return await _report(
+        page, job, form=form, questions=questions, only_refused=only_refused, rows_at=rows_at
+    )
 
 
 @router.api_route("/imports/{id}/continue", methods=FORM)

@@ -41,7 +41,8 @@ async def invite_members(page: PublicPage, member: str = "", cursor: str | None 
     page.require("registrar")
     if not page.site.signs_in_by_mail:
         return page.redirect("member-access")
-    form, api = await page.form(Form), page.api.member_access
+    form = await page.form(Form)
+    api = page.api.member_access
     if await form.is_valid():
         with form.sending() as sending:
             await sending.member_access.invite(member or None)

@@ -28,8 +28,15 @@ def passages_of(provisions: Sequence[ProvisionToSign]) -> list[Passage]:
 
     def walk(one: ProvisionToSign) -> Iterator[Passage]:
         start, rest = one.texts.around_items() if one.id in items else (one.texts, Text())
-        is_heading, is_item = one.kind in ("chapter", "section", "annex"), one.kind == "item"
-        yield Passage(one.label, start, is_heading, is_item, one.is_translation_older)
+        is_heading = one.kind in ("chapter", "section", "annex")
+        is_item = one.kind == "item"
+        yield Passage(
+            label=one.label,
+            text=start,
+            is_heading=is_heading,
+            is_item=is_item,
+            is_translation_older=one.is_translation_older,
+        )
         for item in items.get(one.id, ()):
             yield from walk(item)
         if rest.zh or rest.en:

@@ -49,7 +49,8 @@ async def bulletin_page(page: PublicPage, number: int) -> Response:
 @router.api_route("/{number}/errata", methods=FORM)
 async def correct_bulletin(page: CurrentPage, number: int) -> Response:
     page.require("registrar")
-    bulletin, form = await page.api.bulletins.get(number), await page.form(CorrectionForm)
+    bulletin = await page.api.bulletins.get(number)
+    form = await page.form(CorrectionForm)
     if await form.is_valid():
         with form.sending() as api:
             zh = form.correction_zh.value

@@ -17,7 +17,8 @@ from services.portal.web.refusals import ActionUnavailable
 
 router = APIRouter()
 
-_ISSUED, _ISSUE = _l("The certificate has been issued."), _l("Issue the certificate")
+_ISSUED = _l("The certificate has been issued.")
+_ISSUE = _l("Issue the certificate")
 MEMBERSHIP = Action(
     _l("Get a certificate of membership"),
     _l(
@@ -72,7 +73,8 @@ async def issue_past_certificate(page: CurrentPage, id: str) -> Response:
 @router.api_route("/clearances/{id}", methods=FORM)
 async def issue_clearance(page: CurrentPage, id: str) -> Response:
     page.require("member", "case_officer")
-    member, form = await page.api.members.get(id), await page.form(Form)
+    member = await page.api.members.get(id)
+    form = await page.form(Form)
     if not (form.is_posted or _may_ask_for_clearance(page, id)):
         raise ActionUnavailable(None)
     if await form.is_valid():

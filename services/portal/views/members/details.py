@@ -173,7 +173,8 @@ class CorrectionForm(Form):
 
 @router.api_route("/{id}/change", methods=FORM)
 async def edit_details(page: CurrentPage, id: str) -> Response:
-    member, sectors = await page.api.members.get(id), await page.site.texts.sectors()
+    member = await page.api.members.get(id)
+    sectors = await page.site.texts.sectors()
     shown = _present_details(member)
     initial = dict(shown)
     if member.legal_name_en == member.legal_name_zh:
@@ -210,7 +211,8 @@ async def edit_extras(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/correction", methods=FORM)
 async def correct_entry(page: CurrentPage, id: str) -> Response:
-    member, action = await page.api.members.get(id), ACTIONS["correction"]
+    member = await page.api.members.get(id)
+    action = ACTIONS["correction"]
     form = await page.form(CorrectionForm, member, "correction")
     if await form.is_valid():
         with form.sending() as api:
@@ -226,7 +228,8 @@ async def correct_entry(page: CurrentPage, id: str) -> Response:
 
 def _present_details(member: Member) -> dict[str, Any]:
     """Return the member's details as ``DetailsForm`` would read them if nobody touched the fields."""
-    contact, extras = member.contact, member.extras
+    contact = member.contact
+    extras = member.extras
     if not (contact and extras):
         return {}
     return {

@@ -185,7 +185,8 @@ async def record_dissolution(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
-    member, retracted = await page.api.members.get(id), RETRACTIONS.get(action)
+    member = await page.api.members.get(id)
+    retracted = RETRACTIONS.get(action)
     form = await page.form(Form, member, action)
     if await form.is_valid():
         with form.sending() as api:
@@ -194,7 +195,8 @@ async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Re
             else:
                 await api.members.approve_correction(id)
             return page.redirect(f"members/{id}", ACTIONS[action].done)
-    details, kind = member.details, KIND_OF.get(retracted or "")
+    details = member.details
+    kind = KIND_OF.get(retracted or "")
     endings = [one for one in details.announced_endings if one.kind == kind] if details else []
     correction = details.awaited_correction if details and not kind else None
     others = [*(e.successor_member_id for e in endings), correction and correction.exchanged_with]

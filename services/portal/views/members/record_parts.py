@@ -143,7 +143,8 @@ class Tables:
             when = f"{self._due_on(due)} {_name_of(due)}".strip()
             yield Line((title, kind, _overdue(due) or status, when), line.path)
         for due in deadlines:
-            path, title = path_of(due.url), localized(Text(zh=due.title_zh, en=due.title_en))
+            path = path_of(due.url)
+            title = localized(Text(zh=due.title_zh, en=due.title_en))
             reference = short_id(path) if path.startswith(_MATTER_PATHS) else ""
             title = f"{title} {reference}".strip() or _name_of(due)
             yield Line((title, _name_of(due), _overdue(due), self._due_on(due)), path)
@@ -220,7 +221,8 @@ class Tables:
             yield Line(cells, path_of(one.url))
 
     def _certificates(self) -> Iterator[Line]:
-        present, past = _("Certificate of membership"), _("Certificate of past membership")
+        present = _("Certificate of membership")
+        past = _("Certificate of past membership")
         issued = [
             *(
                 (c.issued_at, past if c.ended_on else present, c.url)
@@ -251,13 +253,20 @@ class Tables:
 
 
 def _part(key: str, lines: Iterable[Line], lists: Sequence[object], note: str = "") -> Part:
-    listed, is_complete = list(lines), all(one is not None for one in lists)
+    listed = list(lines)
+    is_complete = all(one is not None for one in lists)
     if not is_complete:
         state = _("There may be more: you cannot see all of this, or it could not be loaded.")
     else:
         state = "" if listed else _("There are none.")
     separator = " " if current_language.get() == "en" else ""
-    return Part(key, listed, is_complete, separator.join(filter(None, (state, note))), note)
+    return Part(
+        key=key,
+        lines=listed,
+        is_complete=is_complete,
+        note=separator.join(filter(None, (state, note))),
+        remark=note,
+    )
 
 
 def _joined(lists: Iterable[list[T] | None]) -> list[T]:

@@ -59,7 +59,9 @@ class Sources:
 
 
 async def read_sources(page: Page, member: Member, history: History) -> Sources:
-    id, api, is_own = member.id, page.api.member_record, acts_for(page, member.id)
+    id = member.id
+    api = page.api.member_record
+    is_own = acts_for(page, member.id)
 
     async def read(
         listing: Callable[[str | None], Awaitable[Listing[T]]], *roles: str

@@ -128,7 +128,8 @@ class InvitationForm(Form):
     )
 
     def authorization(self, zone: ZoneInfo) -> Authorization:
-        kind, last_day = self.kind.value, self.valid_until.optional
+        kind = self.kind.value
+        last_day = self.valid_until.optional
         fixed = {"all": ["all"], "legal_representative": ["all"], "machine": ["circulars"]}
         return Authorization(
             kind="entrusted" if kind == "all" else kind,
@@ -277,7 +278,8 @@ async def revoke_authorization(page: CurrentPage, id: str, representative_id: st
 
 @router.api_route("/{id}/takeover", methods=FORM)
 async def complete_takeover(page: CurrentPage, id: str) -> Response:
-    member, action = await page.api.members.get(id), actions.ACTIONS["takeover"]
+    member = await page.api.members.get(id)
+    action = actions.ACTIONS["takeover"]
     form = await page.form(Form, member, "takeover")
     if not acts_for(page, id):  # the API lists only the webhooks of the member acted for
         return await page.render("members/switch.html", member=member, action=action)
@@ -305,7 +307,8 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/claim-code", methods=FORM)
 async def issue_access_code(page: CurrentPage, id: str) -> Response:
-    member, action = await page.api.members.get(id), actions.ACTIONS["claim-code"]
+    member = await page.api.members.get(id)
+    action = actions.ACTIONS["claim-code"]
     form = await page.form(AccessCodeForm, member, "claim-code")
     people = await _all_representatives(page, id)
     form.reasons.is_omitted = not any(p.status == "valid" and "all" in p.scopes for p in people)

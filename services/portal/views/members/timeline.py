@@ -58,13 +58,15 @@ def timeline(
 
 
 def _of_period(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
-    joined, left = _("Joined the convention"), _("Membership ended")
+    joined = _("Joined the convention")
+    left = _("Membership ended")
     notes = []
     if isinstance(period, FullPeriod) and period.entered_by_mistake:
         yield Event(period.opened_on, _("Entered by mistake"), [period.evidence or ""])
         return
     if isinstance(period, FullPeriod):
-        joined, left = BASES.get(period.basis, joined), ENDINGS.get(period.ending or "", left)
+        joined = BASES.get(period.basis, joined)
+        left = ENDINGS.get(period.ending or "", left)
         if successor := names.get(period.successor_member_id or ""):
             notes.append(_("Surviving member: %(name)s", name=localized(successor)))
         if period.evidence:

@@ -79,7 +79,8 @@ def highlighted(old: str, new: str) -> tuple[Passages, Passages]:
     """Mark the words that differ between two similar texts."""
     if max(len(old), len(new)) > MAX_COMPARED_LENGTH:
         return _whole(old), _whole(new)
-    before, after = _WORD.findall(old), _WORD.findall(new)
+    before = _WORD.findall(old)
+    after = _WORD.findall(new)
     matcher = SequenceMatcher(None, before, after, autojunk=False)
     if matcher.ratio() < 0.5:
         return _whole(old), _whole(new)

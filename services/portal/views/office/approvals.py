@@ -210,7 +210,8 @@ def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
 
 
 async def _read_content(page: Page, approval: Approval) -> Content:
-    kind, entered = approval.about[0], approval.entered or Entered()
+    kind = approval.about[0]
+    entered = approval.entered or Entered()
     content = Content(kind, entered, page.has_role("registrar"))
     if kind == "deletion-requests":
         await _add_personal_data(page, approval, content)

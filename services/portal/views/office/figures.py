@@ -48,7 +48,8 @@ LABELS = {
     "acknowledgements_asked": _lp("figure", "Confirmations of receipt requested"),
     "acknowledgements_given": _lp("figure", "Confirmations of receipt given"),
 }
-_EVERYBODY, _IN_CASES = ("signed-in",), ("case_officer", "authority")
+_EVERYBODY = ("signed-in",)
+_IN_CASES = ("case_officer", "authority")
 LISTS = {
     "members_count": ("members?as_of={to_day}", _EVERYBODY),
     "members_joined": ("members?sort=-member_since", _EVERYBODY),
@@ -142,7 +143,8 @@ async def annual_report(
         all_pages(partial(page.api.figures.member_changes, parts[0].from_day, parts[0].to_day)),
         page.api.public.association(),
     )
-    author, period = localized(association.name) or pgettext("report", "Figure"), _period(parts[0])
+    author = localized(association.name) or pgettext("report", "Figure")
+    period = _period(parts[0])
     sheets: dict[str, Table] = {pgettext("report", "Figures"): ([author, period], _rows(parts))}
     for kind, title in SHEETS.items():
         sheets[str(title)] = _members_sheet(kind, [one for one in changes if one.kind == kind])

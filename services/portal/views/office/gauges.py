@@ -5,8 +5,11 @@ from dataclasses import dataclass, field
 
 from services.portal.web.i18n import _, _l, ngettext
 
-MINUTE, HOUR, DAY = 60, 3_600, 86_400
-HEARTBEAT, STALE_SECONDS = "worker_heartbeat_seconds", 30
+MINUTE = 60
+HOUR = 3_600
+DAY = 86_400
+HEARTBEAT = "worker_heartbeat_seconds"
+STALE_SECONDS = 30
 
 
 @dataclass(frozen=True)
@@ -178,7 +181,8 @@ def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:
             "Check that it is running, and read its log. /readyz shows the state of each process."
         )
     elif has_stale_worker(values):
-        title, advice = CHECKS[HEARTBEAT].title, CHECKS[HEARTBEAT].advice
+        title = CHECKS[HEARTBEAT].title
+        advice = CHECKS[HEARTBEAT].advice
     else:
         return None
     return Problem(_("%(label)s: %(value)s", label=service, value=title), advice)

@@ -158,7 +158,8 @@ async def officer_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/officers/{id}/change", methods=FORM)
 async def change_officer(page: CurrentPage, id: str) -> Response:
-    officer, action = await page.api.officers.get(id), ACTIONS["change"]
+    officer = await page.api.officers.get(id)
+    action = ACTIONS["change"]
     form = await page.form(
         OfficerForm,
         officer,
@@ -181,7 +182,8 @@ async def change_officer(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/officers/{id}/dismissal", methods=FORM)
 async def dismiss_officer(page: CurrentPage, id: str) -> Response:
-    officer, action = await page.api.officers.get(id), ACTIONS["dismissal"]
+    officer = await page.api.officers.get(id)
+    action = ACTIONS["dismissal"]
     form = await page.form(Form, officer, "dismissal")
     if await form.is_valid():
         with form.sending() as api:
@@ -218,7 +220,8 @@ async def _read_workload(page: Page, id: str) -> Workload | None:
 def _adapt_to_sign_in(page: Page, form: OfficerForm) -> None:
     """With e-mail sign-in, the account is an address. Otherwise the identity provider assigns the roles."""
     if page.site.signs_in_by_mail:
-        form.account.label.text, form.account.input_type = _("E-mail address"), "email"
+        form.account.label.text = _("E-mail address")
+        form.account.input_type = "email"
         form.account.description = _("The person signs in with it. Confirm it by phone first.")
     else:
         form.omit(form.roles)

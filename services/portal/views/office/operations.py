@@ -115,7 +115,8 @@ async def resolve_event(
 
 async def _read_events(page: Page, service: Service, gauges: Mapping[str, int]) -> list[EventList]:
     """Read the lists of events that are not empty according to the gauges."""
-    api, lists = page.api.operations, []
+    api = page.api.operations
+    lists = []
     for status in STUCK:
         if gauges.get(f"incoming_{status}"):
             events = await page.optional.items(api.incoming(service, status))

@@ -40,14 +40,16 @@ class OverdueWork:
 
 async def read_overdue(page: Page) -> OverdueWork:
     """Return the totals of the services that are available, with the longest delay first."""
-    read, optional = page.api.figures.overdue, page.optional
+    read = page.api.figures.overdue
+    optional = page.optional
     answers = await asyncio.gather(
         optional(read("membership")), optional(read("cases")), optional(read("amendments"))
     )
     parts = [one for one in answers if one]
     totals = sorted((one for p in parts for one in p.totals), key=lambda one: -one.longest_days)
     accounts = [one.officer.sub for one in totals if one.officer]
-    names, rows = await page.officer_names(accounts) if accounts else {}, []
+    names = await page.officer_names(accounts) if accounts else {}
+    rows = []
     for one in totals:
         kind, path, roles = KINDS.get(one.kind, (one.kind, "", ()))
         unassigned = _("%(role)s (nobody assigned)", role=ROLE_NAMES.get(one.role, one.role))

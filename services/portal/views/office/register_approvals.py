@@ -23,7 +23,8 @@ class RegisterApproval:
 
 async def read_register_approvals(page: Page, limit: int) -> list[RegisterApproval]:
     """If more than ``limit`` members have a change waiting, one more entry leads to their list."""
-    api, optional = page.api.dashboard, page.optional
+    api = page.api.dashboard
+    optional = page.optional
     members, batches, terminations = await asyncio.gather(
         optional(api.members(limit, awaits_registrar=True)),
         optional.items(api.access_codes()),

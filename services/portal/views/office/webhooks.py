@@ -148,7 +148,8 @@ async def endpoint_list(page: CurrentPage) -> Response:
 @router.api_route("/webhook-endpoints/new", methods=FORM)
 async def new_endpoint(page: CurrentPage, kind: str = "") -> Response:
     page.require("member")
-    form, is_robot = await page.form(EndpointForm), kind == "robot"
+    form = await page.form(EndpointForm)
+    is_robot = kind == "robot"
     form.event_types.choices = _type_choices(await _event_types(page), with_keys=not is_robot)
     if is_robot:
         form.target_url.label.text = _("The robot’s address")
@@ -227,7 +228,8 @@ async def confirm_robot(page: CurrentPage, id: str) -> Response:
 @router.api_route("/webhook-endpoints/{id}/enabling", methods=FORM)
 async def enable_endpoint(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
-    form, action = await page.form(Form, endpoint, "enabling"), _enabling(endpoint)
+    form = await page.form(Form, endpoint, "enabling")
+    action = _enabling(endpoint)
     form.etag.data = ""  # the verification changes the version in the background
     if await form.is_valid():
         with form.sending() as api:

@@ -47,7 +47,8 @@ async def wording_list(page: CurrentPage, q: str = "") -> Response:
 
 @router.api_route("/{type}", methods=FORM)
 async def change_wording(page: CurrentPage, type: str) -> Response:
-    wording, preview = await _read_wording(page, type), None
+    wording = await _read_wording(page, type)
+    preview = None
     words = wording.own or wording.builtin
     form = await page.form(
         WordingForm,

@@ -130,11 +130,13 @@ async def new_request(page: PublicPage) -> Response:
     if page.has_role("registrar"):
         form = await page.form(RegistrarRequestForm)
         form.person_account.is_omitted = page.site.signs_in_by_mail
-        account, back = form.person_account.value, Back("deletion-requests", _("Deletion requests"))
+        account = form.person_account.value
+        back = Back("deletion-requests", _("Deletion requests"))
         form.person_email.required = not account
     else:
         form = await page.form(OwnRequestForm)
-        account, back = "", Back("my-data", _("My personal data"))
+        account = ""
+        back = Back("my-data", _("My personal data"))
     if await form.is_valid():
         with form.sending() as api:
             request = await api.personal_data.submit(form.person_email.value, account)

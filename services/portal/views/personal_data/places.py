@@ -76,7 +76,15 @@ def place_entries(places: Sequence[Place], formats: Formats) -> list[PlaceEntry]
     entries = [entry_of(one, formats) for one in sorted(listed, key=lambda p: bool(p.kept_because))]
     counts = Counter(one.place for one in places)
     for kind, one in {one.place: one for one in places if one.place in COUNTED}.items():
-        entries.append(PlaceEntry(PLACES[kind], Text(), [], _retention(one, formats), counts[kind]))
+        entries.append(
+            PlaceEntry(
+                title=PLACES[kind],
+                member=Text(),
+                values=[],
+                retention=_retention(one, formats),
+                count=counts[kind],
+            )
+        )
     return entries
 
 
@@ -94,7 +102,8 @@ def entry_of(place: Place, formats: Formats) -> PlaceEntry:
 
 def distinct(places: Sequence[Place]) -> list[Place]:
     """Leave out the places without data whose description would repeat that of another."""
-    seen, found = {_description(one) for one in places if one.data}, []
+    seen = {_description(one) for one in places if one.data}
+    found = []
     for one in places:
         if one.data or _description(one) not in seen:
             seen.add(_description(one))

@@ -106,7 +106,8 @@ class Amendment:
         if self.binding == "en":
             row.texts = given.en or old.en or ""
         else:
-            row.texts, row.texts_en = given.zh or old.zh or "", given.en or old.en or ""
+            row.texts = given.zh or old.zh or ""
+            row.texts_en = given.en or old.en or ""
             row.present_en = old.en or ""
             row.translation_fits = bool(old.en) and given.en == old.en
         return row

@@ -135,7 +135,8 @@ async def _edit(
     form = await page.form(EditorForm, draft, "change", **initial)
     seen_version = _number(form.base_version.value, base.version)
     written_for = _number(form.written_for.value, base.version)
-    form.base_version.data, form.written_for.data = str(base.version), str(written_for)
+    form.base_version.data = str(base.version)
+    form.written_for.data = str(written_for)
 
     amendment = Amendment(base.text, base.rulebook) if form.is_posted else opened
     added = _update_rows(form, amendment) if form.is_posted else None
@@ -175,7 +176,8 @@ def _start(amendment: Amendment, start: Content | None, provision: str) -> None:
 
 def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
     """Load the submitted rows, and add those that the visitor has chosen. Return the id or key of the last one."""
-    changes, rules = form.changes.all_rows, form.rule_changes.all_rows
+    changes = form.changes.all_rows
+    rules = form.rule_changes.all_rows
     amendment.load((row.values for row in changes), (row.values for row in rules))
     added = [
         amendment.add_provision(form.provision.value, form.how.value),
@@ -195,7 +197,8 @@ def _initial_values(start: Content | None, binding: str) -> dict[str, Any]:
 
 
 def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
-    binding, name = base.text.binding, form.title.value
+    binding = base.text.binding
+    name = form.title.value
     with using_language(binding):
         title = _("Add the annex “%(name)s”", name=name)
         scope = _("This annex applies to members in the sector “%(name)s”.", name=localized(sector))

@@ -78,13 +78,13 @@ class ChangeRow(Row):
     @property
     def values(self) -> ChangeValues:
         return ChangeValues(
-            self.kind.value,
-            self.id.value,
-            self.parent.value,
-            self.texts.value,
-            self.texts_en.value,
-            self.present_en.value,
-            self.translation_fits.value,
+            kind=self.kind.value,
+            id=self.id.value,
+            parent=self.parent.value,
+            texts=self.texts.value,
+            texts_en=self.texts_en.value,
+            present_en=self.present_en.value,
+            translation_fits=self.translation_fits.value,
         )
 
     @property
@@ -92,7 +92,8 @@ class ChangeRow(Row):
         return self.kind.value == "insert" and Position.of(self.id.value).series == ANNEXES
 
     def set_up(self, amendment: Amendment, labels: dict[str, Text]) -> None:
-        kind, id = self.kind.value, self.id.value
+        kind = self.kind.value
+        id = self.id.value
         self.present = amendment.provisions.get(id) if kind != "insert" else None
         self.has_children = any(one.parent == id for one in amendment.provisions.values())
         if kind == "insert":
@@ -110,7 +111,8 @@ class ChangeRow(Row):
         elif kind == "replace":
             self.texts.description = _("Edit the current wording. The changes are marked for you.")
         if self.is_new_annex:
-            self.texts.label.text, self.texts.rows = _("Name of the annex"), 2
+            self.texts.label.text = _("Name of the annex")
+            self.texts.rows = 2
         if amendment.binding == "en":
             self.omit(self.texts_en)
         if not self.present_en.value:
@@ -119,7 +121,8 @@ class ChangeRow(Row):
 
     def _place(self, amendment: Amendment, labels: dict[str, Text]) -> str:
         series, number, _insertion = Position.of(self.id.value)
-        before, chapter = amendment.predecessor(self.id.value), self.parent.value
+        before = amendment.predecessor(self.id.value)
+        chapter = self.parent.value
         if series == ANNEXES:
             return _("New annex")
         if chapter in labels:
@@ -162,17 +165,18 @@ class RuleRow(Row):
         numbers = (self.numerator, self.denominator, self.months, self.days)
         numerator, denominator, months, days = (one.optional for one in numbers)
         return RuleValues(
-            self.key.value,
-            self.comparison.value,
-            numerator,
-            denominator,
-            months,
-            days,
-            self.is_on.value,
+            key=self.key.value,
+            comparison=self.comparison.value,
+            numerator=numerator,
+            denominator=denominator,
+            months=months,
+            days=days,
+            is_on=self.is_on.value,
         )
 
     def set_up(self, rule: Rule) -> None:
-        self.rule, self.heading = rule, rule_name(rule.key)
+        self.rule = rule
+        self.heading = rule_name(rule.key)
         self.present_value = describe_rule(rule.key, rule.value)
         if isinstance(rule.value, Ratio):
             self.omit(self.months, self.days, self.is_on)
@@ -244,7 +248,9 @@ class EditorForm(Form):
             change.set_up(amendment, labels)
         for row in self.rule_changes.all_rows:
             row.set_up(amendment.rules[row.key.value])
-        self.provision.data, self.how.data, self.rule.data = "", "replace", ""
+        self.provision.data = ""
+        self.how.data = "replace"
+        self.rule.data = ""
         self.provision.choices = {
             one.id: f"{localized(labels[one.id])} {_first_words(one)}"
             for one in amendment.provisions.values()

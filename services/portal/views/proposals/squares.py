@@ -19,7 +19,8 @@ class Grid:
 
     def path(self, start: int, end: int) -> str:
         """Return an SVG path over the members from ``start`` to ``end``. Its dashes are the squares."""
-        position, last = self._squares(start), self._squares(end)
+        position = self._squares(start)
+        last = self._squares(end)
         lines = []
         while position < last:
             column, row = divmod(position, self.rows)
@@ -58,7 +59,8 @@ class Picture:
 
 def picture_of(proposal: Proposal) -> Picture | None:
     """Draw the count, the seconders, or only the threshold while the votes are secret."""
-    tally, needed = proposal.tally, proposal.needed.needed
+    tally = proposal.tally
+    needed = proposal.needed.needed
     members = tally.units if tally else proposal.needed.of
     if not (proposal.has_ballot and needed and members):
         return None
@@ -71,7 +73,9 @@ def picture_of(proposal: Proposal) -> Picture | None:
         counts = {"unknown": members}
     else:
         return None
-    grid, groups, start = Grid(members), [], 0
+    grid = Grid(members)
+    groups = []
+    start = 0
     for name, count in counts.items():
         groups.append(Group(name, count, grid.path(start, start + count)))
         start += count

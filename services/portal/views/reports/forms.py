@@ -200,7 +200,8 @@ class ReportForm(Form):
 
     @property
     def sender(self) -> Sender | None:
-        name, address = self.sender_name.value, self.sender_postal_address.value
+        name = self.sender_name.value
+        address = self.sender_postal_address.value
         return Sender(name=name, postal_address=address) if self.by_post.value else None
 
 

@@ -164,8 +164,10 @@ def _require_complainant(page: Page) -> None:
 @router.get("/reports/{id}")
 async def report_page(page: CurrentPage, id: str) -> Response:
     file = await read_file(page, id)
-    report, is_officer = file.report, page.has_role("case_officer")
-    complainant, correspondence = report.complainant, None
+    report = file.report
+    is_officer = page.has_role("case_officer")
+    complainant = report.complainant
+    correspondence = None
     if is_officer and complainant and not (complainant.member_id or complainant.subject):
         correspondence = await page.optional(page.api.reports.correspondence(id))
     cases, name, proof = await asyncio.gather(

@@ -43,13 +43,15 @@ def append_to_tiles(edge: Tiles, size: int, entries: Iterable[bytes]) -> dict[Ti
     """
     tiles = {position: bytearray(hashes) for position, hashes in edge.items()}
     for index, entry in enumerate(entries, size):
-        level, added = 0, leaf_hash(entry)
+        level = 0
+        added = leaf_hash(entry)
         while True:
             tile = tiles.setdefault((level, index >> HEIGHT * (level + 1)), bytearray())
             tile += added
             if len(tile) < WIDTH * HASH_BYTES:
                 break
-            level, added = level + 1, _subtree_root(bytes(tile))
+            level = level + 1
+            added = _subtree_root(bytes(tile))
     return {position: bytes(hashes) for position, hashes in tiles.items()}
 
 
@@ -61,7 +63,8 @@ def root_of(tiles: Tiles, high: int, low: int = 0) -> bytes:
     count = high - low
     if count & (count - 1) == 0:
         level = (count.bit_length() - 1) // HEIGHT
-        first, last = low >> HEIGHT * level, high >> HEIGHT * level
+        first = low >> HEIGHT * level
+        last = high >> HEIGHT * level
         at = first % WIDTH * HASH_BYTES
         hashes = tiles[level, first // WIDTH]
         return _subtree_root(hashes[at : at + (last - first) * HASH_BYTES])
