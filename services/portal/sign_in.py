@@ -29,7 +29,7 @@ log = get_logger(__name__)
 COOKIE_PREFIX = "gongyue_"
 """The start of the names of all cookies that Gongyue reads."""
 
-TOKEN = "gongyue_token"
+TOKEN = "gongyue_token"  # noqa: S105 - a cookie's name
 MEMBER = "gongyue_member"
 ATTEMPT = "gongyue_sign_in"
 TRIED = "gongyue_renewal"
@@ -111,16 +111,18 @@ class SignIn:
         self._api = api
         self._provider = provider.rstrip("/")
         self._inside = inside or self._provider
+
         self._client = {"client_id": client_id, "redirect_uri": f"{url}/signed-in"}
         self._parameters = dict(parse_qsl(parameters))
         if "resource" in self._parameters:  # both requests need it (RFC 8707)
             self._client["resource"] = self._parameters["resource"]
+
         self._audience = audience
         self._is_secure = url.startswith("https:")
         self._roles_claim = roles_claim
 
     def routes(self, *middleware: Middleware) -> list[Route]:
-        """The three routes. ``middleware`` wraps the route that raises ``SignInRefused``."""
+        """Return the three routes. ``middleware`` wraps the route that raises ``SignInRefused``."""
         return [
             Route("/sign-in", self.start),
             Route("/signed-in", self.finish, middleware=middleware),
@@ -129,10 +131,11 @@ class SignIn:
 
     def visitor(self, request: Request) -> Visitor:
         """Read the visitor from a request's cookies. Without an unexpired token, the visitor is anonymous."""
-        kept = self._kept(request)
-        return kept if kept.token and not kept.has_expired(time.time()) else Visitor()
+        visitor = self._visitor_in_cookies(request)
+        return visitor if visitor.token and not visitor.has_expired(time.time()) else Visitor()
 
-    def _kept(self, request: Request) -> Visitor:
+    def _visitor_in_cookies(self, request: Request) -> Visitor:
+        """Read the visitor from the cookies, even if the token has expired."""
         cookies = request.cookies
         member = cookies.get(MEMBER) or None
         is_private = member == NO_MEMBER
@@ -140,12 +143,13 @@ class SignIn:
         return Visitor(token, None if is_private else member, self._roles_claim, is_private)
 
     def renewal(self, request: Request) -> Response | None:
-        """A redirect that gets a new token and returns to this page, or None if that is not necessary."""
-        is_due = self._kept(request).is_half_over(time.time())
+        """Return a redirect that gets a new token and comes back to this page, or None if that is not necessary."""
+        is_due = self._visitor_in_cookies(request).is_half_over(time.time())
         if not is_due or request.method != "GET" or TRIED in request.cookies:
             return None
-        asked = {"prompt": "none", "to": address_of(request)}
-        return RedirectResponse(f"/sign-in?{urlencode(asked)}", 303)
+
+        parameters = {"prompt": "none", "to": address_of(request)}
+        return RedirectResponse(f"/sign-in?{urlencode(parameters)}", 303)
 
     async def start(self, request: Request) -> Response:
         """Send the visitor to the provider.
@@ -157,7 +161,8 @@ class SignIn:
         if request.query_params.get("prompt") == "none":
             state = SILENT_PREFIX + state
         challenge = base64.urlsafe_b64encode(hashlib.sha256(verifier.encode()).digest())
-        asked = {
+
+        parameters = {
             **self._client,
             "response_type": "code",
             "scope": "openid",
@@ -167,42 +172,55 @@ class SignIn:
             "code_challenge_method": "S256",
             **self._parameters,
         }
-        given = request.query_params
-        asked |= {name: given[name] for name in ("login_hint", "prompt") if name in given}
-        to = given.get("to", "/")
+
+        query = request.query_params
+        parameters |= {name: query[name] for name in ("login_hint", "prompt") if name in query}
+        to = query.get("to", "/")
         if language := LANGUAGES.get(to[1:3]):
-            asked.setdefault("ui_locales", language)
+            parameters.setdefault("ui_locales", language)
+
         try:
-            endpoint = (await self._endpoints())["authorization_endpoint"]
+            endpoint = (await self._discover_endpoints())["authorization_endpoint"]
         except httpx.HTTPError:
-            return self._unchanged(to) if "prompt" in given else Response(UNREACHABLE, 503)
-        response = RedirectResponse(f"{endpoint}?{urlencode(asked)}", 303)
-        self._set(response, ATTEMPT, f"{state}.{verifier}.{quote(to, safe='')}", ATTEMPT_SECONDS)
+            return (
+                self._return_without_token(to) if "prompt" in query else Response(UNREACHABLE, 503)
+            )
+
+        response = RedirectResponse(f"{endpoint}?{urlencode(parameters)}", 303)
+        self._set_cookie(
+            response, ATTEMPT, f"{state}.{verifier}.{quote(to, safe='')}", ATTEMPT_SECONDS
+        )
         return response
 
     async def finish(self, request: Request) -> Response:
         """Exchange the provider's code for a token. Without a valid code, the cookies stay as they are."""
         state, verifier, to = (unquote(request.cookies.get(ATTEMPT) or "..")).split(".", 2)
         query = request.query_params
-        is_own = state and secrets.compare_digest(state.encode(), query.get("state", "").encode())
-        if is_own and "error" in query:
-            return self._refused(state, to, query["error"], query.get("error_description", ""))
-        if not is_own or "code" not in query:
-            return self._unchanged(to)
+        state_matches = state and secrets.compare_digest(
+            state.encode(), query.get("state", "").encode()
+        )
+        if state_matches and "error" in query:
+            return self._handle_refusal(
+                state, to, query["error"], query.get("error_description", "")
+            )
+        if not state_matches or "code" not in query:
+            return self._return_without_token(to)
 
         try:
             tokens = await self._redeem(query["code"], verifier)
             if not tokens.get("access_token"):
                 error = str(tokens.get("error", "no_access_token"))
-                return self._refused(state, to, error, str(tokens.get("error_description") or ""))
+                return self._handle_refusal(
+                    state, to, error, str(tokens.get("error_description") or "")
+                )
             visitor = Visitor(tokens["access_token"], roles_claim=self._roles_claim)
             api = Api(self._api, visitor, "en")
             mandates = [] if visitor.roles else (await api.get("mandates"))["items"]
         except (httpx.HTTPError, Refused) as failure:
             if isinstance(failure, Refused) and failure.status == httpx.codes.UNAUTHORIZED:
-                return self._refused(state, to, "token_refused")
+                return self._handle_refusal(state, to, "token_refused")
             log.warning("sign_in_unavailable", error=type(failure).__name__)
-            return self._unchanged(to)
+            return self._return_without_token(to)
 
         members = [mandate["member_id"] for mandate in mandates]
         page, member = self._page_and_member(request, visitor, members, to)
@@ -210,8 +228,8 @@ class SignIn:
         response = RedirectResponse(page, 303)
         response.delete_cookie(ATTEMPT)
         self._store_tokens(request, response, tokens)
-        self._set(response, MEMBER, member)
-        self._set(response, TRIED, "1", TRIED_SECONDS)
+        self._set_cookie(response, MEMBER, member)
+        self._set_cookie(response, TRIED, "1", TRIED_SECONDS)
         return response
 
     def _page_and_member(
@@ -220,22 +238,30 @@ class SignIn:
         """Return the next page and the member to act for. A visitor with several members may have to choose first."""
         page = own_path(to)
         member = request.cookies.get(MEMBER, "")
-        before = self._kept(request)
-        if before.is_private and before.sub and before.sub == visitor.sub:
+        previous_visitor = self._visitor_in_cookies(request)
+
+        if (
+            previous_visitor.is_private
+            and previous_visitor.sub
+            and previous_visitor.sub == visitor.sub
+        ):
             member = NO_MEMBER
         elif len(members) == 1:
             (member,) = members
         elif member not in members:
             member = ""
+
         if members and not member:
             language = page[1:3] if page[1:3] in LANGUAGES else "zh"
-            is_own_page = page[3:].partition("?")[0] not in ("", "/", f"/{MANY}")
-            page = f"/{language}/{MANY}" + (f"?{urlencode({'to': page})}" if is_own_page else "")
+            has_destination = page[3:].partition("?")[0] not in ("", "/", f"/{MANY}")
+            page = f"/{language}/{MANY}" + (
+                f"?{urlencode({'to': page})}" if has_destination else ""
+            )
         return page, member
 
     async def _redeem(self, code: str, verifier: str) -> dict[str, Any]:
         """Return the provider's tokens or its ``error``, which some providers send with status 200."""
-        endpoint = (await self._endpoints())["token_endpoint"]
+        endpoint = (await self._discover_endpoints())["token_endpoint"]
         endpoint = endpoint.replace(self._provider, self._inside, 1)
         form = {"grant_type": "authorization_code", "code": code, "code_verifier": verifier}
         response = await self._http.post(endpoint, data=form | self._client)
@@ -247,17 +273,17 @@ class SignIn:
                 return body
         return {"error": f"HTTP {response.status_code}"}
 
-    def _refused(self, state: str, to: str, error: str, description: str = "") -> Response:
+    def _handle_refusal(self, state: str, to: str, error: str, description: str = "") -> Response:
         """Log a refusal and raise ``SignInRefused``. A silent renewal returns to its page instead."""
         is_silent = state.startswith(SILENT_PREFIX)
         if error == "login_required" or (is_silent and error in NEEDS_INTERACTION):
-            return self._unchanged(to)
+            return self._return_without_token(to)
 
         reason = f"{error}: {description}" if description else error
         reason = "".join(char if char.isprintable() else " " for char in reason[:MAX_REASON_LENGTH])
         log.warning("sign_in_refused", reason=reason)
         if is_silent:
-            return self._unchanged(to)
+            return self._return_without_token(to)
         raise SignInRefused(reason, own_path(to))
 
     def _store_tokens(self, request: Request, response: Response, tokens: dict[str, Any]) -> None:
@@ -265,27 +291,33 @@ class SignIn:
         seconds = int(tokens.get("expires_in") or 0) + LAPSED_SECONDS
         for number, name in enumerate(TOKEN_COOKIES):
             if piece := token[number * PIECE : (number + 1) * PIECE]:
-                self._set(response, name, piece, seconds)
+                self._set_cookie(response, name, piece, seconds)
             elif name in request.cookies:
                 response.delete_cookie(name)
 
         if id_token := tokens.get("id_token"):
             fits = len(token) + len(id_token) <= MAX_LENGTH_OF_BOTH_TOKENS
-            self._set(response, ID_TOKEN, id_token if fits else TOO_LONG, seconds, SIGN_OUT_PATH)
+            self._set_cookie(
+                response, ID_TOKEN, id_token if fits else TOO_LONG, seconds, SIGN_OUT_PATH
+            )
 
     async def sign_out(self, request: Request) -> Response:
         """Forget the token, and end the session at the provider, so that the next person at this device is asked again."""
         to = request.query_params.get("to", "/")
         try:
-            leave = (await self._endpoints()).get("end_session_endpoint")
+            end_session_url = (await self._discover_endpoints()).get("end_session_endpoint")
         except httpx.HTTPError:
-            leave = None
-        asked = self._sign_out_parameters(request.cookies.get(ID_TOKEN, ""))
-        response = RedirectResponse(f"{leave}?{urlencode(asked)}" if leave else own_path(to), 303)
+            end_session_url = None
+
+        parameters = self._sign_out_parameters(request.cookies.get(ID_TOKEN, ""))
+        response = RedirectResponse(
+            f"{end_session_url}?{urlencode(parameters)}" if end_session_url else own_path(to), 303
+        )
+
         for name in (*TOKEN_COOKIES, MEMBER):
             response.delete_cookie(name)
         response.delete_cookie(ID_TOKEN, SIGN_OUT_PATH)
-        self._set(response, ATTEMPT, f"..{quote(to, safe='')}", ATTEMPT_SECONDS)
+        self._set_cookie(response, ATTEMPT, f"..{quote(to, safe='')}", ATTEMPT_SECONDS)
         return response
 
     def _sign_out_parameters(self, id_token: str) -> dict[str, str]:
@@ -300,27 +332,27 @@ class SignIn:
 
     def act_for(self, response: Response, member_id: str) -> None:
         """Let the visitor act for a member from now on, or for itself (``none``)."""
-        self._set(response, MEMBER, member_id)
+        self._set_cookie(response, MEMBER, member_id)
 
     async def is_possible(self) -> bool:
-        """Whether the provider answers."""
+        """Check whether the provider answers."""
         try:
-            return "authorization_endpoint" in await self._endpoints()
+            return "authorization_endpoint" in await self._discover_endpoints()
         except (httpx.HTTPError, ValueError):
             return False
 
-    def _unchanged(self, to: str) -> Response:
+    def _return_without_token(self, to: str) -> Response:
         """Return to a page without a new token."""
         response = RedirectResponse(own_path(to), 303)
-        self._set(response, TRIED, "1", TRIED_SECONDS)
+        self._set_cookie(response, TRIED, "1", TRIED_SECONDS)
         return response
 
-    async def _endpoints(self) -> dict[str, Any]:
+    async def _discover_endpoints(self) -> dict[str, Any]:
         url = f"{self._inside}/.well-known/openid-configuration"
-        found: dict[str, Any] = (await self._http.get(url)).raise_for_status().json()
-        return found
+        configuration: dict[str, Any] = (await self._http.get(url)).raise_for_status().json()
+        return configuration
 
-    def _set(
+    def _set_cookie(
         self, response: Response, name: str, value: str, seconds: int | None = None, path: str = "/"
     ) -> None:
         response.set_cookie(
@@ -335,7 +367,7 @@ class SignIn:
 
 
 def own_path(to: str) -> str:
-    """``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
+    """Return ``to`` if it is a path of these pages, else the home page. A link cannot redirect to another site."""
     parts = urlsplit(to)
     is_own = to.startswith("/") and not to.startswith(("//", "/\\")) and not parts.netloc
     return to if is_own else "/"
