@@ -34,6 +34,7 @@ class AnnulmentForm(Form):
 
 @router.get("/members/{id}/annulment")
 async def annul_member(page: CurrentPage, id: str) -> Response:
+    """Redirect to the annulment form of the import that entered this member."""
     page.require("registrar")
     imports = await page.api.imports.of_member(id)
     if not imports.items:
@@ -43,22 +44,25 @@ async def annul_member(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/imports/{id}/annulment", methods=FORM)
 async def annul_entries(page: CurrentPage, id: str, member: str = "") -> Response:
+    """Show or handle the form that annuls the entries of an import, or only that of ``member``."""
     page.require("registrar")
     form = await page.form(AnnulmentForm)
-    path = f"members/{member}" if member else f"imports/{id}"
+    back_path = f"members/{member}" if member else f"imports/{id}"
+
     if await form.is_valid():
         with form.sending() as api:
             await api.imports.annul(id, member, form.reason.value)
-            return page.redirect(path, ANNUL.done)
+            return page.redirect(back_path, ANNUL.done)
+
     entries = await all_pages(partial(page.api.imports.entries, id, member))
     await page.load_pending("membership", f"imports/{id}")
     return await page.render_form(
         form,
         replace(ANNUL, button=_("Submit for approval")) if await needs_approval(page) else ANNUL,
-        Back(path, entries[0].name if member and entries else _("Import members")),
+        Back(back_path, entries[0].name if member and entries else _("Import members")),
         "imports/annulment.html",
-        annullable=[one for one in entries if not one.barred_because],
-        barred=[one for one in entries if one.barred_because],
+        annullable=[entry for entry in entries if not entry.barred_because],
+        barred=[entry for entry in entries if entry.barred_because],
         open_ballots=await _count_open_ballots(page),
     )
 

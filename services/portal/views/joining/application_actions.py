@@ -39,6 +39,7 @@ MAX_TITLE_LENGTH = 200
 
 @router.api_route("/new", methods=FORM)
 async def new_application(page: PublicPage, copy_of: str = "") -> Response:
+    """Show or handle the application form. ``copy_of`` is the id of an earlier application that prefills it."""
     page.require("signed-in")
     earlier = await _application_to_copy(page, copy_of)
     initial = {}
@@ -46,13 +47,15 @@ async def new_application(page: PublicPage, copy_of: str = "") -> Response:
         initial = initial_values(earlier, page.visitor.sub) | {"identifier": earlier.identifier}
 
     form = await page.form(ApplicationForm, **initial)
-    await _prepare(page, form)
+    await _prepare_form(page, form)
+
     if await form.is_valid():
         with form.sending() as api:
             application = await api.applications.submit(
                 form.identifier.value, form.details(earlier)
             )
             return await _attach_and_redirect(page, application.id, form, NEW.done)
+
     back = Back("join", _("How to join"))
     return await page.render_form(
         form, NEW, back, "applications/details.html", application=None, earlier=earlier
@@ -65,11 +68,13 @@ async def resubmit_application(page: PublicPage, id: str) -> Response:
     initial = initial_values(application, page.visitor.sub)
     form = await page.form(ApplicationForm, application, "resubmission", **initial)
     form.omit(form.identifier)
-    await _prepare(page, form)
+    await _prepare_form(page, form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.resubmit(id, form.details(application))
             return await _attach_and_redirect(page, id, form, ACTIONS["resubmission"].done)
+
     return await page.render_form(
         form,
         ACTIONS["resubmission"],
@@ -84,10 +89,12 @@ async def add_documents(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     # Documents are accepted from the same person, and for as long, as a withdrawal is.
     form = await page.form(DocumentsForm, application, "retraction")
+
     if await form.is_valid():
         with form.sending():
             await upload_documents(page, id, form.documents.files)
             return page.redirect(f"applications/{id}", DOCUMENTS.done)
+
     return await page.render_form(form, DOCUMENTS, _back_to(application))
 
 
@@ -97,19 +104,23 @@ async def name_successor(page: PublicPage, id: str) -> Response:
     form = await page.form(SuccessionForm, application, "succession")
     _adapt_to_sign_in(page, form.account)
     form.account.description = _("Leave blank if they will sign on paper.")
+
     if await form.is_valid():
         with form.sending() as api:
             name = form.legal_representative.value
             await api.applications.name_successor(id, name, form.account.value)
-            return _done(page, id, "succession")
+            return _redirect_after(page, id, "succession")
+
     return await render_application_form(page, form, "succession", application)
 
 
 @router.api_route("/{id}/mandate", methods=FORM)
 async def authorize_signatory(page: PublicPage, id: str) -> Response:
+    """Show or handle the form that authorizes another person to sign, from the start of one day to the end of another."""
     application = await page.api.applications.get(id)
     form = await page.form(SignatoryForm, application, "mandate")
     _adapt_to_sign_in(page, form.account)
+
     if await form.is_valid():
         with form.sending() as api:
             first_day = form.valid_from.optional or (await page.api.lookups.register()).as_of
@@ -117,10 +128,12 @@ async def authorize_signatory(page: PublicPage, id: str) -> Response:
             end = None
             if last_day := form.valid_until.optional:
                 end = datetime.combine(last_day, time(23, 59, 59), page.site.zone)
+
             await api.applications.authorize_signatory(
                 id, form.name.value, form.account.value, start, end
             )
-            return _done(page, id, "mandate")
+            return _redirect_after(page, id, "mandate")
+
     return await render_application_form(page, form, "mandate", application)
 
 
@@ -128,21 +141,26 @@ async def authorize_signatory(page: PublicPage, id: str) -> Response:
 async def return_application(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(ReturningForm, application, "returning")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.send_back(id, form.missing.lines)
-            return _done(page, id, "returning")
+            return _redirect_after(page, id, "returning")
+
     return await render_application_form(page, form, "returning", application)
 
 
 @router.api_route("/{id}/approval", methods=FORM)
 async def approve_application(page: PublicPage, id: str) -> Response:
+    """Show or handle the approval form. It asks to confirm a duplicate name once the API has reported one."""
     application = await page.api.applications.get(id)
     form = await page.form(ApprovalForm, application, "approval")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.approve(id, name_confirmed=form.name_confirmed.value)
-            return _done(page, id, "approval")
+            return _redirect_after(page, id, "approval")
+
     is_name_taken = form.refusal and form.refusal.code == "name_taken"
     form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)
     return await render_application_form(page, form, "approval", application)
@@ -160,22 +178,29 @@ async def correct_refusal(page: PublicPage, id: str) -> Response:
 
 @router.api_route("/{id}/instrument", methods=FORM)
 async def sign_instrument(page: PublicPage, id: str) -> Response:
+    """Show the convention and record the signature. A legal representative who signs then acts for the new member."""
     application = await page.api.applications.get(id)
     form = await page.form(Form, application, "instrument")
+
     if await form.is_valid():
         with form.sending() as api:
             signed = await api.applications.sign(id)
             if signed.member_id and signed.legal_representative_subject.sub == page.visitor.sub:
-                path, done = f"applications/{id}", ACTIONS["instrument"].done
-                return redirect_as_representative(page, signed.member_id, path, done)
-            return _done(page, id, "instrument")
+                return redirect_as_representative(
+                    page,
+                    signed.member_id,
+                    path=f"applications/{id}",
+                    done=ACTIONS["instrument"].done,
+                )
+            return _redirect_after(page, id, "instrument")
+
     text = await page.api.applications.text_to_sign()
     return await render_application_form(
         page,
         form,
-        "instrument",
-        application,
-        "applications/instrument.html",
+        action="instrument",
+        application=application,
+        template="applications/instrument.html",
         text=text,
         passages=passages_of(text.provisions),
     )
@@ -185,10 +210,12 @@ async def sign_instrument(page: PublicPage, id: str) -> Response:
 async def withdraw_application(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(Form, application, "retraction")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.retract(id)
-            return _done(page, id, "retraction")
+            return _redirect_after(page, id, "retraction")
+
     return await render_application_form(page, form, "retraction", application)
 
 
@@ -204,7 +231,8 @@ async def close_application(page: PublicPage, id: str) -> Response:
         with form.sending() as api:
             is_mistake = form.ground.value == "mistake"
             await api.applications.close(id, form.reasons.value, approved_by_mistake=is_mistake)
-            return _done(page, id, "closing")
+            return _redirect_after(page, id, "closing")
+
     return await render_application_form(page, form, "closing", application)
 
 
@@ -212,22 +240,27 @@ async def close_application(page: PublicPage, id: str) -> Response:
 async def revoke_refusal(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(ReasonsForm, application, "reopening")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.reopen(id, form.reasons.value)
-            return _done(page, id, "reopening")
+            return _redirect_after(page, id, "reopening")
+
     return await render_application_form(page, form, "reopening", application)
 
 
 async def _refuse(page: Page, id: str, action: Literal["refusal", "correction"]) -> Response:
+    """Show or handle the form that refuses an application, or corrects the reasons for its refusal."""
     application = await page.api.applications.get(id)
     form = await page.form(
         RefusalForm, application, action, ground=application.ground, reasons=application.reasons
     )
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.refuse(id, action, form.ground.value, form.reasons.value)
-            return _done(page, id, action)
+            return _redirect_after(page, id, action)
+
     return await render_application_form(page, form, action, application)
 
 
@@ -238,7 +271,7 @@ async def _application_to_copy(page: Page, id: str) -> Application | None:
     return application if application.can_be_repeated_by(page.visitor.sub) else None
 
 
-async def _prepare(page: Page, form: ApplicationForm) -> None:
+async def _prepare_form(page: Page, form: ApplicationForm) -> None:
     form.sectors.offer(await page.site.texts.rulebook())
     _adapt_to_sign_in(page, form.account)
 
@@ -260,16 +293,19 @@ async def _attach_and_redirect(page: Page, id: str, form: ApplicationForm, done:
 
 
 async def upload_documents(page: Page, id: str, files: Sequence[ChosenFile]) -> list[Document]:
-    """Each file has its own idempotency key, so that neither a double click nor a retry adds it twice."""
-    added = []
+    """Add the files to an application, and return the new documents.
+
+    Each file has its own idempotency key, so that neither a double click nor a retry adds it twice.
+    """
+    documents = []
     for file in files:
         api = file.client(page.connection, id)
         title = file.name[-MAX_TITLE_LENGTH:]
-        added.append(await api.applications.add_document(id, title, file.content))
-    return added
+        documents.append(await api.applications.add_document(id, title, file.content))
+    return documents
 
 
-def _done(page: Page, id: str, action: str) -> Response:
+def _redirect_after(page: Page, id: str, action: str) -> Response:
     return page.redirect(f"applications/{id}", ACTIONS[action].done)
 
 

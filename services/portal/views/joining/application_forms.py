@@ -166,7 +166,7 @@ GROUNDS = {
 }
 
 CLERK_SCOPES = {"all": Option(_lp("permission", "All"), KINDS["all"].hint), **SCOPES}
-"""The labels are those on the printed instrument."""
+"""The permissions that an applicant can get on paper, labelled as on the printed instrument."""
 
 
 class AccountField(TextField):
@@ -181,7 +181,7 @@ class AccountField(TextField):
         self.label.text = _("This person’s e-mail address")
         self.description = _("They sign in with a code sent to this address, and then sign.")
         self.input_type = "email"
-        self.validators = [_is_email]
+        self.validators = [_validate_email]
 
 
 class DocumentsField(FileField):
@@ -191,7 +191,7 @@ class DocumentsField(FileField):
         super().__init__(label, hint, multiple=True, **options)
 
 
-def _is_email(_form: BaseForm, field: TextField) -> None:
+def _validate_email(_form: BaseForm, field: TextField) -> None:
     if not is_mail_address(field.value):
         raise ValidationError(_("Enter an e-mail address such as name@company.cn."))
 
@@ -249,9 +249,18 @@ class ApplicationForm(Form):
     accepts_rules = CheckboxField(_l("The organization accepts the convention"), required=True)
 
     def details(self, earlier: Application | None = None) -> ApplicationInput:
-        known = earlier.legal_representative_subject if earlier else None
-        issuer = known.issuer if known and known.sub == self.account.value else None
+        """Return the application as the API takes it.
+
+        If the legal representative's account is the same as in ``earlier``, it keeps its issuer.
+        """
+        earlier_account = earlier.legal_representative_subject if earlier else None
+        issuer = (
+            earlier_account.issuer
+            if earlier_account and earlier_account.sub == self.account.value
+            else None
+        )
         account = AccountInput(sub=self.account.value, issuer=issuer)
+
         clerk = ClerkInput(name=self.clerk_name.value, scopes=self.clerk_scopes.value)
         return ApplicationInput(
             particulars=ParticularsInput(
@@ -271,14 +280,21 @@ class ApplicationForm(Form):
 
 
 def initial_values(application: Application, visitor: str) -> dict[str, Any]:
-    """Fill the form from an earlier or returned application. ``visitor`` is the applicant's account."""
-    particulars = application.particulars
+    """Return the form's initial values from an earlier or returned application. ``visitor`` is the applicant's account."""
     account = application.legal_representative_subject.sub
+    if account == "":
+        is_legal_representative = "paper"
+    elif account == visitor:
+        is_legal_representative = "true"
+    else:
+        is_legal_representative = "false"
+
+    particulars = application.particulars
     has_english_name = particulars.legal_name_en != particulars.legal_name_zh
     clerk = application.clerk
     return dict(particulars) | {
         "legal_name_en": particulars.legal_name_en if has_english_name else "",
-        "is_legal_representative": {visitor: "true", "": "paper"}.get(account, "false"),
+        "is_legal_representative": is_legal_representative,
         "clerk_name": clerk.name if clerk else "",
         "clerk_scopes": clerk.scopes if clerk else [],
         "account": "" if account == visitor else account,

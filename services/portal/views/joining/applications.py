@@ -48,6 +48,7 @@ async def application_page(page: PublicPage, id: str) -> Response:
         page.member_names(application.formerly_used_by or ()),
         page.officer_names([application.decided_by.sub] if application.decided_by else []),
     )
+
     return await page.render(
         "applications/application.html",
         application=application,
@@ -79,6 +80,7 @@ def stages_of(application: Application) -> list[Stage]:
     }
     if application.status in endings:
         labels = {"application": labels["application"], "end": endings[application.status]}
+
     dates = {
         "application": application.created_at,
         "review": application.decided_at,
@@ -91,11 +93,11 @@ def stages_of(application: Application) -> list[Stage]:
 
 def term_text(rulebook: Rulebook | None, key: str) -> str:
     """Describe the period ``key``. The text is empty if the period is not set or not known."""
-    term = (
-        next((one.value for one in rulebook.entries if one.key == key), None) if rulebook else None
-    )
+    rules = rulebook.entries if rulebook else ()
+    term = next((rule.value for rule in rules if rule.key == key), None)
     if not isinstance(term, Term) or not (term.months or term.days):
         return ""
+
     months = ngettext("%(num)d month", "%(num)d months", term.months)
     days = ngettext("%(num)d day", "%(num)d days", term.days)
     if term.months and term.days:

@@ -65,8 +65,8 @@ class IssueForm(Form):
 async def batch_list(page: PublicPage, cursor: str | None = None) -> Response:
     batches = await page.api.claim_codes.listing(cursor)
     names, officers = await asyncio.gather(
-        page.member_names(one.member_id for one in batches.items if one.member_id),
-        page.officer_names(one.issued_by.sub for one in batches.items),
+        page.member_names(batch.member_id for batch in batches.items if batch.member_id),
+        page.officer_names(batch.issued_by.sub for batch in batches.items),
     )
     return await page.render(
         "claim_codes/list.html", batches=batches, names=names, officers=officers, new=NEW
@@ -75,8 +75,10 @@ async def batch_list(page: PublicPage, cursor: str | None = None) -> Response:
 
 @router.api_route("/claim-codes/new", methods=FORM)
 async def issue_codes(page: PublicPage) -> Response:
+    """Show or handle the form that issues access codes. The response to it is a CSV file for a mail merge."""
     page.require("registrar")
     form = await page.form(IssueForm)
+
     if await form.is_valid():
         # Without the form's key: the page stays after a download, and a second click would
         # invalidate the letters that have been saved.
@@ -86,6 +88,7 @@ async def issue_codes(page: PublicPage) -> Response:
                 also_again=choice == "again", ends_earlier=choice == "replace"
             )
             return await _download_letters(page, codes)
+
     back = Back("claim-codes", _("Access codes"))
     return await page.render_form(form, NEW, back, "claim_codes/issue.html")
 
@@ -94,9 +97,11 @@ async def issue_codes(page: PublicPage) -> Response:
 async def issue_codes_for_import(page: PublicPage, id: str) -> Response:
     await page.api.imports.get(id)
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending():  # without the key, as above
             return await _download_letters(page, await page.api.claim_codes.issue_for_import(id))
+
     back = Back(f"imports/{id}", _("Import results"))
     return await page.render_form(form, FOR_IMPORT, back, "claim_codes/issue.html")
 
@@ -107,7 +112,10 @@ async def batch_page(page: PublicPage, id: str, addresses_at: str | None = None)
         page.api.claim_codes.get(id), page.api.claim_codes.nominees(id, addresses_at)
     )
     return await page.render(
-        "claim_codes/batch.html", nominees=nominees, release=RELEASE, **await _about(page, batch)
+        "claim_codes/batch.html",
+        nominees=nominees,
+        release=RELEASE,
+        **await _batch_context(page, batch),
     )
 
 
@@ -115,11 +123,13 @@ async def batch_page(page: PublicPage, id: str, addresses_at: str | None = None)
 async def approve_batch(page: PublicPage, id: str) -> Response:
     batch = await page.api.claim_codes.get(id)
     form = await page.form(Form, batch, "release")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.claim_codes.approve(id)
             done = RELEASE.done if batch.codes else _("Approved. The results are listed below.")
             return page.redirect(f"claim-codes/{id}", done)
+
     nominees = await all_pages(partial(page.api.claim_codes.nominees, id))
     return await page.render_form(
         form,
@@ -127,20 +137,24 @@ async def approve_batch(page: PublicPage, id: str) -> Response:
         Back(f"claim-codes/{id}", _("Access codes")),
         "claim_codes/release.html",
         nominees=nominees,
-        **await _about(page, batch),
+        **await _batch_context(page, batch),
     )
 
 
-async def _about(page: Page, batch: Batch) -> dict[str, Any]:
+async def _batch_context(page: Page, batch: Batch) -> dict[str, Any]:
     """Return the template context that describes a batch."""
-    members = [batch.member_id, *(one.member_id for one in batch.not_appointed)]
+    member_ids = [batch.member_id, *(nominee.member_id for nominee in batch.not_appointed)]
     names, officers = await asyncio.gather(
-        page.member_names(filter(None, members)),
-        page.officer_names(one.sub for one in (batch.issued_by, batch.released_by) if one),
+        page.member_names(filter(None, member_ids)),
+        page.officer_names(
+            officer.sub for officer in (batch.issued_by, batch.released_by) if officer
+        ),
     )
+
     issuer = batch.issued_by.sub
     if sha256(issuer.encode()).hexdigest() in page.site.officers.former:
         officers[issuer] = _("%(name)s (no longer on the staff)", name=officers[issuer])
+
     return {"batch": batch, "names": names, "officers": officers}
 
 

@@ -38,13 +38,32 @@ HEADINGS = {
 }
 
 MEMBER_LIST_COLUMNS = (
-    *("legal_name_zh", "legal_name_en", "identifier", "sectors", "legal_representative"),
-    *("contact_email", "contact_phone", "group", "acceded_on"),
-    *("contact_person", "postal_address", "function", "remark"),
+    "legal_name_zh",
+    "legal_name_en",
+    "identifier",
+    "sectors",
+    "legal_representative",
+    "contact_email",
+    "contact_phone",
+    "group",
+    "acceded_on",
+    "contact_person",
+    "postal_address",
+    "function",
+    "remark",
 )
 LETTER_COLUMNS = (
-    *("legal_name_zh", "legal_name_en", "identifier", "legal_representative", "contact_email"),
-    *("contact_phone", "contact_person", "postal_address", "code", "last_day", "page"),
+    "legal_name_zh",
+    "legal_name_en",
+    "identifier",
+    "legal_representative",
+    "contact_email",
+    "contact_phone",
+    "contact_person",
+    "postal_address",
+    "code",
+    "last_day",
+    "page",
 )
 
 
@@ -55,10 +74,11 @@ def heading(column: str) -> str:
 
 def empty_member_list(*, with_sign_in_addresses: bool, with_sectors: bool = True) -> bytes:
     """Build a workbook with only the headings. Its columns are formatted as text, so that identifiers keep their digits."""
-    extra = ("representative_email",) if with_sign_in_addresses else ()
-    headings = _headings(
-        one for one in (*MEMBER_LIST_COLUMNS, *extra) if with_sectors or one != "sectors"
-    )
+    columns = [column for column in MEMBER_LIST_COLUMNS if with_sectors or column != "sectors"]
+    if with_sign_in_addresses:
+        columns.append("representative_email")
+
+    headings = _headings(columns)
     return as_xlsx(headings, (), wide=len(headings))
 
 
@@ -68,6 +88,7 @@ def letters(codes: str) -> bytes:
     for row in rows:
         row["code"] = in_groups(row["code"])
         row["page"] = row["page"].replace("/zh/", f"/{current_language.get()}/")
+
     cells = ([row[column] for column in LETTER_COLUMNS] for row in rows)
     return as_csv(_headings(LETTER_COLUMNS), cells).encode("utf-8-sig")
 

@@ -21,7 +21,7 @@ class Wording:
     answers: Mapping[str, str]
 
 
-_ROWS = {"leave_out": _l("Leave these rows out"), "include": _l("Import these rows")}
+_ROW_ANSWERS = {"leave_out": _l("Leave these rows out"), "include": _l("Import these rows")}
 WORDINGS = {
     "sheet": Wording(_l("The file has several lists"), {"include": _l("Import all these sheets")}),
     "unread_sheet": Wording(
@@ -34,13 +34,13 @@ WORDINGS = {
     "conditional_format": Wording(
         _l("Rows that may be crossed out"), {"include": _l("I have checked the sheet. Continue")}
     ),
-    "has_left": Wording(_l("Organizations that have left"), _ROWS),
-    "crossed_out": Wording(_l("Crossed-out rows"), _ROWS),
-    "status": Wording(_l("Organizations that may not be members"), _ROWS),
-    "hidden": Wording(_l("Hidden rows"), _ROWS),
+    "has_left": Wording(_l("Organizations that have left"), _ROW_ANSWERS),
+    "crossed_out": Wording(_l("Crossed-out rows"), _ROW_ANSWERS),
+    "status": Wording(_l("Organizations that may not be members"), _ROW_ANSWERS),
+    "hidden": Wording(_l("Hidden rows"), _ROW_ANSWERS),
     "namesake": Wording(
         _l("Organizations with the same name"),
-        _ROWS | {"include": _l("They are different organizations. Import these rows")},
+        _ROW_ANSWERS | {"include": _l("They are different organizations. Import these rows")},
     ),
     "crossed_out_cell": Wording(
         _l("Crossed-out values"),
@@ -51,7 +51,7 @@ WORDINGS = {
         {
             "first_day": _l("Use the first day of that month or year"),
             "include": _l("Treat them as members without a date"),
-            "leave_out": _ROWS["leave_out"],
+            "leave_out": _ROW_ANSWERS["leave_out"],
         },
     ),
     "ambiguous_date": Wording(
@@ -60,19 +60,22 @@ WORDINGS = {
             "day_first": _l("The day comes first: 09.03.2015 is 9 March"),
             "month_first": _l("The month comes first: 09.03.2015 is 3 September"),
             "include": _l("Treat them as members without a date"),
-            "leave_out": _ROWS["leave_out"],
+            "leave_out": _ROW_ANSWERS["leave_out"],
         },
     ),
     "odd_cell": Wording(
         _l("Values that do not fit their column"),
-        {"include": _l("Import these rows as described"), "leave_out": _ROWS["leave_out"]},
+        {"include": _l("Import these rows as described"), "leave_out": _ROW_ANSWERS["leave_out"]},
     ),
 }
 
 
 @dataclass(frozen=True)
 class Question:
-    """The unanswered warnings of one kind. ``unlisted`` is the number of further ones that the API only counts."""
+    """A question to the registrar, made of an import's unanswered warnings of one kind.
+
+    ``unlisted`` is the number of further warnings that the API only counts.
+    """
 
     kind: str
     warnings: Sequence[ListWarning]
@@ -92,20 +95,25 @@ class Question:
         return {warning.id: _label(warning) for warning in self.warnings}
 
     def fields(self) -> dict[str, object]:
+        """Return the form fields by name: one answer for all warnings, and checkboxes if they can be answered one by
+        one.
+        """
         choices = dict(WORDINGS[self.kind].answers)
         can_choose = sorted(self.warnings[0].choices) == ["include", "leave_out"]
         is_few = 1 < len(self.labels) <= MAX_CHOICES and not self.unlisted
-        fields: dict[str, object] = {}
+
+        checkboxes: dict[str, object] = {}
         if can_choose and (is_few or self.kind == "sheet"):
             choices[CHOOSE] = _("Choose one by one")
-            fields[f"{self.kind}_chosen"] = CheckboxesField(
+            checkboxes[f"{self.kind}_chosen"] = CheckboxesField(
                 _("Tick those to import"), choices=self.labels, when=(self.field, CHOOSE)
             )
+
         return {
             self.field: RadioField(
                 _("%(title)s: what should be done?", title=self.title), choices=choices
             ),
-            **fields,
+            **checkboxes,
         }
 
     def answers(self, form: Form) -> Iterator[str]:
@@ -114,26 +122,32 @@ class Question:
         if self.unlisted:
             yield f"{self.kind}={choice}"
             return
+
         for id in self.labels:
             if choice == CHOOSE:
-                yield f"{id}={'include' if id in form[f'{self.kind}_chosen'].data else 'leave_out'}"
+                is_ticked = id in form[f"{self.kind}_chosen"].data
+                yield f"{id}={'include' if is_ticked else 'leave_out'}"
             else:
                 yield f"{id}={choice}"
 
 
 def questions_of(job: Import) -> list[Question]:
     """Return the open questions of an import that can be continued."""
+    if not (job.can_continue and job.open_questions):
+        return []
+
     questions = []
-    for kind in WORDINGS if job.can_continue and job.open_questions else ():
-        listed = [one for one in job.warnings or () if one.kind == kind]
-        if unanswered := [one for one in listed if one.answer is None]:
+    for kind in WORDINGS:
+        listed = [warning for warning in job.warnings or () if warning.kind == kind]
+        if unanswered := [warning for warning in listed if warning.answer is None]:
             unlisted = (job.warning_counts or {}).get(kind, 0) - len(listed)
             questions.append(Question(kind, unanswered, unlisted))
     return questions
 
 
 def form_for(questions: Sequence[Question]) -> type[Form]:
-    fields = {name: one for question in questions for name, one in question.fields().items()}
+    """Build a form class with the fields of all questions."""
+    fields = {name: field for question in questions for name, field in question.fields().items()}
     return type("AnswersForm", (Form,), fields)
 
 

@@ -38,7 +38,7 @@ CONFLICTS = ("the unit has entered something else itself", "the register may hav
 
 
 class Preset(BaseModel):
-    """The options in a link to the form."""
+    """The query parameters with which a link prefills the import form."""
 
     has_changes: OptionalBool = None
     joins_today: OptionalBool = None
@@ -125,22 +125,26 @@ async def member_list_template(page: PublicPage) -> Response:
 @router.get("/imports")
 async def import_list(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
     imports, form = await asyncio.gather(
-        page.api.imports.listing(page.request.query_params.get("cursor")), _form(page, preset)
+        page.api.imports.listing(page.request.query_params.get("cursor")),
+        _import_form(page, preset),
     )
-    officers = await page.officer_names(one.requested_by.sub for one in imports.items)
+    officers = await page.officer_names(job.requested_by.sub for job in imports.items)
     return await page.render("imports/list.html", form=form, imports=imports, officers=officers)
 
 
 @router.api_route("/imports/new", methods=FORM)
 async def new_import(page: PublicPage, preset: Annotated[Preset, Query()]) -> Response:
+    """Show the upload form, or start a dry run that checks the uploaded list."""
     page.require("registrar")
-    form = await _form(page, preset)
+    form = await _import_form(page, preset)
+
     if await form.is_valid():
         with form.sending() as api:
             job = await api.imports.start(form.file.value.content, form.options, dry_run=True)
             # An import does not report all its options, so the address keeps them for the next step.
             options = urlencode(form.options.model_dump(mode="json", exclude_none=True))
             return page.redirect(f"imports/{job.id}?{options}")
+
     return await page.render("imports/new.html", form.status, form=form)
 
 
@@ -151,7 +155,7 @@ async def import_page(
     job = await page.api.imports.get(id)
     questions = questions_of(job)
     form = await page.form(form_for(questions))
-    return await _report(
+    return await _render_report(
         page, job, form=form, questions=questions, only_refused=only_refused, rows_at=rows_at
     )
 
@@ -163,18 +167,22 @@ async def continue_import(page: PublicPage, id: str) -> Response:
     job = await page.api.imports.get(id)
     questions = questions_of(job)
     form = await page.form(form_for(questions))
+
     if await form.is_valid():
         answers = [answer for question in questions for answer in question.answers(form)]
-        answers += ["invalid=leave_out"] if form.pressed == "skip" else []
+        if form.pressed == "skip":
+            answers.append("invalid=leave_out")
+
         with form.sending() as api:
             dry_run = form.pressed != "import" or bool(questions)  # answers change who is imported
             started = await api.imports.proceed(id, answers, dry_run=dry_run)
             options = f"?{urlencode(_options_of(page, job))}" if dry_run else ""
             return page.redirect(f"imports/{started.id}{options}")
-    return await _report(page, job, form, questions)
+
+    return await _render_report(page, job, form, questions)
 
 
-async def _report(
+async def _render_report(
     page: Page,
     job: Import,
     form: Form,
@@ -182,16 +190,19 @@ async def _report(
     only_refused: bool | None = None,
     rows_at: str | None = None,
 ) -> Response:
+    """Render the result of a check or an import, with its open questions and the rows from the cursor ``rows_at``."""
     if only_refused is None:  # in a long list, the problems may not be on the first page
         only_refused = bool(job.rows_refused) and (job.rows_total or 0) > MAX_PAGE_SIZE
     rows = Listing[ImportRow](items=[], next_cursor=None)
     if job.finished_at:
         rows = await page.api.imports.rows(job.id, rows_at, only_refused=only_refused)
+
     names, officers, sectors = await asyncio.gather(
         page.member_names(row.member_id for row in rows.items if row.member_id),
         page.officer_names([job.requested_by.sub]),
         page.site.texts.sectors(),
     )
+
     return await page.render(
         "imports/import.html",
         form.status,
@@ -219,8 +230,15 @@ def stages_of(job: Import) -> list[Stage]:
         "check": pgettext("stage", "Check"),
         "import": pgettext("stage", "Import"),
     }
+
     is_valid = (job.status == "checked" and not job.open_questions) or job.rows_written > 0
-    current = None if job.status == "done" else "import" if is_valid else "check"
+    if job.status == "done":
+        current = None
+    elif is_valid:
+        current = "import"
+    else:
+        current = "check"
+
     dates = {"upload": job.created_at, "check": job.finished_at, "import": job.finished_at}
     return progress_line(labels, current, dates)
 
@@ -231,21 +249,23 @@ def has_conflicts(rows: Sequence[ImportRow]) -> bool:
 
 def column_descriptions(job: Import) -> list[str]:
     """Name the file's columns that were read, each with its field if that has another name."""
-    known = [
-        _("%(column)s (as “%(field)s”)", column=name, field=heading(key))
-        if key in HEADINGS and name != heading(key)
-        else name
-        for key, name in job.columns.items()
-    ]
-    return [*known, *job.extra_columns.values()]
+    descriptions = []
+    for key, name in job.columns.items():
+        if key in HEADINGS and name != heading(key):
+            descriptions.append(_("%(column)s (as “%(field)s”)", column=name, field=heading(key)))
+        else:
+            descriptions.append(name)
+    return [*descriptions, *job.extra_columns.values()]
 
 
 def rank_headings(job: Import) -> list[str]:
     """Return the skipped headings, such as 理事单位, that are the list's only record of the members' positions."""
     if "function" in job.extra_columns:
         return []
-    found = (re.fullmatch(r"\d+: (.{0,8}(?:会长|理事|监事).{0,12})", part) for part in job.left_out)
-    return [match[1] for match in found if match]
+    matches = (
+        re.fullmatch(r"\d+: (.{0,8}(?:会长|理事|监事).{0,12})", part) for part in job.left_out
+    )
+    return [match[1] for match in matches if match]
 
 
 def describe_left_out(part: str, sheets: Sequence[str] = ()) -> str:
@@ -262,12 +282,13 @@ def describe_left_out(part: str, sheets: Sequence[str] = ()) -> str:
 def _options_of(page: Page, job: Import) -> dict[str, Any]:
     """Return the query parameters that open the form with the options of ``job``."""
     query = page.request.query_params
-    kept = {name: query[name] for name in ImportOptions.model_fields if name in query}
-    reported = {"has_changes": job.has_changes, "joins_today": job.joins_today}
-    return kept | {name: str(value).lower() for name, value in reported.items()}
+    from_query = {name: query[name] for name in ImportOptions.model_fields if name in query}
+    from_job = {"has_changes": job.has_changes, "joins_today": job.joins_today}
+    return from_query | {name: str(value).lower() for name, value in from_job.items()}
 
 
-async def _form(page: Page, preset: Preset) -> ImportForm:
+async def _import_form(page: Page, preset: Preset) -> ImportForm:
+    """Build the upload form, without the fields that do not apply if there are no sectors or no members yet."""
     register, sectors = await asyncio.gather(page.api.lookups.register(), page.site.texts.sectors())
     form = await page.form(
         ImportForm,
@@ -278,6 +299,7 @@ async def _form(page: Page, preset: Preset) -> ImportForm:
         acceded_on=preset.acceded_on,
         seen=preset.seen,
     )
+
     form.sector.choices = {key: localized(name) for key, name in sectors.items()}
     form.sector.is_omitted = not sectors
     form.joins_today.is_omitted = not register.members_count

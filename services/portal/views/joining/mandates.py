@@ -48,10 +48,14 @@ async def mandate_list(page: PublicPage, to: str = "") -> Response:
 
 @router.post("/mandates")
 async def choose_mandate(page: PublicPage, to: str = "") -> Response:
+    """Switch to the chosen organization and go to ``to``. Show the list again if the visitor does not represent it."""
     chosen = page.formdata.get("act_for") if page.formdata else None
-    is_held = chosen == NO_MEMBER or any(m.member_id == chosen for m in await _mandates_of(page))
+    is_held = chosen == NO_MEMBER or any(
+        mandate.member_id == chosen for mandate in await _mandates_of(page)
+    )
     if not (page.site.sign_in and is_held):
         return RedirectResponse(page.address, HTTPStatus.SEE_OTHER)
+
     response = RedirectResponse(own_path(to or page.formats.url()), HTTPStatus.SEE_OTHER)
     page.site.sign_in.act_for(response, str(chosen))
     return response
@@ -59,12 +63,15 @@ async def choose_mandate(page: PublicPage, to: str = "") -> Response:
 
 @router.api_route("/claims/new", methods=FORM)
 async def use_code(page: PublicPage) -> Response:
+    """Show or handle the form that redeems an access code or an invitation, which makes the visitor a representative."""
     page.require("signed-in")
     form = await page.form(ClaimForm)
+
     if await form.is_valid():
         with form.sending() as api:
             claimed = await api.mandates.claim(form.code.value, form.name.value)
             return redirect_as_representative(page, claimed.member_id, "", CLAIM.done)
+
     if form.refusal and form.refusal.code in ("not_found", "claim_code_not_valid"):
         unknown = _("This code is not known. Check it for typing mistakes.")
         form.form_errors = []
@@ -78,6 +85,7 @@ async def use_code(page: PublicPage) -> Response:
                 "authorization, then enter this code again."
             )
         ]
+
     return await page.render_form(form, CLAIM, Back("mandates", _("My organizations")))
 
 
@@ -89,6 +97,7 @@ def redirect_as_representative(page: Page, member_id: str, path: str, done: str)
     """
     if page.visitor.roles or (page.company and page.company.member_id != member_id):
         return page.redirect("mandates", done)
+
     response = page.redirect(path, done)
     if page.site.sign_in:
         page.site.sign_in.act_for(response, member_id)
@@ -97,4 +106,7 @@ def redirect_as_representative(page: Page, member_id: str, path: str, done: str)
 
 async def _mandates_of(page: Page) -> list[OwnMandate]:
     """Return the visitor's mandates. Unlike ``page.me``, this fails if they cannot be read."""
-    return (page.me or await page.api.lookups.me()).mandates if page.visitor.token else []
+    if not page.visitor.token:
+        return []
+    me = page.me or await page.api.lookups.me()
+    return me.mandates

@@ -38,34 +38,43 @@ async def access_list(page: PublicPage, status: str = "", cursor: str | None = N
 
 @router.api_route("/invitations", methods=FORM)
 async def invite_members(page: PublicPage, member: str = "", cursor: str | None = None) -> Response:
+    """Preview or send the invitation e-mails, to ``member`` alone or to all members that can be invited."""
     page.require("registrar")
     if not page.site.signs_in_by_mail:
         return page.redirect("member-access")
+
     form = await page.form(Form)
-    api = page.api.member_access
+    access_api = page.api.member_access
+
     if await form.is_valid():
-        with form.sending() as sending:
-            await sending.member_access.invite(member or None)
+        with form.sending() as api:
+            await api.member_access.invite(member or None)
             return page.redirect("member-access", INVITE.done)
-    listed, summary, has_four_eyes, _pending = await asyncio.gather(
-        api.listing(cursor, can_be_invited=None if member else True, member_id=member),
-        api.summary(),
+
+    candidates, summary, requires_approval, _pending = await asyncio.gather(
+        access_api.listing(cursor, can_be_invited=None if member else True, member_id=member),
+        access_api.summary(),
         needs_approval(page),
         page.load_pending("membership", "member-access"),
     )
-    invitees = [one for one in listed.items if one.not_invitable_because in (None, "mandate_ended")]
+    invitees = [
+        candidate
+        for candidate in candidates.items
+        if candidate.not_invitable_because in (None, "mandate_ended")
+    ]
     if not invitees:
         return page.redirect("member-access", _("There is no member left to invite by e-mail."))
+
     return await page.render_form(
         form,
-        replace(INVITE, button=_("Submit for approval")) if has_four_eyes else INVITE,
+        replace(INVITE, button=_("Submit for approval")) if requires_approval else INVITE,
         Back("member-access", _("Member sign-in")),
         "member_access/invite.html",
         invitees=invitees,
-        next_cursor=listed.next_cursor,
+        next_cursor=candidates.next_cursor,
         count=1 if member else summary.can_be_invited,
         left_out=0 if member else summary.unreachable,
-        email=await page.optional(api.invitation_email(invitees[0].name)),
-        needs_approval=has_four_eyes,
+        email=await page.optional(access_api.invitation_email(invitees[0].name)),
+        needs_approval=requires_approval,
         is_alone=await lacks_second_registrar(page),
     )

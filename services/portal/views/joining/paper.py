@@ -60,51 +60,60 @@ class RecordingForm(Form):
     )
 
     def clerk(self) -> ClerkInput | None:
-        return (
-            ClerkInput(name=self.name.value, scopes=self.scopes.value) if self.name.value else None
-        )
+        """Return the person whom the paper authorizes to act for the organization, if any."""
+        if not self.name.value:
+            return None
+        return ClerkInput(name=self.name.value, scopes=self.scopes.value)
 
 
 @router.api_route("/paper-submission", methods=FORM)
 async def send_paper(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(SendingForm, application, "paper-submission")
+
     if await form.is_valid():
         with form.sending() as api:
             copies = await upload_documents(page, id, form.copy.files)
             await api.applications.send_paper(id, copies[0].id if copies else None)
             return page.redirect(f"applications/{id}", ACTIONS["paper-submission"].done)
-    template = "applications/paper_sending.html"
-    return await render_application_form(page, form, "paper-submission", application, template)
+
+    return await render_application_form(
+        page, form, "paper-submission", application, template="applications/paper_sending.html"
+    )
 
 
 @router.api_route("/paper-return", methods=FORM)
 async def return_paper(page: PublicPage, id: str) -> Response:
     application = await page.api.applications.get(id)
     form = await page.form(ReasonsForm, application, "paper-return")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.return_paper(id, form.reasons.value)
             return page.redirect(f"applications/{id}", ACTIONS["paper-return"].done)
+
     return await render_application_form(page, form, "paper-return", application)
 
 
 @router.api_route("/paper-signature", methods=FORM)
 async def record_paper(page: PublicPage, id: str) -> Response:
+    """Show or handle the form with which a registrar records an instrument that was signed on paper."""
     application = await page.api.applications.get(id)
     form = await page.form(
         RecordingForm, application, "paper-signature", **dict(application.clerk or {})
     )
+
     if await form.is_valid():
         with form.sending() as api:
             await api.applications.record_paper(id, form.signed_on.value, form.clerk())
             return page.redirect(f"applications/{id}", ACTIONS["paper-signature"].done)
+
     return await render_application_form(
         page,
         form,
-        "paper-signature",
-        application,
-        "applications/paper_recording.html",
+        action="paper-signature",
+        application=application,
+        template="applications/paper_recording.html",
         documents=(await page.api.applications.documents(id)).items,
         is_alone=await lacks_second_registrar(page),
     )

@@ -21,25 +21,31 @@ class Passage:
 
 def passages_of(provisions: Sequence[ProvisionToSign]) -> list[Passage]:
     """Return the provisions in force in reading order, with each list of items inside its provision."""
-    items: dict[str | None, list[ProvisionToSign]] = defaultdict(list)
-    for one in provisions:
-        if not one.is_repealed:
-            items[one.parent if one.kind == "item" else None].append(one)
+    by_parent: dict[str | None, list[ProvisionToSign]] = defaultdict(list)
+    for provision in provisions:
+        if not provision.is_repealed:
+            by_parent[provision.parent if provision.kind == "item" else None].append(provision)
 
-    def walk(one: ProvisionToSign) -> Iterator[Passage]:
-        start, rest = one.texts.around_items() if one.id in items else (one.texts, Text())
-        is_heading = one.kind in ("chapter", "section", "annex")
-        is_item = one.kind == "item"
+    def walk(provision: ProvisionToSign) -> Iterator[Passage]:
+        if provision.id in by_parent:
+            start, rest = provision.texts.around_items()
+        else:
+            start = provision.texts
+            rest = Text()
+
+        is_heading = provision.kind in ("chapter", "section", "annex")
+        is_item = provision.kind == "item"
         yield Passage(
-            label=one.label,
+            label=provision.label,
             text=start,
             is_heading=is_heading,
             is_item=is_item,
-            is_translation_older=one.is_translation_older,
+            is_translation_older=provision.is_translation_older,
         )
-        for item in items.get(one.id, ()):
-            yield from walk(item)
+
+        for list_item in by_parent.get(provision.id, ()):
+            yield from walk(list_item)
         if rest.zh or rest.en:
             yield Passage(Text(), rest, is_item=is_item)
 
-    return [passage for one in items[None] for passage in walk(one)]
+    return [passage for provision in by_parent[None] for passage in walk(provision)]

@@ -1,4 +1,4 @@
-"""The words of the actions on a member."""
+"""The labels, explanations and success messages of the actions on a member."""
 
 from services.portal.web.forms import Action
 from services.portal.web.i18n import _l
@@ -109,4 +109,4 @@ ACTIONS = {
         button=_l("Remain a member"),
     ),
 }
-"""By their names in ``allowed_actions``, in the order in which the member's page offers them."""
+"""The actions by their names in ``allowed_actions``, in the order in which the member's page offers them."""

@@ -37,6 +37,7 @@ async def bulletin_list(page: PublicPage, cursor: str | None = None) -> Response
 @router.get("/{number}")
 @router.get("/{number}.docx")
 async def bulletin_page(page: PublicPage, number: int) -> Response:
+    """Show a bulletin as a page, or send it to staff as a Word document."""
     bulletin = await page.api.bulletins.get(number)
     document = bulletin_document(await office_at(page, bulletin.published_at), bulletin)
     if page.path.endswith(".docx"):
@@ -51,10 +52,14 @@ async def correct_bulletin(page: CurrentPage, number: int) -> Response:
     page.require("registrar")
     bulletin = await page.api.bulletins.get(number)
     form = await page.form(CorrectionForm)
+
     if await form.is_valid():
         with form.sending() as api:
-            zh = form.correction_zh.value
-            published = await api.bulletins.correct(number, zh, form.correction_en.value or zh)
+            text_zh = form.correction_zh.value
+            published = await api.bulletins.correct(
+                number, text_zh, form.correction_en.value or text_zh
+            )
             return page.redirect(f"bulletins/{published.number}", CORRECT.done)
+
     back = Back(f"bulletins/{number}", _("Membership changes No. %(number)s", number=number))
     return await page.render_form(form, CORRECT, back, "bulletins/form.html", bulletin=bulletin)

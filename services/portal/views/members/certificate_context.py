@@ -15,15 +15,17 @@ async def certificate_context(page: Page, issued: Issued) -> dict[str, Any]:
     """Load the template variables. The issuer and the convention have the names that applied on the day of issue."""
     kind = "certificate" if isinstance(issued, Certificate) else "clearance"
     api = CertificatesApi(page.connection.as_public())
+
     # The certificate is complete without the offline proof, so a failure here must not put a warning on the paper.
-    for_proof = Optionals()
+    without_warning = Optionals()
     log, proof, issuer, convention, name_status = await asyncio.gather(
-        for_proof(api.log()),
-        for_proof(page.api.public.proof(f"{kind}/{issued.id}")),
+        without_warning(api.log()),
+        without_warning(page.api.public.proof(f"{kind}/{issued.id}")),
         page.optional(page.api.public.association(issued.issued_at)),
         _convention_name(page, api, issued),
         page.optional(api.name_status(issued)),
     )
+
     return {
         "certificate": issued,
         "is_clearance": kind == "clearance",
@@ -32,7 +34,7 @@ async def certificate_context(page: Page, issued: Issued) -> dict[str, Any]:
         "convention": convention,
         "name_status": name_status,
         "log": log,
-        "is_log_unavailable": for_proof.failed,
+        "is_log_unavailable": without_warning.failed,
         "offline_link": offline_link(issued.original, log.keys, proof) if log and proof else None,
     }
 
@@ -45,12 +47,15 @@ def _number(page: Page, issued: Issued) -> str:
 
 async def _convention_name(page: Page, api: CertificatesApi, issued: Issued) -> str:
     """Return the title for use in a sentence, or an empty string if it cannot be read."""
-    found = await page.optional(api.convention_title(page.formats.local_date(issued.issued_at)))
-    if found is None and not page.optional.failed:  # no version was in force yet
-        found = await page.optional(api.convention_title())
-    if found is None:
+    convention = await page.optional(
+        api.convention_title(page.formats.local_date(issued.issued_at))
+    )
+    if convention is None and not page.optional.failed:  # no version was in force yet
+        convention = await page.optional(api.convention_title())
+    if convention is None:
         return ""
-    title = page.formats.plain(found.titles)
-    if found.is_summary:  # its title ends with a remark that it is not the text
+
+    title = page.formats.plain(convention.titles)
+    if convention.is_summary:  # its title ends with a remark that it is not the text
         title = re.sub(r"\s*[(（].*", "", title)
     return re.sub(r"^《(.*)》$", r"\1", title).removeprefix("The ")

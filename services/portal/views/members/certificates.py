@@ -52,9 +52,11 @@ CLEARANCE = Action(
 async def issue_certificate(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(Form, member, "certificates")
+
     if await form.is_valid():
         with form.sending() as api:
-            return _to_certificate(page, await api.certificates.issue(id))
+            return _redirect_to_certificate(page, await api.certificates.issue(id))
+
     return await render_member_form(page, form, MEMBERSHIP, member, "members/issue.html")
 
 
@@ -64,9 +66,11 @@ async def issue_past_certificate(page: CurrentPage, id: str) -> Response:
     form = await page.form(Form)
     if not (form.is_posted or _may_certify_past(page, member, history)):
         raise ActionUnavailable(None)
+
     if await form.is_valid():
         with form.sending() as api:
-            return _to_certificate(page, await api.certificates.issue_past(id))
+            return _redirect_to_certificate(page, await api.certificates.issue_past(id))
+
     return await render_member_form(page, form, PAST_MEMBERSHIP, member, "members/issue.html")
 
 
@@ -77,24 +81,26 @@ async def issue_clearance(page: CurrentPage, id: str) -> Response:
     form = await page.form(Form)
     if not (form.is_posted or _may_ask_for_clearance(page, id)):
         raise ActionUnavailable(None)
+
     if await form.is_valid():
         with form.sending() as api:
-            return _to_certificate(page, await api.certificates.issue_clearance(id))
+            return _redirect_to_certificate(page, await api.certificates.issue_clearance(id))
+
     return await render_member_form(page, form, CLEARANCE, member, "members/issue.html")
 
 
 @router.get("/members/{id}/certificates/{certificate_id}")
 async def certificate_page(page: PublicPage, id: str, certificate_id: str) -> Response:
-    return await _render(page, await page.api.certificates.get(id, certificate_id))
+    return await _render_certificate(page, await page.api.certificates.get(id, certificate_id))
 
 
 @router.get("/clearances/{id}/{clearance_id}")
 async def clearance_page(page: PublicPage, id: str, clearance_id: str) -> Response:
-    return await _render(page, await page.api.certificates.clearance(id, clearance_id))
+    return await _render_certificate(page, await page.api.certificates.clearance(id, clearance_id))
 
 
 async def may_issue_clearance(page: Page, member_id: str) -> bool:
-    """Whether the visitor may ask for a clearance, and no published result stands against it."""
+    """Return whether the visitor may ask for a no-violation certificate, and no published result stands against it."""
     if not _may_ask_for_clearance(page, member_id):
         return False
     results = await page.optional(page.api.member_record.results(member_id, limit=1))
@@ -104,16 +110,14 @@ async def may_issue_clearance(page: Page, member_id: str) -> bool:
 def offered(page: Page, member: Member, history: History, *, is_clear: bool) -> dict[str, Action]:
     """Return the certificates that the visitor can issue, by the path of their form."""
     path = f"members/{member.id}"
-    forms = (
-        (f"{path}/certificates", MEMBERSHIP, "certificates" in member.allowed_actions),
-        (f"{path}/past-certificates", PAST_MEMBERSHIP, _may_certify_past(page, member, history)),
-        (
-            f"clearances/{member.id}",
-            CLEARANCE,
-            is_clear and _may_ask_for_clearance(page, member.id),
-        ),
-    )
-    return {address: action for address, action, is_allowed in forms if is_allowed}
+    forms = {}
+    if "certificates" in member.allowed_actions:
+        forms[f"{path}/certificates"] = MEMBERSHIP
+    if _may_certify_past(page, member, history):
+        forms[f"{path}/past-certificates"] = PAST_MEMBERSHIP
+    if is_clear and _may_ask_for_clearance(page, member.id):
+        forms[f"clearances/{member.id}"] = CLEARANCE
+    return forms
 
 
 def _may_ask_for_clearance(page: Page, member_id: str) -> bool:
@@ -125,11 +129,11 @@ def _may_certify_past(page: Page, member: Member, history: History) -> bool:
     return has_ended and (page.has_role("registrar") or manages(page, member.id))
 
 
-def _to_certificate(page: Page, issued: Issued) -> Response:
+def _redirect_to_certificate(page: Page, issued: Issued) -> Response:
     return page.redirect(path_of(issued.url), _ISSUED)
 
 
-async def _render(page: Page, issued: Issued) -> Response:
+async def _render_certificate(page: Page, issued: Issued) -> Response:
     address = page.site.url + page.formats.url("verify", issued.id)
     return await page.render(
         "members/certificate.html",

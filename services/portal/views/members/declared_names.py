@@ -40,16 +40,20 @@ class CheckForm(Form):
 
 @router.api_route("/{id}", methods=FORM)
 async def check_name(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form with which a registrar confirms or rejects a name that a member has entered."""
     declared = await page.api.members.declared_name(id)
     path = f"members/{declared.member_id}"
     if declared.status != "unchecked" and page.formdata is None:
         return page.redirect(path, _l("This name has already been checked."))
+
     form = await page.form(CheckForm)
+
     if await form.is_valid():
         with form.sending() as api:
             is_confirmed = form.decision.value == "confirmation"
             await api.members.decide_name(id, "confirmation" if is_confirmed else "rejection")
             return page.redirect(path, CHECK.done)
+
     member, history = await asyncio.gather(
         page.api.members.get(declared.member_id), page.api.members.history(declared.member_id)
     )

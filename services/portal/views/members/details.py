@@ -40,7 +40,10 @@ _FLAGS = ("unreachable", "post_returned")
 
 
 class DetailsForm(Form):
-    """Only the changed fields are sent, so that the effective date applies to nothing else."""
+    """The form that edits a member's details.
+
+    Only the changed fields are sent, so that the effective date applies to nothing else.
+    """
 
     contact_person = TextField(_l("Contact person"), required=False)
     contact_phone = TextField(_l("Contact phone"), input_type="tel", required=False)
@@ -80,6 +83,7 @@ class DetailsForm(Form):
     )
 
     def changes(self, shown: Mapping[str, Any]) -> Changes:
+        """Return the entered values that differ from ``shown``, the member's present details."""
         entered: dict[str, Any] = {
             "contact_person": self.contact_person.value or None,
             "contact_phone": self.contact_phone.value or None,
@@ -95,15 +99,22 @@ class DetailsForm(Form):
         }
         omitted = {field.name for field in self.walk() if field.is_omitted}
         entered = {name: value for name, value in entered.items() if name not in omitted}
+
         changed = {name: value for name, value in entered.items() if value != shown.get(name)}
         if day := self.valid_from.optional:
             # A date alone backdates the present details, or cancels a change that is scheduled for that date.
-            present = {k: v for k, v in entered.items() if v is not None and k not in _FLAGS}
+            present = {
+                name: value
+                for name, value in entered.items()
+                if value is not None and name not in _FLAGS
+            }
             changed = {**(changed or present), "valid_from": day}
+
         # Only an imported member can lack these, and the API does not let anybody clear them.
         for name in ("contact_email", "legal_representative", "sectors"):
             if changed.get(name) is None:
                 changed.pop(name, None)
+
         if self.is_name_correction.value:
             changed["is_name_correction"] = True
         return Changes(**changed, name_confirmed=self.name_confirmed.value)
@@ -135,7 +146,9 @@ class ExtrasForm(Form):
             postal_address=self.postal_address.value or None,
             function=self.function.value or None,
             remark=self.remark.value or None,
-            others=[NewColumn(column=r.column.value, text=r.text.value or None) for r in rows],
+            others=[
+                NewColumn(column=row.column.value, text=row.text.value or None) for row in rows
+            ],
         )
 
 
@@ -173,24 +186,29 @@ class CorrectionForm(Form):
 
 @router.api_route("/{id}/change", methods=FORM)
 async def edit_details(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form for a member's details. A detail that the member lacks so far is not required."""
     member = await page.api.members.get(id)
     sectors = await page.site.texts.sectors()
     shown = _present_details(member)
     initial = dict(shown)
     if member.legal_name_en == member.legal_name_zh:
         initial["legal_name_en"] = ""
+
     form = await page.form(DetailsForm, member, "change", **initial)
     form.sectors.choices = {key: localized(name) for key, name in sectors.items()}
     form.sectors.is_omitted = not sectors
     form.sectors.required = any(key in sectors for key in member.sectors)
     for field in (form.contact_email, form.legal_representative):
         field.required = bool(shown.get(field.short_name))
+
     if not page.has_role("registrar"):
         form.omit(form.unreachable, form.post_returned, form.is_name_correction)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.members.change(id, form.changes(shown))
             return page.redirect(f"members/{id}", ACTIONS["change"].done)
+
     is_name_taken = form.refusal and form.refusal.code == "name_taken"
     form.name_confirmed.is_omitted = not (is_name_taken or form.name_confirmed.value)
     return await render_member_form(page, form, ACTIONS["change"], member, "members/change.html")
@@ -202,10 +220,12 @@ async def edit_extras(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     initial = member.extras.model_dump() if member.extras else {}
     form = await page.form(ExtrasForm, member, **initial)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.members.replace_extras(id, form.extras())
             return page.redirect(f"members/{id}", EXTRAS.done)
+
     return await render_member_form(page, form, EXTRAS, member, "members/extras.html")
 
 
@@ -214,15 +234,21 @@ async def correct_entry(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     action = ACTIONS["correction"]
     form = await page.form(CorrectionForm, member, "correction")
+
     if await form.is_valid():
         with form.sending() as api:
             details = (await api.members.correct(id, form.correction())).details
             is_waiting = details and details.awaited_correction
-            waiting = _("The correction has been submitted to a second registrar.")
-            return page.redirect(f"members/{id}", waiting if is_waiting else action.done)
-    approval = await needs_approval(page)
+            waiting_message = _("The correction has been submitted to a second registrar.")
+            return page.redirect(f"members/{id}", waiting_message if is_waiting else action.done)
+
     return await render_member_form(
-        page, form, action, member, "members/correction.html", needs_approval=approval
+        page,
+        form,
+        action,
+        member,
+        "members/correction.html",
+        needs_approval=await needs_approval(page),
     )
 
 
@@ -232,6 +258,7 @@ def _present_details(member: Member) -> dict[str, Any]:
     extras = member.extras
     if not (contact and extras):
         return {}
+
     return {
         "contact_person": " ".join((extras.contact_person or "").split()) or None,
         "contact_phone": contact.contact_phone,

@@ -27,7 +27,10 @@ DISCONNECT = Action(
 
 
 class DisconnectionForm(Form):
-    """``shown`` holds the fingerprints of the webhooks that the visitor saw."""
+    """The form that disconnects a system, with a choice of webhooks to stop.
+
+    ``shown`` holds the fingerprints of the webhooks that the visitor saw.
+    """
 
     merges = False
 
@@ -42,7 +45,7 @@ class DisconnectionForm(Form):
     shown = HiddenField()
 
     def should_stop(self, webhook: Endpoint, system: Representative) -> bool:
-        """Whether the webhook is ticked, or has a URL from the system that the visitor has not seen."""
+        """Return whether the webhook is ticked, or has a URL from the system that the visitor has not seen."""
         is_unseen = _fingerprint(webhook) not in self.shown.value.split()
         return webhook.id in self.stop.value or (is_unseen and _is_set_by(system, webhook))
 
@@ -57,7 +60,10 @@ class DisconnectionForm(Form):
 async def disconnect_system(
     page: Page, member: Member, system: Representative, next_path: str
 ) -> Response:
-    """Show or handle the form. The system is removed first, so that it cannot enable its webhooks again."""
+    """Show or handle the form that removes a member's system and stops the ticked webhooks.
+
+    The system is removed first, so that it cannot enable its webhooks again.
+    """
     # A visitor who represents several members may be acting for another.
     webhooks_api = WebhooksApi(page.connection.acting_for(member.id))
     form = await page.form(DisconnectionForm, system, "removal")
@@ -123,14 +129,15 @@ def _fingerprint(webhook: Endpoint) -> str:
 
 
 def _option(webhook: Endpoint, system: Representative) -> Option:
+    """Return the checkbox for a webhook, with a hint that says who set its address."""
     if _is_set_by(system, webhook):
-        author = _("This system set the address.")
+        hint = _("This system set the address.")
     elif webhook.url_set_by == "system":
-        author = _("Another system set the address.")
+        hint = _("Another system set the address.")
     elif webhook.url_set_by == "person":
-        author = _("A person set the address.")
+        hint = _("A person set the address.")
     else:
-        author = _("It is not known who set the address. Tick it if it belongs to this system.")
+        hint = _("It is not known who set the address. Tick it if it belongs to this system.")
 
     label = " · ".join(filter(None, [webhook.description, webhook.target_url]))
-    return Option(label, author)
+    return Option(label, hint)

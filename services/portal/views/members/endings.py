@@ -101,15 +101,18 @@ async def ending_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/confirmation", methods=FORM)
 async def approve_ending(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that approves a termination, or its reversal if one has been requested."""
     ending = await page.api.endings.get(id)
     form = await page.form(ApprovalForm, ending, "confirmation")
     form.reasons.required = bool(ending.objections)
     form.reasons.is_omitted = ending.status != "awaits_confirmation" and not form.reasons.data
+
     if await form.is_valid():
         with form.sending() as api:
             is_reversed = (await api.endings.approve(id, form.reasons.value)).status == "called_off"
             done = REVERSED if is_reversed else ACTIONS["confirmation"].done
             return page.redirect(f"endings/{id}", done)
+
     return await _render_form(page, form, "confirmation", ending)
 
 
@@ -117,10 +120,12 @@ async def approve_ending(page: CurrentPage, id: str) -> Response:
 async def object_to_ending(page: CurrentPage, id: str) -> Response:
     ending = await page.api.endings.get(id)
     form = await page.form(ObjectionForm, ending, "objection")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.endings.object_to(id, form.reasons.value)
             return page.redirect(f"endings/{id}", ACTIONS["objection"].done)
+
     return await _render_form(page, form, "objection", ending)
 
 
@@ -128,10 +133,12 @@ async def object_to_ending(page: CurrentPage, id: str) -> Response:
 async def reverse_ending(page: CurrentPage, id: str) -> Response:
     ending = await page.api.endings.get(id)
     form = await page.form(ReversalForm, ending, "reversal")
+
     if await form.is_valid():
         with form.sending() as api:
             is_done = (await api.endings.reverse(id, form.evidence.value)).status == "called_off"
             return page.redirect(f"endings/{id}", REVERSED if is_done else ACTIONS["reversal"].done)
+
     return await _render_form(page, form, "reversal", ending)
 
 
@@ -139,17 +146,23 @@ async def reverse_ending(page: CurrentPage, id: str) -> Response:
 async def keep_ending(page: CurrentPage, id: str) -> Response:
     ending = await page.api.endings.get(id)
     form = await page.form(Form, ending, "reversal-retraction")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.endings.retract_reversal(id)
             return page.redirect(f"endings/{id}", ACTIONS["reversal-retraction"].done)
+
     return await _render_form(page, form, "reversal-retraction", ending)
 
 
 def stages_of(ending: Ending) -> list[Stage]:
-    """Only a termination that a registrar recorded, and that still stands, has stages."""
+    """Build the progress line.
+
+    Only a termination that a registrar recorded, and that still stands, has stages.
+    """
     if not ending.evidence or ending.entered_by_mistake or ending.status == "called_off":
         return []
+
     labels = {
         "recorded": pgettext("termination", "Recording"),
         "awaits_confirmation": pgettext("termination", "Approval"),
@@ -165,15 +178,17 @@ def _actions_of(ending: Ending) -> dict[str, Action]:
 
 
 async def _context_of(page: Page, ending: Ending) -> dict[str, Any]:
+    """Return the template variables that describe a termination."""
     reversal = ending.reversal
     people = (ending.entered_by, ending.confirmed_by, reversal.entered_by if reversal else None)
     accounts = [person.sub for person in people if person]
-    successor = [ending.successor_member_id] if ending.successor_member_id else []
+    successor_ids = [ending.successor_member_id] if ending.successor_member_id else []
+
     return {
         "ending": ending,
         "kinds": ENDING_KINDS,
         "outcomes": OUTCOMES,
-        "names": {ending.member_id: ending.name} | await page.member_names(successor),
+        "names": {ending.member_id: ending.name} | await page.member_names(successor_ids),
         "authors": await author_names(page, accounts) if accounts else {},
     }
 

@@ -1,5 +1,6 @@
 """The chart of the number of members over the years."""
 
+import math
 from collections.abc import Sequence
 from datetime import date
 
@@ -19,17 +20,23 @@ class GrowthChart:
         end = max(until, points[-1].on)
         self.years = range(points[0].on.year, end.year + 1)
         self.peak = max(1, *(point.members_count for point in points))
-        steps = (f"H{self.x(p.on)}V{100 - 95 * p.members_count / self.peak:.1f}" for p in points)
+
+        steps = (
+            f"H{self.x(point.on)}V{100 - 95 * point.members_count / self.peak:.1f}"
+            for point in points
+        )
         self.line = f"M0 100{''.join(steps)}H{self.x(end)}"
 
     def x(self, day: date) -> float:
-        passed = day.year - self.years[0] + ((day - date(day.year, 1, 1)).days + 1) / 366
-        return round(passed / len(self.years) * 1000, 1)
+        """Return the horizontal position of the end of ``day``, from 0 to 1000."""
+        day_of_year = (day - date(day.year, 1, 1)).days + 1
+        years_passed = day.year - self.years[0] + day_of_year / 366
+        return round(years_passed / len(self.years) * 1000, 1)
 
     @property
     def labelled_years(self) -> range:
-        """As many years as fit on a phone, evenly spaced and including the last."""
-        step = -(-len(self.years) // MAX_LABELS)
+        """The years that get a label: as many as fit on a phone, evenly spaced and including the last."""
+        step = math.ceil(len(self.years) / MAX_LABELS)
         return self.years[::-step]
 
 
@@ -42,5 +49,6 @@ async def growth_chart(page: Page, day: date, members_count: int) -> GrowthChart
     if chart is None:
         growth = await page.optional(page.api.members.growth())
         if growth and growth.points:
-            chart = page.site.charts[day, members_count] = GrowthChart(growth.points, day)
+            chart = GrowthChart(growth.points, day)
+            page.site.charts[day, members_count] = chart
     return chart

@@ -47,38 +47,46 @@ KIND_OF = {
 
 
 class TerminationForm(Form):
-    """A termination that a registrar records. The API would silently move a date that is too early."""
+    """Base class of the forms with which a registrar records a termination.
+
+    It rejects a date that is too early, which the API would silently move.
+    """
 
     effective_on: DateField
 
     async def allow_from(self, page: Page, *, is_withdrawal: bool) -> None:
-        """Name the earliest possible date and its reason. Call this before ``is_valid``."""
+        """Explain the earliest possible end date in the field's hint, and reject an earlier one.
+
+        Call this before ``is_valid``.
+        """
         dates = await page.api.endings.earliest()
         earliest = dates.written_withdrawal_on if is_withdrawal else dates.merger_or_dissolution_on
+
         day = page.formats.day(earliest)
         if earliest > dates.merger_or_dissolution_on:
-            why = _(
+            explanation = _(
                 "The earliest date is %(date)s, because the notice period runs from today.",
                 date=day,
             )
         else:
-            why = _(
+            explanation = _(
                 "The earliest date is %(date)s, because a membership cannot end in the past, or before the member "
                 "has had time to object.",
                 date=day,
             )
+
         self.effective_on.description = _(
-            "%(why)s Leave blank for that date. A late approval can postpone it.", why=why
+            "%(why)s Leave blank for that date. A late approval can postpone it.", why=explanation
         )
         if self.effective_on.optional and self.effective_on.value < earliest:
-            self.effective_on.process_errors = [why]
+            self.effective_on.process_errors = [explanation]
 
 
-def _end_date() -> DateField:
+def _end_date_field() -> DateField:
     return DateField(_l("Membership ends on"), required=False)
 
 
-def _official_document() -> TextField:
+def _evidence_field() -> TextField:
     return TextField(
         _l("Supporting document"),
         _l("Its name or reference number, such as the registration authority’s notice."),
@@ -98,7 +106,7 @@ class WrittenWithdrawalForm(TerminationForm):
         _l("It is saved as a note, and can be in the past."),
         required=False,
     )
-    effective_on = _end_date()
+    effective_on = _end_date_field()
 
     @property
     def letter(self) -> str:
@@ -116,28 +124,30 @@ class MergerForm(TerminationForm):
         _l("Surviving member"),
         _l("The member that absorbed this one. Enter its name, or part of it."),
     )
-    evidence = _official_document()
-    effective_on = _end_date()
+    evidence = _evidence_field()
+    effective_on = _end_date_field()
 
 
 class DissolutionForm(TerminationForm):
-    evidence = _official_document()
+    evidence = _evidence_field()
     dissolved_on = DateField(
         _l("Date of dissolution"),
         _l("The date in the document. It can be in the past."),
         required=False,
     )
-    effective_on = _end_date()
+    effective_on = _end_date_field()
 
 
 @router.api_route("/{id}/withdrawal", methods=FORM)
 async def withdraw(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(WithdrawalForm, member, "withdrawal")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.members.withdraw(id, form.effective_on.optional)
             return page.redirect(f"members/{id}", ACTIONS["withdrawal"].done)
+
     return await _render_withdrawal(page, form, "withdrawal", member)
 
 
@@ -146,11 +156,13 @@ async def record_withdrawal(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(WrittenWithdrawalForm, member, "written-withdrawal")
     await form.allow_from(page, is_withdrawal=True)
+
     if await form.is_valid():
         with form.sending() as api:
             day = form.effective_on.optional
             changed = await api.members.record_withdrawal(id, form.letter, day)
-            return _to_termination(page, changed, "written-withdrawal")
+            return _redirect_to_termination(page, changed, "written-withdrawal")
+
     return await _render_withdrawal(page, form, "written-withdrawal", member)
 
 
@@ -160,12 +172,14 @@ async def record_merger(page: CurrentPage, id: str) -> Response:
     form = await page.form(MergerForm, member, "merger")
     form.successor.excluded = id
     await form.allow_from(page, is_withdrawal=False)
+
     if await form.is_valid():
         with form.sending() as api:
             changed = await api.members.merge(
                 id, form.successor.member_id, form.evidence.value, form.effective_on.optional
             )
-            return _to_termination(page, changed, "merger")
+            return _redirect_to_termination(page, changed, "merger")
+
     return await _render_termination(page, form, "merger", member)
 
 
@@ -174,20 +188,24 @@ async def record_dissolution(page: CurrentPage, id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(DissolutionForm, member, "dissolution")
     await form.allow_from(page, is_withdrawal=False)
+
     if await form.is_valid():
         with form.sending() as api:
             changed = await api.members.dissolve(
                 id, form.evidence.value, form.effective_on.optional, form.dissolved_on.optional
             )
-            return _to_termination(page, changed, "dissolution")
+            return _redirect_to_termination(page, changed, "dissolution")
+
     return await _render_termination(page, form, "dissolution", member)
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
+    """Confirm and carry out an action without input: cancelling a termination, or discarding or approving a correction."""
     member = await page.api.members.get(id)
     retracted = RETRACTIONS.get(action)
     form = await page.form(Form, member, action)
+
     if await form.is_valid():
         with form.sending() as api:
             if retracted:
@@ -195,11 +213,17 @@ async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Re
             else:
                 await api.members.approve_correction(id)
             return page.redirect(f"members/{id}", ACTIONS[action].done)
+
     details = member.details
     kind = KIND_OF.get(retracted or "")
-    endings = [one for one in details.announced_endings if one.kind == kind] if details else []
+    endings = (
+        [ending for ending in details.announced_endings if ending.kind == kind] if details else []
+    )
     correction = details.awaited_correction if details and not kind else None
-    others = [*(e.successor_member_id for e in endings), correction and correction.exchanged_with]
+    other_member_ids = [ending.successor_member_id for ending in endings]
+    if correction:
+        other_member_ids.append(correction.exchanged_with)
+
     return await render_member_form(
         page,
         form,
@@ -209,26 +233,35 @@ async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Re
         endings=endings,
         ending_kinds=ENDING_KINDS,
         correction=correction,
-        names=await page.member_names(id for id in others if isinstance(id, str)),
+        names=await page.member_names(
+            other_id for other_id in other_member_ids if other_id is not None
+        ),
     )
 
 
-def _to_termination(page: Page, member: Member, action: str) -> Response:
+def _redirect_to_termination(page: Page, member: Member, action: str) -> Response:
     """Go to the termination that has just been recorded, or to the member if it took effect at once."""
     announced = member.details.announced_endings if member.details else []
-    paths = (f"endings/{one.id}" for one in announced if one.kind == KIND_OF[action])
+    paths = (f"endings/{ending.id}" for ending in announced if ending.kind == KIND_OF[action])
     return page.redirect(next(paths, f"members/{member.id}"), ACTIONS[action].done)
 
 
 async def _render_termination(page: Page, form: Form, action: str, member: Member) -> Response:
-    approval = await needs_approval(page)
     return await render_member_form(
-        page, form, ACTIONS[action], member, "members/form.html", needs_approval=approval
+        page,
+        form,
+        ACTIONS[action],
+        member,
+        "members/form.html",
+        needs_approval=await needs_approval(page),
     )
 
 
 async def _render_withdrawal(page: Page, form: Form, action: str, member: Member) -> Response:
-    """Show what is still open. A service that is unavailable must not keep a member from leaving."""
+    """Render a withdrawal form with the member's open matters.
+
+    A service that is unavailable must not keep a member from leaving.
+    """
     history = await page.api.members.history(member.id)
     return await render_member_form(
         page,

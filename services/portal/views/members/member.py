@@ -24,6 +24,7 @@ router = APIRouter(prefix="/members")
 
 @router.get("/{id}")
 async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> Response:
+    """Show a member with all that the visitor may see of it. ``acts_at`` is the cursor of the audit log."""
     member, history, sectors, audit_log, is_clear, _pending = await asyncio.gather(
         page.api.members.get(id),
         page.api.members.history(id),
@@ -38,8 +39,13 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         _announced_endings(page, member),
         page.member_names(_other_members(member)),
     )
-    authors = [one.subject.sub for one in audit_log.items] if audit_log else []
-    accounts = await page.officer_names(authors) if authors else {}
+
+    author_accounts = [entry.subject.sub for entry in audit_log.items] if audit_log else []
+    officer_names = await page.officer_names(author_accounts) if author_accounts else {}
+    representative_names = {
+        person.subject.sub: person.name for person in people or () if person.name
+    }
+
     return await page.render(
         "members/member.html",
         member=member,
@@ -53,7 +59,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
         endings=endings,
         ending_kinds=ENDING_KINDS,
         audit_log=audit_log,
-        authors=accounts | {one.subject.sub: one.name for one in people or () if one.name},
+        authors=officer_names | representative_names,
         operation_label=operation_label,
         certificates=certificates.offered(page, member, history, is_clear=is_clear),
         actions=ACTIONS,
@@ -63,7 +69,7 @@ async def member_page(page: PublicPage, id: str, acts_at: str | None = None) -> 
 
 @router.get("/{id}/representatives/{representative_id}")
 async def representative_page(page: OfflinePage, id: str, representative_id: str) -> Response:  # noqa: ARG001 - a path parameter
-    """Messages and deadlines link to an authorization, which is shown on the member's page."""
+    """Redirect to the member's page, which shows the authorizations that messages and deadlines link to."""
     return RedirectResponse(f"/{page.language}/members/{quote(id, safe='')}")
 
 
@@ -90,13 +96,17 @@ async def _announced_endings(page: Page, member: Member) -> dict[str, Ending]:
     """Return the coming terminations that have a page, by id. A member's own withdrawal has none."""
     if not (member.details and (page.has_role("registrar") or manages(page, member.id))):
         return {}
-    calls = (page.api.endings.get(one.id) for one in member.details.announced_endings)
-    return {one.id: one for one in await asyncio.gather(*map(page.optional, calls)) if one}
+
+    calls = (page.api.endings.get(ending.id) for ending in member.details.announced_endings)
+    endings = await asyncio.gather(*map(page.optional, calls))
+    return {ending.id: ending for ending in endings if ending}
 
 
 def _other_members(member: Member) -> list[str]:
+    """Return the ids of the other members that the page names: successors, and one whose credit code is to be swapped."""
     if not (details := member.details):
         return []
+
     ids = [
         *(period.successor_member_id for period in details.periods),
         *(ending.successor_member_id for ending in details.announced_endings),

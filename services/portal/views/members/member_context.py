@@ -36,7 +36,7 @@ def acts_for(page: Page, member_id: str) -> bool:
 
 
 def manages(page: Page, member_id: str) -> bool:
-    """Whether the visitor acts for this member with full permissions, even if the member has left."""
+    """Return whether the visitor acts for this member with full permissions, even if the member has left."""
     return acts_for(page, member_id) and page.may("all")
 
 
@@ -47,28 +47,30 @@ async def rules_of(page: Page) -> dict[str, Ratio | Term]:
 
 
 async def needs_approval(page: Page) -> bool:
-    """Whether two-person approval is on. If the rules cannot be read, this assumes that it is."""
+    """Return whether two-person approval is on. If the rules cannot be read, assume that it is."""
     share = (await rules_of(page)).get(TWO_PERSON_RULE)
     return not isinstance(share, Ratio) or is_on(TWO_PERSON_RULE, share)
 
 
 async def lacks_second_registrar(page: Page) -> bool:
-    """Whether two-person approval is on, although the association is known to have only one registrar."""
+    """Return whether two-person approval is on, although the association is known to have only one registrar."""
     if not (page.site.signs_in_by_mail and await needs_approval(page)):
         return False
+
     staff = await Optionals().items(page.api.officers.listing())
-    return sum("registrar" in (one.roles or ()) for one in staff) == 1
+    registrars = [officer for officer in staff if "registrar" in (officer.roles or ())]
+    return len(registrars) == 1
 
 
 async def author_names(page: Page, accounts: Iterable[str]) -> dict[str, str]:
-    """Look up registrars' names. An approver should know if the author of an entry has left the association."""
+    """Return registrars' names by account, marking those who have left the association, as an approver should know."""
     names = await page.officer_names(accounts)
-    former = page.site.officers.former
+    former_account_hashes = page.site.officers.former
     return {
-        sub: _("%(name)s (no longer in office)", name=name)
-        if sha256(sub.encode()).hexdigest() in former
+        account: _("%(name)s (no longer in office)", name=name)
+        if sha256(account.encode()).hexdigest() in former_account_hashes
         else name
-        for sub, name in names.items()
+        for account, name in names.items()
     }
 
 

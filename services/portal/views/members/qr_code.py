@@ -40,11 +40,18 @@ def _pack(original: str, keys: Sequence[LogKey], proof: str) -> str:
 
     The lines before the proof's index are left out, because the page computes them from the certificate.
     """
-    path, _, signatures = proof[proof.index("\nindex ") + 1 :].rpartition("\n\n")
-    signed = {_signer_of(line): line for line in signatures.splitlines()}
+    inclusion_path, _, signatures = proof[proof.index("\nindex ") + 1 :].rpartition("\n\n")
+    signature_lines = {_signer_of(line): line for line in signatures.splitlines()}
     verifiers = {tuple(key.verifier.split("+", 2)[:2]): key.verifier for key in keys}
-    signers = [signer for signer in signed if signer in verifiers]
-    lines = [original, *(verifiers[s] for s in signers), path, "", *(signed[s] for s in signers)]
+    signers = [signer for signer in signature_lines if signer in verifiers]
+
+    lines = [
+        original,
+        *(verifiers[signer] for signer in signers),
+        inclusion_path,
+        "",
+        *(signature_lines[signer] for signer in signers),
+    ]
     compressor = zlib.compressobj(9, wbits=RAW_DEFLATE)
     packed = compressor.compress("\n".join([*lines, ""]).encode()) + compressor.flush()
     return base64.b32encode(packed).decode().rstrip("=")

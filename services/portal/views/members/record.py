@@ -43,7 +43,7 @@ SHEETS = {
 
 @router.get("/{id}/record")
 async def record_page(page: CurrentPage, id: str) -> Response:
-    sources, today = await _read(page, id)
+    sources, today = await _read_record(page, id)
     return await page.render(
         "members/record.html",
         member=sources.member,
@@ -58,17 +58,20 @@ async def record_page(page: CurrentPage, id: str) -> Response:
 
 @router.get("/{id}/record.xlsx")
 async def record_workbook(page: CurrentPage, id: str) -> Response:
-    sources, today = await _read(page, id)
+    """Send a member's record as an Excel file. Fail if any part of it could not be loaded."""
+    sources, today = await _read_record(page, id)
     if page.optional.failed:  # the member keeps this file, so it must be complete
         raise Refused(HTTPStatus.SERVICE_UNAVAILABLE, {"code": "unavailable"})
+
     zone = page.site.zone
     tables = Tables(
         sources,
-        date.isoformat,
-        lambda at: f"{at.astimezone(zone):%Y-%m-%d %H:%M}",
+        day=date.isoformat,
+        moment=lambda instant: f"{instant.astimezone(zone):%Y-%m-%d %H:%M}",
         with_accounts=True,
     )
     content = await asyncio.to_thread(as_workbook, _sheets(tables.parts()), wide=4, width=40)
+
     title = _("Membership record")
     name = f"{title} {localized(sources.member.name)} {today}.xlsx"
     return page.download(content, name, XLSX)
@@ -80,7 +83,8 @@ async def load_parts(page: Page, member: Member, history: History) -> list[Part]
     return Tables(sources, page.formats.day, page.formats.moment).parts()
 
 
-async def _read(page: Page, id: str) -> tuple[Sources, date]:
+async def _read_record(page: Page, id: str) -> tuple[Sources, date]:
+    """Return the sources of a member's record, and today's date according to the register."""
     member, history, register = await asyncio.gather(
         page.api.members.get(id), page.api.members.history(id), page.api.public.register()
     )
@@ -88,10 +92,12 @@ async def _read(page: Page, id: str) -> tuple[Sources, date]:
 
 
 def _sheets(parts: Sequence[Part]) -> dict[str, Table]:
+    """Return the headings and rows of each sheet, by its name. The last row holds the table's note."""
     sheets: dict[str, Table] = {}
     for part in parts:
         zh, en = SHEETS[part.key]
         name, *headings = localized(Text(zh=zh, en=en)).split("|")
         width = len(part.lines[0].cells) if part.lines else len(headings)
-        sheets[name] = headings[:width], [*(line.cells for line in part.lines), [part.note]]
+        rows = [*(line.cells for line in part.lines), [part.note]]
+        sheets[name] = (headings[:width], rows)
     return sheets

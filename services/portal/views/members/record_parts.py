@@ -106,78 +106,104 @@ class Tables:
 
     def parts(self) -> list[Part]:
         """Return all tables, starting with what is still open."""
-        s = self.sources
-        has_left = s.is_own and s.member.status == "ceased"
+        sources = self.sources
+        has_left = sources.is_own and sources.member.status == "ceased"
         # Only the member can read its deadlines, and some services refuse them to a former member.
-        open_lists = [*s.matters.values(), *s.petitions, *([] if has_left else s.deadlines)]
-        earlier_circulars = _(
+        open_lists = [
+            *sources.matters.values(),
+            *sources.petitions,
+            *([] if has_left else sources.deadlines),
+        ]
+
+        former_member_note = _(
             "A former member sees only the circulars that it received, not those from before it joined or after "
             "it left. Ask the secretariat for earlier ones."
         )
-        votes = _("Until a ballot is counted, only the member itself sees its vote.")
-        acts = _(
+        votes_note = _("Until a ballot is counted, only the member itself sees its vote.")
+        acts_note = _(
             "Votes are listed above, and steps in disputes and cases are in their own histories. "
             "Reading messages and confirming receipt are not listed."
         )
+
         return [
-            _part("open", self._open(), open_lists),
-            _part("periods", self._periods(), []),
-            _part("names", self._names(), []),
-            _part("votes", self._votes(), [s.votes], votes),
-            _part("results", self._results(), [s.results]),
-            _part("circulars", self._circulars(), [s.circulars], earlier_circulars * has_left),
-            _part("certificates", self._certificates(), [s.certificates, s.clearances]),
-            _part("acts", self._acts(), s.audit_logs, acts),
+            _part("open", self._open_business(), source_lists=open_lists),
+            _part("periods", self._periods(), source_lists=[]),
+            _part("names", self._names(), source_lists=[]),
+            _part("votes", self._votes(), source_lists=[sources.votes], note=votes_note),
+            _part("results", self._results(), source_lists=[sources.results]),
+            _part(
+                "circulars",
+                self._circulars(),
+                source_lists=[sources.circulars],
+                note=former_member_note if has_left else "",
+            ),
+            _part(
+                "certificates",
+                self._certificates(),
+                source_lists=[sources.certificates, sources.clearances],
+            ),
+            _part("acts", self._audit_entries(), source_lists=sources.audit_logs, note=acts_note),
         ]
 
-    def _open(self) -> Iterator[Line]:
-        """A matter with several deadlines shows the earliest in its own line."""
-        deadlines = sorted(_joined(self.sources.deadlines), key=lambda one: one.ends_at)
-        for line in self._matters():
-            due = next((one for one in deadlines if path_of(one.url) == line.path), None)
+    def _open_business(self) -> Iterator[Line]:
+        """Yield a row for each open matter with its earliest deadline, then a row for each remaining deadline."""
+        deadlines = sorted(_flatten(self.sources.deadlines), key=lambda deadline: deadline.ends_at)
+        for line in self._open_matters():
+            due = next(
+                (deadline for deadline in deadlines if path_of(deadline.url) == line.path), None
+            )
             if due is None:
                 yield line
                 continue
+
             deadlines.remove(due)
             title, kind, status, _no_date = line.cells
-            when = f"{self._due_on(due)} {_name_of(due)}".strip()
-            yield Line((title, kind, _overdue(due) or status, when), line.path)
+            due_text = f"{self._due_on(due)} {_deadline_name(due)}".strip()
+            yield Line((title, kind, _overdue_label(due) or status, due_text), line.path)
+
         for due in deadlines:
             path = path_of(due.url)
             title = localized(Text(zh=due.title_zh, en=due.title_en))
             reference = short_id(path) if path.startswith(_MATTER_PATHS) else ""
-            title = f"{title} {reference}".strip() or _name_of(due)
-            yield Line((title, _name_of(due), _overdue(due), self._due_on(due)), path)
+            title = f"{title} {reference}".strip() or _deadline_name(due)
+            yield Line((title, _deadline_name(due), _overdue_label(due), self._due_on(due)), path)
 
     def _due_on(self, due: Due) -> str:
         return "" if due.then == "second_officer" else self.day(due.due_on)
 
-    def _matters(self) -> Iterator[Line]:
-        s = self.sources
-        for ending in s.member.details.announced_endings if s.member.details else ():
+    def _open_matters(self) -> Iterator[Line]:
+        """Yield a row for each announced termination, unfinished matter and open question or request of the member."""
+        sources = self.sources
+        for ending in sources.member.details.announced_endings if sources.member.details else ():
             title = str(ENDING_KINDS.get(ending.kind, ending.kind))
             yield Line((title, _("End of membership"), "", self.day(ending.effective_on)))
+
         for kind, statuses in OPEN_STATUSES.items():
-            for one in s.matters[kind] or ():
-                if one.status in statuses:
+            for matter in sources.matters[kind] or ():
+                if matter.status in statuses:
                     # The title that staff see can come from an entry that the member may not read.
-                    title = f"{one.title or '' if s.is_own else ''} {short_id(one.id)}".strip()
-                    cells = title, str(MATTER_KINDS[kind]), str(statuses[one.status]), ""
-                    yield Line(cells, path_of(one.url))
-        for petition in _joined(s.petitions):
-            if petition.member_id == s.member.id:
+                    visible_title = matter.title if sources.is_own else None
+                    title = f"{visible_title or ''} {short_id(matter.id)}".strip()
+                    cells = title, str(MATTER_KINDS[kind]), str(statuses[matter.status]), ""
+                    yield Line(cells, path_of(matter.url))
+
+        for petition in _flatten(sources.petitions):
+            if petition.member_id == sources.member.id:
                 status = str(PETITION_STATUSES.get(petition.status, ""))
                 cells = petition.title, _("Question or request"), status, ""
                 yield Line(cells, path_of(petition.url))
 
     def _periods(self) -> Iterator[Line]:
-        """There is a third column if the visitor may see how a membership ended."""
+        """Yield a row for each period of membership.
+
+        There is a third column if the visitor may see how a membership ended.
+        """
         details = self.sources.member.details
-        endings = (
-            ["mistake" if one.entered_by_mistake else one.ending for one in details.periods]
-            if details
-            else []
-        )
+        full_periods = details.periods if details else []
+        endings = [
+            "mistake" if period.entered_by_mistake else period.ending for period in full_periods
+        ]
+
         for position, period in enumerate(self.sources.history.periods):
             cells = [
                 self.day(period.opened_on),
@@ -188,97 +214,115 @@ class Tables:
             yield Line(cells)
 
     def _names(self) -> Iterator[Line]:
-        """The history also has an entry for each change of sectors, which this leaves out."""
-        before = None
-        for one in self.sources.history.names:
-            if one.name != before:
-                yield Line((self.day(one.valid_from), one.name.zh or "", one.name.en or ""))
-            before = one.name
+        """Yield a row for each name that the member has had.
+
+        The history also has an entry for each change of sectors, which this leaves out.
+        """
+        previous_name = None
+        for entry in self.sources.history.names:
+            if entry.name != previous_name:
+                yield Line((self.day(entry.valid_from), entry.name.zh or "", entry.name.en or ""))
+            previous_name = entry.name
 
     def _votes(self) -> Iterator[Line]:
-        for one in self.sources.votes or ():
-            title = localized(Text(zh=one.title_zh, en=one.title_en))
-            choice = str(CHOICES.get(one.choice, one.choice))
-            cells = title, self._time(one.acted_at), choice, self._person(one.subject)
-            yield Line(cells, path_of(one.url) if self.sources.reads_proposals else "")
+        for vote in self.sources.votes or ():
+            title = localized(Text(zh=vote.title_zh, en=vote.title_en))
+            choice = str(CHOICES.get(vote.choice, vote.choice))
+            cells = title, self._time(vote.acted_at), choice, self._person(vote.subject)
+            yield Line(cells, path_of(vote.url) if self.sources.reads_proposals else "")
 
     def _results(self) -> Iterator[Line]:
-        for one in self.sources.results or ():
-            measure = str(MEASURES.get(one.measure or "", ""))
-            summary = localized(Text(zh=one.summary_zh, en=one.summary_en))
-            cells = str(one.number), self._time(one.published_at), measure, summary
-            yield Line(cells, path_of(one.url))
+        for result in self.sources.results or ():
+            measure = str(MEASURES.get(result.measure or "", ""))
+            summary = localized(Text(zh=result.summary_zh, en=result.summary_en))
+            cells = str(result.number), self._time(result.published_at), measure, summary
+            yield Line(cells, path_of(result.url))
 
     def _circulars(self) -> Iterator[Line]:
-        for one in self.sources.circulars or ():
+        for circular in self.sources.circulars or ():
             marks = (
-                _("Partly withdrawn") if one.blocked else "",
-                _("Corrected later") if one.corrected_by else "",
-                _("Corrects an earlier circular") if one.corrects else "",
+                _("Partly withdrawn") if circular.blocked else "",
+                _("Corrected later") if circular.corrected_by else "",
+                _("Corrects an earlier circular") if circular.corrects else "",
             )
             remark = _(", ").join(filter(None, marks))
-            cells = localized(one.title), one.number or "", self._time(one.issued_at), remark
-            yield Line(cells, path_of(one.url))
+            cells = (
+                localized(circular.title),
+                circular.number or "",
+                self._time(circular.issued_at),
+                remark,
+            )
+            yield Line(cells, path_of(circular.url))
 
     def _certificates(self) -> Iterator[Line]:
+        """Yield a row for each issued certificate of any kind, latest first."""
         present = _("Certificate of membership")
         past = _("Certificate of past membership")
         issued = [
-            *(
-                (c.issued_at, past if c.ended_on else present, c.url)
-                for c in self.sources.certificates or ()
-            ),
-            *(
-                (c.issued_at, _("No-violation certificate"), c.url)
-                for c in self.sources.clearances or ()
-            ),
+            (certificate.issued_at, past if certificate.ended_on else present, certificate.url)
+            for certificate in self.sources.certificates or ()
         ]
+        issued += [
+            (clearance.issued_at, _("No-violation certificate"), clearance.url)
+            for clearance in self.sources.clearances or ()
+        ]
+
         for issued_at, title, url in sorted(issued, reverse=True):
             yield Line((title, self._time(issued_at)), path_of(url))
 
-    def _acts(self) -> Iterator[Line]:
-        for one in sorted(_joined(self.sources.audit_logs), key=lambda act: act.id, reverse=True):
-            label = operation_label(one.operation)
-            yield Line((label, self._time(one.at), self._person(one.subject)))
+    def _audit_entries(self) -> Iterator[Line]:
+        for entry in sorted(
+            _flatten(self.sources.audit_logs), key=lambda entry: entry.id, reverse=True
+        ):
+            label = operation_label(entry.operation)
+            yield Line((label, self._time(entry.at), self._person(entry.subject)))
 
     def _person(self, subject: Subject | None) -> str:
+        """Return the name of the representative with this account, or the account if the name is unknown."""
         if subject is None:
             return ""
+
         people = reversed(self.sources.representatives or ())
-        name = next((one.name for one in people if one.subject.sub == subject.sub), "")
-        return f"{name} ({subject.sub})" if name and self.with_accounts else name or subject.sub
+        name = next((person.name for person in people if person.subject.sub == subject.sub), "")
+        if name and self.with_accounts:
+            return f"{name} ({subject.sub})"
+        return name or subject.sub
 
     def _time(self, instant: datetime | None) -> str:
         return self.moment(instant) if instant else ""
 
 
-def _part(key: str, lines: Iterable[Line], lists: Sequence[object], note: str = "") -> Part:
-    listed = list(lines)
-    is_complete = all(one is not None for one in lists)
+def _part(key: str, lines: Iterable[Line], source_lists: Sequence[object], note: str = "") -> Part:
+    """Build a table whose note says if it is empty or incomplete. It is incomplete if any source list is None."""
+    rows = list(lines)
+    is_complete = all(source is not None for source in source_lists)
     if not is_complete:
-        state = _("There may be more: you cannot see all of this, or it could not be loaded.")
+        completeness = _(
+            "There may be more: you cannot see all of this, or it could not be loaded."
+        )
     else:
-        state = "" if listed else _("There are none.")
+        completeness = "" if rows else _("There are none.")
+
     separator = " " if current_language.get() == "en" else ""
     return Part(
         key=key,
-        lines=listed,
+        lines=rows,
         is_complete=is_complete,
-        note=separator.join(filter(None, (state, note))),
+        note=separator.join(filter(None, (completeness, note))),
         remark=note,
     )
 
 
-def _joined(lists: Iterable[list[T] | None]) -> list[T]:
-    return [item for items in lists for item in items or ()]
+def _flatten(lists: Iterable[list[T] | None]) -> list[T]:
+    return [record for records in lists for record in records or ()]
 
 
-def _name_of(due: Due) -> str:
+def _deadline_name(due: Due) -> str:
     if name := DEADLINES.get(due.rule):
         return str(name)
     rule = RULE_NAMES.get(due.rule)
     return localized(Text(zh=rule.zh, en=rule.en)) if rule else _("Deadline")
 
 
-def _overdue(due: Due) -> str:
+def _overdue_label(due: Due) -> str:
     return _("Overdue") if due.then == WAITING else ""

@@ -37,7 +37,9 @@ MATTER_READERS: dict[MatterKind, tuple[str, ...]] = {
 
 @dataclass(frozen=True)
 class Sources:
-    """A list is None if the visitor may not read it, or if its service is unavailable.
+    """The data from all services that makes up a member's record.
+
+    A list is None if the visitor may not read it, or if its service is unavailable.
 
     ``is_own`` is true if the visitor acts for this member.
     """
@@ -59,6 +61,7 @@ class Sources:
 
 
 async def read_sources(page: Page, member: Member, history: History) -> Sources:
+    """Read all lists about a member concurrently, skipping those that the visitor may not see."""
     id = member.id
     api = page.api.member_record
     is_own = acts_for(page, member.id)
@@ -69,11 +72,11 @@ async def read_sources(page: Page, member: Member, history: History) -> Sources:
         # For a representative of another member, most of these lists would be about that other member.
         return await page.optional(all_pages(listing)) if is_own or page.has_role(*roles) else None
 
-    async def deadlines(service: Service) -> list[Due] | None:
-        found = await page.optional(api.deadlines(service)) if is_own else None
-        return found.items if found else None
+    async def read_deadlines(service: Service) -> list[Due] | None:
+        agenda = await page.optional(api.deadlines(service)) if is_own else None
+        return agenda.items if agenda else None
 
-    lists = asyncio.gather(
+    single_reads = asyncio.gather(
         read(partial(page.api.representatives.listing, id), "registrar"),
         read(partial(api.votes, id), "public", "signed-in"),
         read(partial(api.results, id), "case_officer", "authority"),
@@ -81,19 +84,39 @@ async def read_sources(page: Page, member: Member, history: History) -> Sources:
         read(partial(page.api.certificates.listing, id), "registrar"),
         read(partial(page.api.certificates.clearances, id), "case_officer"),
     )
-    matters = (read(partial(api.matters, k, id), *roles) for k, roles in MATTER_READERS.items())
-    petitions = (read(partial(api.petitions, s), "secretary") for s in ("submitted", "forwarded"))
-    audit_logs = (
+    matter_reads = (
+        read(partial(api.matters, kind, id), *roles) for kind, roles in MATTER_READERS.items()
+    )
+    petition_reads = (
+        read(partial(api.petitions, status), "secretary") for status in ("submitted", "forwarded")
+    )
+    audit_log_reads = (
         read(partial(api.audit_log, service, id), "secretary", "registrar", "authority")
         for service in get_args(AuditedService)
     )
-    found = await asyncio.gather(
-        lists,
-        asyncio.gather(*matters),
-        asyncio.gather(*petitions),
-        asyncio.gather(*map(deadlines, get_args(Service))),
-        asyncio.gather(*audit_logs),
+    single_lists, matters, petitions, deadlines, audit_logs = await asyncio.gather(
+        single_reads,
+        asyncio.gather(*matter_reads),
+        asyncio.gather(*petition_reads),
+        asyncio.gather(*map(read_deadlines, get_args(Service))),
+        asyncio.gather(*audit_log_reads),
     )
-    by_kind = dict(zip(MATTER_READERS, found[1], strict=True))
+
+    representatives, votes, results, circulars, certificates, clearances = single_lists
     reads_proposals = page.may("vote") or page.has_role("secretary", "ballot_officer", "authority")
-    return Sources(member, history, is_own, reads_proposals, *found[0], by_kind, *found[2:])
+    return Sources(
+        member=member,
+        history=history,
+        is_own=is_own,
+        reads_proposals=reads_proposals,
+        representatives=representatives,
+        votes=votes,
+        results=results,
+        circulars=circulars,
+        certificates=certificates,
+        clearances=clearances,
+        matters=dict(zip(MATTER_READERS, matters, strict=True)),
+        petitions=petitions,
+        deadlines=deadlines,
+        audit_logs=audit_logs,
+    )

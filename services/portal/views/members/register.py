@@ -45,6 +45,7 @@ async def _filters(
 async def member_list(
     page: PublicPage, filters: Annotated[Filters, Depends(_filters)], cursor: str | None = None
 ) -> Response:
+    """Show the register. The growth chart is left out for staff, searches and the list of former members."""
     summary, members, former, positions, sectors = await asyncio.gather(
         page.api.members.summary(filters.as_of),
         page.api.members.listing(filters, cursor),
@@ -52,9 +53,11 @@ async def member_list(
         _positions(page),
         page.site.texts.sectors(),
     )
+
     chart = None
     if not (page.visitor.roles or filters.q or filters.status == "ceased"):
         chart = await growth_chart(page, summary.as_of, summary.members_count)
+
     return await page.render(
         "members/list.html",
         summary=summary,

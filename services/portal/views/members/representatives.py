@@ -130,11 +130,11 @@ class InvitationForm(Form):
     def authorization(self, zone: ZoneInfo) -> Authorization:
         kind = self.kind.value
         last_day = self.valid_until.optional
-        fixed = {"all": ["all"], "legal_representative": ["all"], "machine": ["circulars"]}
+        fixed_scopes = {"all": ["all"], "legal_representative": ["all"], "machine": ["circulars"]}
         return Authorization(
             kind="entrusted" if kind == "all" else kind,
             name=self.name.value,
-            scopes=fixed.get(kind, self.scopes.value),
+            scopes=fixed_scopes.get(kind, self.scopes.value),
             valid_until=_end_of(last_day, zone) if last_day else None,
         )
 
@@ -193,10 +193,12 @@ async def invite_colleague(page: CurrentPage, id: str) -> Response:
     form = await page.form(InvitationForm, member, "representatives")
     kinds = _kinds_offered(page, await _all_representatives(page, id))
     form.kind.choices = {key: option for key, option in kinds.items() if key != "machine"}
+
     if await form.is_valid():
         with form.sending() as api:
             invitation = await api.representatives.invite(id, form.authorization(page.site.zone))
             return await page.render("members/invited.html", member=member, invitation=invitation)
+
     return await render_member_form(page, form, INVITE, member, "members/invite.html")
 
 
@@ -204,14 +206,19 @@ async def invite_colleague(page: CurrentPage, id: str) -> Response:
 async def cancel_invitation(page: CurrentPage, id: str, invitation_id: str) -> Response:
     member = await page.api.members.get(id)
     form = await page.form(Form, member, "representatives")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.representatives.withdraw_invitation(id, invitation_id)
             return page.redirect(_path_after_removal(member), CANCEL_INVITATION.done)
+
     invitations = await all_pages(partial(page.api.representatives.invitations, id))
-    invitation = next((one for one in invitations if one.id == invitation_id), None)
+    invitation = next(
+        (candidate for candidate in invitations if candidate.id == invitation_id), None
+    )
     if invitation is None:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     return await render_member_form(
         page, form, CANCEL_INVITATION, member, "members/invitation.html", invitation=invitation
     )
@@ -219,12 +226,16 @@ async def cancel_invitation(page: CurrentPage, id: str, invitation_id: str) -> R
 
 @router.api_route("/{id}/representatives", methods=FORM)
 async def add_representative(page: CurrentPage, id: str, renew: str = "") -> Response:
-    """``renew`` is the id of an expiring authorization, which the new one continues."""
+    """Show or handle the form that appoints a representative by account.
+
+    ``renew`` is the id of an expiring authorization, which the new one continues.
+    """
     member, people = await asyncio.gather(page.api.members.get(id), _all_representatives(page, id))
     zone = page.site.zone
-    initial = next((_renewal_of(one, zone) for one in people if one.id == renew), {})
+    initial = next((_renewal_of(person, zone) for person in people if person.id == renew), {})
     form = await page.form(AppointmentForm, member, "representatives", **initial)
     form.kind.choices = _kinds_offered(page, people)
+
     if await form.is_valid():
         with form.sending() as api:
             start = form.valid_from.value.replace(tzinfo=zone) if form.valid_from.data else None
@@ -232,6 +243,7 @@ async def add_representative(page: CurrentPage, id: str, renew: str = "") -> Res
                 id, form.authorization(zone), form.account.value, form.issuer.value, start
             )
             return page.redirect(f"members/{id}", APPOINT.done)
+
     return await render_member_form(page, form, APPOINT, member, "members/appoint.html")
 
 
@@ -242,10 +254,12 @@ async def remove_representative(page: CurrentPage, id: str, representative_id: s
         return await disconnect_system(page, member, person, _path_after_removal(member))
 
     form = await page.form(Form, person, "removal")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.representatives.remove(id, representative_id)
             return page.redirect(_path_after_removal(member), ACTIONS["removal"].done)
+
     return await _render_person_form(page, form, "removal", member, person)
 
 
@@ -254,11 +268,13 @@ async def set_reading(page: CurrentPage, id: str, representative_id: str) -> Res
     member, system = await _member_and_person(page, id, representative_id)
     reads = "all" if system.reads_all else "circulars"
     form = await page.form(ReadingForm, system, "reading", reads=reads)
+
     if await form.is_valid():
         with form.sending() as api:
             reads_all = form.reads.value == "all"
             await api.representatives.set_reading(id, representative_id, reads_all=reads_all)
             return page.redirect(f"members/{id}", ACTIONS["reading"].done)
+
     return await _render_person_form(page, form, "reading", member, system)
 
 
@@ -267,26 +283,31 @@ async def revoke_authorization(page: CurrentPage, id: str, representative_id: st
     member, person = await _member_and_person(page, id, representative_id)
     evidence = person.revocation.evidence if person.revocation else ""
     form = await page.form(RevocationForm, person, "revocation", evidence=evidence)
+
     if await form.is_valid():
         with form.sending() as api:
-            after = await api.representatives.revoke(id, representative_id, form.evidence.value)
-            waiting = _("The revocation has been submitted to a second registrar.")
-            done = ACTIONS["revocation"].done if after.status == "ended" else waiting
+            updated = await api.representatives.revoke(id, representative_id, form.evidence.value)
+            waiting_message = _("The revocation has been submitted to a second registrar.")
+            done = ACTIONS["revocation"].done if updated.status == "ended" else waiting_message
             return page.redirect(f"members/{id}", done)
+
     return await _render_person_form(page, form, "revocation", member, person)
 
 
 @router.api_route("/{id}/takeover", methods=FORM)
 async def complete_takeover(page: CurrentPage, id: str) -> Response:
+    """Let a new legal representative review and confirm the inherited representatives, invitations and webhooks."""
     member = await page.api.members.get(id)
     action = actions.ACTIONS["takeover"]
     form = await page.form(Form, member, "takeover")
     if not acts_for(page, id):  # the API lists only the webhooks of the member acted for
         return await page.render("members/switch.html", member=member, action=action)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.members.complete_takeover(id)
             return page.redirect(f"members/{id}", action.done)
+
     people, invitations, webhooks = await asyncio.gather(
         _all_representatives(page, id),
         all_pages(partial(page.api.representatives.invitations, id)),
@@ -298,48 +319,74 @@ async def complete_takeover(page: CurrentPage, id: str) -> Response:
         action,
         member,
         "members/takeover.html",
-        people=[p for p in people if p.status != "ended" and p.subject.sub != page.visitor.sub],
+        people=[
+            person
+            for person in people
+            if person.status != "ended" and person.subject.sub != page.visitor.sub
+        ],
         invitations=invitations,
-        webhooks=[one for one in webhooks if not one.target_url.startswith("mailto:")],
+        webhooks=[webhook for webhook in webhooks if not webhook.target_url.startswith("mailto:")],
         representative_actions=ACTIONS,
     )
 
 
 @router.api_route("/{id}/claim-code", methods=FORM)
 async def issue_access_code(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that issues an access code. It asks for reasons if a representative has all permissions."""
     member = await page.api.members.get(id)
     action = actions.ACTIONS["claim-code"]
     form = await page.form(AccessCodeForm, member, "claim-code")
     people = await _all_representatives(page, id)
-    form.reasons.is_omitted = not any(p.status == "valid" and "all" in p.scopes for p in people)
+    form.reasons.is_omitted = not any(
+        person.status == "valid" and "all" in person.scopes for person in people
+    )
+
     if await form.is_valid():
         with form.sending() as api:
             issued = await api.members.issue_access_code(id, form.reasons.value)
             return await page.render("members/access_code.html", member=member, issued=issued)
-    approval = await needs_approval(page)
+
     return await render_member_form(
-        page, form, action, member, "members/access_code_form.html", needs_approval=approval
+        page,
+        form,
+        action,
+        member,
+        "members/access_code_form.html",
+        needs_approval=await needs_approval(page),
     )
 
 
 def _end_of(last_day: date, zone: ZoneInfo) -> datetime:
+    """Return the midnight at which ``last_day`` ends, without overflowing on the last possible date."""
     day = timedelta(days=1)
     return datetime.combine(min(last_day, date.max - day) + day, time.min, zone)
 
 
 def _kinds_offered(page: Page, people: Sequence[Representative]) -> dict[str, Option]:
-    """Only the legal representative can name a successor, unless their mandate has ended. The first needs an access
-    code.
+    """Return the kinds of representative that the visitor can appoint.
+
+    Only the legal representative can name a successor, unless their mandate has ended. The first legal representative
+    needs an access code.
     """
-    legal = [p for p in people if p.kind == "legal_representative" and p.status == "valid"]
-    had_one = any(person.kind == "legal_representative" for person in people)
-    may_hand_over = had_one and all(one.subject.sub == page.visitor.sub for one in legal)
+    incumbents = [
+        person
+        for person in people
+        if person.kind == "legal_representative" and person.status == "valid"
+    ]
+    has_had_legal_representative = any(person.kind == "legal_representative" for person in people)
+    may_hand_over = has_had_legal_representative and all(
+        person.subject.sub == page.visitor.sub for person in incumbents
+    )
+
     return {
-        k: option for k, option in KINDS.items() if may_hand_over or k != "legal_representative"
+        kind: option
+        for kind, option in KINDS.items()
+        if may_hand_over or kind != "legal_representative"
     }
 
 
 def _renewal_of(person: Representative, zone: ZoneInfo) -> dict[str, Any]:
+    """Return the form's initial values for an authorization that starts when that of ``person`` ends."""
     has_all = person.kind == "entrusted" and "all" in person.scopes
     return {
         "name": person.name,
@@ -347,12 +394,14 @@ def _renewal_of(person: Representative, zone: ZoneInfo) -> dict[str, Any]:
         "issuer": person.subject.issuer,
         "kind": "all" if has_all else person.kind,
         "scopes": person.scopes,
-        "valid_from": person.valid_until and person.valid_until.astimezone(zone),
+        "valid_from": person.valid_until.astimezone(zone) if person.valid_until else None,
     }
 
 
 def _path_after_removal(member: Member) -> str:
-    """A new legal representative goes back to the review of what they have taken over."""
+    """Return the path of the member's page, or of the handover review if a new legal representative has yet to finish
+    it.
+    """
     return f"members/{member.id}" + ("/takeover" if "takeover" in member.allowed_actions else "")
 
 
@@ -369,23 +418,30 @@ async def _member_and_person(
 
 
 async def _connected_systems(page: Page, member: Member) -> list[Representative]:
-    found = await page.optional(all_pages(partial(page.api.representatives.listing, member.id)))
-    return [one for one in found or () if one.kind == "machine" and one.status != "ended"]
+    representatives = await page.optional(
+        all_pages(partial(page.api.representatives.listing, member.id))
+    )
+    return [
+        representative
+        for representative in representatives or ()
+        if representative.kind == "machine" and representative.status != "ended"
+    ]
 
 
 async def _render_person_form(
     page: Page, form: Form, action: str, member: Member, person: Representative
 ) -> Response:
-    request = person.revocation
+    """Render the form of an action on a representative. If a person loses access, it also lists the connected systems."""
+    revocation = person.revocation
     ends_access = action in ("removal", "revocation") and person.kind != "machine"
     return await render_member_form(
         page,
         form,
-        APPROVE_REVOCATION if request else ACTIONS[action],
+        APPROVE_REVOCATION if revocation else ACTIONS[action],
         member,
         "members/representative.html",
         person=person,
         systems=await _connected_systems(page, member) if ends_access else [],
-        authors=await author_names(page, [request.entered_by.sub]) if request else {},
-        needs_approval=action == "revocation" and not request and await needs_approval(page),
+        authors=await author_names(page, [revocation.entered_by.sub]) if revocation else {},
+        needs_approval=action == "revocation" and not revocation and await needs_approval(page),
     )

@@ -37,33 +37,33 @@ def timeline(
 ) -> list[Event]:
     """Return the events, latest first. ``names`` holds the names of the members that it merged into."""
     periods = member.details.periods if member.details else history.periods
-    events = [
-        *(event for period in periods for event in _of_period(period, names)),
-        *_of_names(member, history.names, sectors),
-        *(
-            Event(one.on, _("Absorbed %(name)s", name=localized(one.name)))
-            for one in history.took_over or ()
-        ),
-        *(
-            Event(
-                one.effective_on,
-                _("%(kind)s called off", kind=ENDING_KINDS.get(one.kind, one.kind)),
-                [OUTCOMES.get(one.outcome, ""), _("The date shown is the one that had been set.")],
-            )
-            for one in (member.details.settled_endings if member.details else ())
-            if not one.entered_by_mistake
-        ),
-    ]
+    events = [event for period in periods for event in _period_events(period, names)]
+    events += _name_and_sector_events(member, history.names, sectors)
+    for absorbed in history.took_over or ():
+        events.append(Event(absorbed.on, _("Absorbed %(name)s", name=localized(absorbed.name))))
+
+    called_off = member.details.settled_endings if member.details else ()
+    for ending in called_off:
+        if not ending.entered_by_mistake:
+            title = _("%(kind)s called off", kind=ENDING_KINDS.get(ending.kind, ending.kind))
+            notes = [
+                OUTCOMES.get(ending.outcome, ""),
+                _("The date shown is the one that had been set."),
+            ]
+            events.append(Event(ending.effective_on, title, notes))
+
     return sorted(events, key=lambda event: event.on)[::-1]
 
 
-def _of_period(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
-    joined = _("Joined the convention")
-    left = _("Membership ended")
-    notes = []
+def _period_events(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
+    """Yield the start and the end of a period of membership, with details if the visitor may see them."""
     if isinstance(period, FullPeriod) and period.entered_by_mistake:
         yield Event(period.opened_on, _("Entered by mistake"), [period.evidence or ""])
         return
+
+    joined = _("Joined the convention")
+    left = _("Membership ended")
+    notes = []
     if isinstance(period, FullPeriod):
         joined = BASES.get(period.basis, joined)
         left = ENDINGS.get(period.ending or "", left)
@@ -71,25 +71,35 @@ def _of_period(period: Period, names: Mapping[str, Text]) -> Iterator[Event]:
             notes.append(_("Surviving member: %(name)s", name=localized(successor)))
         if period.evidence:
             notes.append(_("Supporting document: %(text)s", text=period.evidence))
+
     yield Event(period.opened_on, joined)
     if period.ended_on:
         yield Event(period.ended_on, left, notes)
 
 
-def _of_names(
+def _name_and_sector_events(
     member: Member, entries: Sequence[Names], sectors: Mapping[str, Text]
 ) -> Iterator[Event]:
-    """Entries after the last one that matches the member's present details have not taken effect yet."""
+    """Yield an event for each change of the member's name or sectors.
+
+    Entries after the last one that matches the member's present details have not taken effect yet.
+    """
     present = (member.name, member.sectors)
-    matching = [n for n, one in enumerate(entries) if (one.name, one.sectors) == present]
-    in_effect = max(matching, default=len(entries))
+    matching = [
+        position for position, entry in enumerate(entries) if (entry.name, entry.sectors) == present
+    ]
+    last_in_effect = max(matching, default=len(entries))
+
     for position, (old, new) in enumerate(pairwise(entries), start=1):
-        is_scheduled = position > in_effect
+        is_scheduled = position > last_in_effect
         if old.name != new.name:
             pairs = (old.legal_name_zh, new.legal_name_zh), (old.legal_name_en, new.legal_name_en)
             notes = [f"{before} → {after}" for before, after in pairs if before != after]
             title = _("Name corrected") if new.is_name_correction else _("Name changed")
             yield Event(new.valid_from, title, list(dict.fromkeys(notes)), is_scheduled)
-        listed = _(", ").join(localized(sectors[key]) for key in new.sectors if key in sectors)
-        if listed and old.sectors != new.sectors:
-            yield Event(new.valid_from, _("Sectors changed"), [listed], is_scheduled)
+
+        sector_names = _(", ").join(
+            localized(sectors[key]) for key in new.sectors if key in sectors
+        )
+        if sector_names and old.sectors != new.sectors:
+            yield Event(new.valid_from, _("Sectors changed"), [sector_names], is_scheduled)

@@ -28,21 +28,23 @@ async def verification_page(page: PublicPage, id: str) -> Response:
 
 
 async def _verify(page: Page, id: str) -> Response:
+    """Render whether the certificate is genuine, is unknown, or cannot be checked at the moment."""
     api = Client(page.connection.as_public())
     try:
-        issued = await _find(api, id)
+        issued = await _find_certificate(api, id)
     except Refused:
         status = HTTPStatus.SERVICE_UNAVAILABLE
         return await page.render("members/unverified.html", status, is_unknown=False)
     if issued is None:
         return await page.render("members/unverified.html", HTTPStatus.NOT_FOUND, is_unknown=True)
+
     context, differs = await asyncio.gather(
         certificate_context(page, issued), page.optional(_differs_from_register(api, issued))
     )
     return await page.render("members/verified.html", **context, differs=differs)
 
 
-async def _find(api: Client, id: str) -> Issued | None:
+async def _find_certificate(api: Client, id: str) -> Issued | None:
     """Return the certificate, or None if there is none. Raises ``Refused`` if the API cannot tell."""
     try:
         if re.match(id_pattern("crt"), id):
@@ -56,7 +58,7 @@ async def _find(api: Client, id: str) -> Issued | None:
 
 
 async def _differs_from_register(api: Client, issued: Issued) -> bool:
-    """Whether the public register has another name, identifier or period of membership than the certificate.
+    """Return whether the public register has another name, identifier or period of membership than the certificate.
 
     For a clearance, only the name and the identifier count: the end of a membership could hint at a later sanction.
     """
@@ -65,11 +67,13 @@ async def _differs_from_register(api: Client, issued: Issued) -> bool:
         return True
     if not isinstance(issued, Certificate):
         return False
+
     history = await api.members.history(issued.member_id)
     return not any(_confirms(period, issued) for period in history.periods)
 
 
 def _confirms(period: Period, certificate: Certificate) -> bool:
+    """Return whether this period of membership agrees with the dates on the certificate."""
     if period.opened_on != certificate.member_since:
         return False
     if certificate.ended_on:
