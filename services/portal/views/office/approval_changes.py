@@ -54,7 +54,7 @@ Passages = list[tuple[str, bool]]
 
 @dataclass(frozen=True)
 class ChangeRow:
-    """A value that is not set has no passages."""
+    """One changed value of a request, before and after. A value that is not set has no passages."""
 
     label: str
     old: Passages
@@ -62,36 +62,46 @@ class ChangeRow:
 
 
 def change_rows(approval: Approval, formats: Formats) -> list[ChangeRow]:
-    """Describe the changes. Checksums, and counts that stay the same, tell an approver nothing."""
+    """Return a row for each change, except checksums and unchanged counts, which tell an approver nothing."""
     rows = []
     for change in approval.changes:
         if change.name == "text_digest" or (change.name == "articles" and change.old == change.new):
             continue
-        old, new = (_value(change, value, formats) for value in (change.old, change.new))
+
+        old = _format_value(change, change.old, formats)
+        new = _format_value(change, change.new, formats)
         if isinstance(change.name, Text) or change.name in ("answer", "reasons"):
-            rows.append(ChangeRow(_label(change.name), *highlighted(old, new)))
+            old_passages, new_passages = highlighted(old, new)
         else:
-            rows.append(ChangeRow(_label(change.name), _whole(old), _whole(new)))
+            old_passages = _unhighlighted(old)
+            new_passages = _unhighlighted(new)
+        rows.append(ChangeRow(_label(change.name), old_passages, new_passages))
     return rows
 
 
 def highlighted(old: str, new: str) -> tuple[Passages, Passages]:
     """Mark the words that differ between two similar texts."""
     if max(len(old), len(new)) > MAX_COMPARED_LENGTH:
-        return _whole(old), _whole(new)
-    before = _WORD.findall(old)
-    after = _WORD.findall(new)
-    matcher = SequenceMatcher(None, before, after, autojunk=False)
+        return _unhighlighted(old), _unhighlighted(new)
+
+    old_words = _WORD.findall(old)
+    new_words = _WORD.findall(new)
+    matcher = SequenceMatcher(None, old_words, new_words, autojunk=False)
     if matcher.ratio() < 0.5:
-        return _whole(old), _whole(new)
-    steps = matcher.get_opcodes()
-    return (
-        [("".join(before[i:j]), tag != "equal") for tag, i, j, _k, _m in steps if i < j],
-        [("".join(after[k:m]), tag != "equal") for tag, _i, _j, k, m in steps if k < m],
-    )
+        return _unhighlighted(old), _unhighlighted(new)
+
+    old_passages = []
+    new_passages = []
+    for tag, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        is_changed = tag != "equal"
+        if old_start < old_end:
+            old_passages.append(("".join(old_words[old_start:old_end]), is_changed))
+        if new_start < new_end:
+            new_passages.append(("".join(new_words[new_start:new_end]), is_changed))
+    return old_passages, new_passages
 
 
-def _whole(text: str) -> Passages:
+def _unhighlighted(text: str) -> Passages:
     return [(text, False)] if text else []
 
 
@@ -101,7 +111,7 @@ def _label(name: Text | str) -> str:
     return rule_name(name) if name in RULE_NAMES else str(LABELS.get(name, name))
 
 
-def _value(change: Change, value: Text | str | None, formats: Formats) -> str:
+def _format_value(change: Change, value: Text | str | None, formats: Formats) -> str:
     if not isinstance(value, str):
         return localized(value or Text())
     if change.name == "only_case":
@@ -113,7 +123,7 @@ def _value(change: Change, value: Text | str | None, formats: Formats) -> str:
 
 def changed_rules(approval: Approval) -> list[str]:
     """Name the rules that the request changes. All such requests have the same title."""
-    keys = (one.name for one in approval.changes if isinstance(one.name, str))
+    keys = (change.name for change in approval.changes if isinstance(change.name, str))
     return [rule_name(key) for key in keys if key in RULE_NAMES]
 
 
@@ -127,11 +137,13 @@ def rule_value(rule: RuleChange) -> str:
     value = rule.value
     if is_switch(rule.key):
         return pgettext("switch", "on") if is_on(rule.key, value) else pgettext("switch", "off")
+
     if value.denominator is not None:
         share = f"{value.numerator}/{value.denominator}"
         if value.inclusive:
             return _("at least %(share)s", share=share)
         return _("more than %(share)s", share=share)
+
     if rule.key.startswith(RETENTION_PREFIX) and not (value.months or value.days):
         return _("not set")
     return _period(value)
@@ -161,6 +173,7 @@ def imported_lines(text: str) -> Iterator[tuple[Literal["top", "text", "omitted"
     """
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     is_marked = any(line.startswith("#") for line in lines)
+
     for line in lines:
         mark = _MARK.match(line) if is_marked else None
         if mark is None:

@@ -72,7 +72,7 @@ class DecliningForm(Form):
 
 @dataclass
 class Content:
-    """What a request is about. ``kind`` is the collection that it affects, such as ``officers``."""
+    """The details that an approver sees of a request. ``kind`` is the collection that it affects, such as ``officers``."""
 
     kind: str
     entered: Entered
@@ -90,24 +90,27 @@ class Content:
 
 @router.get("/pending-acts")
 async def approval_list(page: CurrentPage) -> Response:
+    """List the waiting and the recently decided requests for approval from all services, newest first."""
     page.require(*STAFF, "authority")
+
     api = page.api.approvals
     calls = (read(service) for service in get_args(Service) for read in (api.waiting, api.latest))
     lists = await asyncio.gather(*map(page.optional.items, calls))
+
     is_registrar = page.has_role("registrar")
     in_register = await read_register_approvals(page, MAX_PAGE_SIZE) if is_registrar else []
     is_case_officer = page.has_role("case_officer")
     erasures = await page.optional(read_pending_erasures(page)) if is_case_officer else None
 
-    found = {one.id: one for approvals in lists for one in approvals}
-    newest = sorted(found.values(), key=lambda one: one.created_at, reverse=True)
+    by_id = {approval.id: approval for approvals in lists for approval in approvals}
+    newest = sorted(by_id.values(), key=lambda approval: approval.created_at, reverse=True)
     return await page.render(
         "approvals/list.html",
-        waiting=[one for one in newest if one.status == "waiting"],
+        waiting=[approval for approval in newest if approval.status == "waiting"],
         in_register=in_register,
         erasures=erasures or [],
-        decided=[one for one in newest if one.status != "waiting"],
-        officers=await page.officer_names(one.entered_by.sub for one in newest),
+        decided=[approval for approval in newest if approval.status != "waiting"],
+        officers=await page.officer_names(approval.entered_by.sub for approval in newest),
         changed_rules=changes.changed_rules,
     )
 
@@ -117,7 +120,7 @@ async def approval_page(page: CurrentPage, service: Service, id: str) -> Respons
     approval = await page.api.approvals.get(service, id)
     people = (approval.entered_by, approval.decided_by)
     content, officers = await asyncio.gather(
-        _read_content(page, approval), page.officer_names(one.sub for one in people if one)
+        _read_content(page, approval), page.officer_names(person.sub for person in people if person)
     )
     return await page.render(
         "approvals/approval.html",
@@ -134,12 +137,14 @@ async def approval_page(page: CurrentPage, service: Service, id: str) -> Respons
 async def approve(page: CurrentPage, service: Service, id: str) -> Response:
     approval = await page.api.approvals.get(service, id)
     form = await page.form(Form, approval, "agreement")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.approvals.approve(service, id)
             if service == "amendments":
                 page.site.texts.forget()
             return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["agreement"].done)
+
     if form.refusal and form.refusal.code == "changed_since":
         # The failed attempt has updated the request, and the approver must see its new effect.
         approval = await page.api.approvals.get(service, id)
@@ -151,10 +156,12 @@ async def approve(page: CurrentPage, service: Service, id: str) -> Response:
 async def decline(page: CurrentPage, service: Service, id: str) -> Response:
     approval = await page.api.approvals.get(service, id)
     form = await page.form(DecliningForm, approval, "declining")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.approvals.decline(service, id, form.reasons.value)
             return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["declining"].done)
+
     return await _render_form(page, form, "declining", service, approval)
 
 
@@ -162,10 +169,12 @@ async def decline(page: CurrentPage, service: Service, id: str) -> Response:
 async def withdraw(page: CurrentPage, service: Service, id: str) -> Response:
     approval = await page.api.approvals.get(service, id)
     form = await page.form(Form, approval, "retraction")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.approvals.withdraw(service, id)
             return page.redirect(f"{service}-pending-acts/{id}", ACTIONS["retraction"].done)
+
     return await _render_form(page, form, "retraction", service, approval)
 
 
@@ -182,12 +191,12 @@ def stages_of(approval: Approval) -> list[Stage]:
 async def _render_form(
     page: Page, form: Form, action: str, service: Service, approval: Approval
 ) -> Response:
-    words = ACTIONS[action]
+    wording = ACTIONS[action]
     if action == "agreement":
-        words = replace(words, label=_("Confirm your approval"), button=words.label)
+        wording = replace(wording, label=_("Confirm your approval"), button=wording.label)
     return await page.render_form(
         form,
-        words,
+        wording,
         Back(f"{service}-pending-acts/{approval.id}", approval.title),
         "approvals/form.html",
         approval=approval,
@@ -196,31 +205,43 @@ async def _render_form(
 
 
 def _related_links(page: Page, approval: Approval) -> list[tuple[str, str]]:
+    """Return the path and label of each affected record that the visitor may open."""
+    collection = approval.about[0]
+    if collection == "member-access":
+        paths = [collection]
+    elif collection == "imports":  # its members are listed on the page
+        paths = approval.about[1:2]
+    else:
+        paths = approval.about[1:]
+
+    if not page.visitor.roles:
+        return []
+
     links = []
-    paths = approval.about[:1] if approval.about[0] == "member-access" else approval.about[1:]
-    if approval.about[0] == "imports":  # its members are listed on the page
-        paths = paths[:1]
-    for path in (paths or approval.about) if page.visitor.roles else ():
+    for path in paths or approval.about:
         kind = path.partition("/")[0]
         label, roles = RELATED.get(kind, ("", ()))
-        is_lent = kind == "circulars" and approval.status == "waiting"  # to its approvers
-        if label and (not roles or is_lent or page.has_role(*roles)):
+        is_open_to_approvers = kind == "circulars" and approval.status == "waiting"
+        if label and (not roles or is_open_to_approvers or page.has_role(*roles)):
             links.append((path, _("View all staff") if path == "officers" else label))
     return links
 
 
 async def _read_content(page: Page, approval: Approval) -> Content:
+    """Load the details that an approver needs for this kind of request: its changes, texts and what it would delete."""
     kind = approval.about[0]
     entered = approval.entered or Entered()
-    content = Content(kind, entered, page.has_role("registrar"))
+    content = Content(kind, entered, may_open_application=page.has_role("registrar"))
     if kind == "deletion-requests":
         await _add_personal_data(page, approval, content)
         return content
+
     content.rows = changes.change_rows(approval, page.formats)
     if kind == "days-off" and approval.status == "waiting":
         content.months = await months_of_request(page, approval)
     if entered.provision_id:
         content.citation = await page.site.texts.cite(entered.provision_id)
+
     if kind == "convention" and isinstance(entered.text, str):
         content.imported = list(changes.imported_lines(entered.text))
         content.stated_rules = [
@@ -228,6 +249,7 @@ async def _read_content(page: Page, approval: Approval) -> Content:
             for rule in entered.rule_changes
             if rule.article
         ]
+
     if approval.status == "waiting" and page.visitor.roles:
         content.erased_texts = await _read_erased_texts(page, approval, entered.edition)
         content.retention = await _count_deletable(page, changes.new_retention_rules(approval))
@@ -238,14 +260,21 @@ async def _read_erased_texts(
     page: Page, approval: Approval, edition: int | None
 ) -> list[tuple[str, Text]]:
     """Return the headings and texts of the circular or the published result that a withdrawal concerns."""
-    kind, _slash, id = approval.about[:2][-1].partition("/")
-    if kind == "circulars" and (found := await page.optional(page.api.approvals.circular_text(id))):
-        return [(localized(found.title), found.body)]
+    path = approval.about[1] if len(approval.about) > 1 else approval.about[0]
+    kind, _slash, id = path.partition("/")
+    if kind == "circulars" and (
+        circular := await page.optional(page.api.approvals.circular_text(id))
+    ):
+        return [(localized(circular.title), circular.body)]
+
     if kind == "case-results":
         return [
-            (_("Edition %(number)s", number=one.edition), Text(zh=one.text_zh, en=one.text_en))
-            for one in await page.optional.items(page.api.approvals.result_texts(id))
-            if edition in (None, one.edition)
+            (
+                _("Edition %(number)s", number=result.edition),
+                Text(zh=result.text_zh, en=result.text_en),
+            )
+            for result in await page.optional.items(page.api.approvals.result_texts(id))
+            if edition in (None, result.edition)
         ]
     return []
 
@@ -253,24 +282,34 @@ async def _read_erased_texts(
 async def _count_deletable(page: Page, rules: list[str]) -> dict[str, list[Deletable] | None]:
     """Count the stored records under each retention rule. None means that the visitor cannot know."""
     counts = await page.optional(page.api.approvals.deletable()) if rules else None
-    return {
+
+    by_rule: dict[str, list[Deletable] | None] = {}
+    for rule in rules:
         # Only case officers may know how many complaints there are.
-        rule: [one for one in counts.items if one.rule == rule]
-        if counts and rule != "keeping.reporters"
-        else None
-        for rule in rules
-    }
+        if counts and rule != "keeping.reporters":
+            by_rule[rule] = [count for count in counts.items if count.rule == rule]
+        else:
+            by_rule[rule] = None
+    return by_rule
 
 
 async def _add_personal_data(page: Page, approval: Approval, content: Content) -> None:
-    """The approval is stored for good and names nobody, so the data comes from the open deletion request."""
+    """Add the personal data that a deletion would erase to ``content``, or only its kinds if the data cannot be read.
+
+    The approval is stored for good and names nobody, so the data comes from the open deletion request.
+    """
     if approval.status == "waiting" and page.has_role("registrar"):
         id = approval.about[1].partition("/")[2]
         content.deletion = await page.optional(page.api.personal_data.request(id))
     if content.deletion and content.deletion.places:
-        erased = [p for p in content.deletion.places if p.kept_because in (None, *ERASED_LATER)]
+        erased = [
+            place
+            for place in content.deletion.places
+            if place.kept_because in (None, *ERASED_LATER)
+        ]
         content.places = place_entries(erased, page.formats)
         return
+
     for change in approval.changes:
         place = str(change.name).removeprefix("place.")
         member = localized(change.old) if isinstance(change.old, Text) else ""

@@ -64,7 +64,7 @@ class LogoForm(Form):
 async def association_page(page: PublicPage) -> Response:
     association = await page.api.lookups.association()
     if page.has_role("secretary"):
-        _show_everywhere(page, association)
+        _update_cache(page, association)
     return await page.render(
         "association/association.html",
         association=association,
@@ -78,6 +78,7 @@ async def association_page(page: PublicPage) -> Response:
 async def change_association(page: PublicPage) -> Response:
     page.require("secretary")
     form = await page.form(ProfileForm, **(await page.api.lookups.association()).model_dump())
+
     if await form.is_valid():
         with form.sending() as api:
             profile = Profile(
@@ -87,8 +88,9 @@ async def change_association(page: PublicPage) -> Response:
                 telephone=form.telephone.value or None,
                 icp_number=form.icp_number.value or None,
             )
-            _show_everywhere(page, await api.association.save(profile))
+            _update_cache(page, await api.association.save(profile))
             return page.redirect("association", CHANGE.done)
+
     return await page.render_form(form, CHANGE, BACK)
 
 
@@ -96,10 +98,12 @@ async def change_association(page: PublicPage) -> Response:
 async def upload_logo(page: PublicPage) -> Response:
     page.require("secretary")
     form = await page.form(LogoForm)
+
     if await form.is_valid():
         with form.sending() as api:
-            _show_everywhere(page, await api.association.upload_logo(form.file.value.content))
+            _update_cache(page, await api.association.upload_logo(form.file.value.content))
             return page.redirect("association", UPLOAD.done)
+
     return await page.render_form(form, UPLOAD, BACK)
 
 
@@ -107,14 +111,16 @@ async def upload_logo(page: PublicPage) -> Response:
 async def remove_logo(page: PublicPage) -> Response:
     page.require("secretary")
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.association.remove_logo()
-            _show_everywhere(page, await page.api.lookups.association())
+            _update_cache(page, await page.api.lookups.association())
             return page.redirect("association", REMOVAL.done)
+
     return await page.render_form(form, REMOVAL, BACK)
 
 
-def _show_everywhere(page: Page, association: Association) -> None:
+def _update_cache(page: Page, association: Association) -> None:
     """Update the cache that the header and footer of every page use."""
     page.site.association.take(association.model_dump())

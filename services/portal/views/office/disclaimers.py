@@ -31,7 +31,7 @@ class DisclaimerForm(Form):
 @router.get("")
 async def disclaimer_list(page: PublicPage, cursor: str | None = None) -> Response:
     disclaimers = await page.api.officers.disclaimers(cursor)
-    names = await page.member_names(one.member_id for one in disclaimers.items)
+    names = await page.member_names(disclaimer.member_id for disclaimer in disclaimers.items)
     return await page.render(
         "officers/disclaimers.html", disclaimers=disclaimers, names=names, disclaim=DISCLAIM
     )
@@ -42,8 +42,10 @@ async def disclaim(page: PublicPage, member: str = "") -> Response:
     page.require("signed-in")
     back = Back("mandates", _("My organizations"))
     form = await page.form(DisclaimerForm, member_id=await name_of_member(page, member))
+
     if await form.is_valid():
         with form.sending() as api:
             await api.officers.disclaim(form.member_id.member_id)
             return page.redirect("disclaimers" if page.visitor.roles else "mandates", DISCLAIM.done)
+
     return await page.render_form(form, DISCLAIM, back)

@@ -4,7 +4,7 @@ from services.portal.client.agenda import Due
 from services.portal.web.page import Page
 
 DAYS_AHEAD = 8
-"""A request expires after seven days."""
+"""How far ahead to read the agenda. A request expires after seven days."""
 
 
 async def read_pending_erasures(page: Page) -> list[Due]:

@@ -100,25 +100,30 @@ ENDINGS = {
 async def figures_page(
     page: CurrentPage, from_day: OptionalDate = None, to_day: OptionalDate = None
 ) -> Response:
+    """Show the statistics of a period. The membership service must answer; any other is left out if it is unavailable."""
     if not page.has_role("secretary", "authority"):
         return await page.render("figures/restricted.html")
+
     read = partial(page.api.figures.get, from_day=from_day, to_day=to_day)
-    first, *others = SECTIONS
-    overdue, register, period, rest = await asyncio.gather(
+    required_service, *optional_services = SECTIONS
+    overdue, register, membership_figures, other_figures = await asyncio.gather(
         read_overdue(page),
         page.api.public.register(),
-        read(first),
-        asyncio.gather(*(page.optional(read(service)) for service in others)),
+        read(required_service),
+        asyncio.gather(*(page.optional(read(service)) for service in optional_services)),
     )
+
     return await page.render(
         "figures/figures.html",
         today=register.as_of,
-        period=period,
+        period=membership_figures,
         overdue=overdue,
         chart=await growth_chart(page, register.as_of, register.members_count),
         sections=[
             (title, _linked_rows(page, part))
-            for title, part in zip(SECTIONS.values(), [period, *rest], strict=True)
+            for title, part in zip(
+                SECTIONS.values(), [membership_figures, *other_figures], strict=True
+            )
             if part
         ],
     )
@@ -138,36 +143,51 @@ async def figures_csv(
 async def annual_report(
     page: CurrentPage, from_day: OptionalDate = None, to_day: OptionalDate = None
 ) -> Response:
+    """Send the annual report as an Excel file: the figures, and the members that joined, left or were renamed."""
     parts = await _read_all(page, from_day, to_day)
     changes, association = await asyncio.gather(
         all_pages(partial(page.api.figures.member_changes, parts[0].from_day, parts[0].to_day)),
         page.api.public.association(),
     )
+
     author = localized(association.name) or pgettext("report", "Figure")
     period = _period(parts[0])
     sheets: dict[str, Table] = {pgettext("report", "Figures"): ([author, period], _rows(parts))}
     for kind, title in SHEETS.items():
-        sheets[str(title)] = _members_sheet(kind, [one for one in changes if one.kind == kind])
+        sheets[str(title)] = _members_sheet(
+            kind, [change for change in changes if change.kind == kind]
+        )
+
     content = await asyncio.to_thread(as_workbook, sheets, wide=len(COLUMNS) - 1, width=40)
     return page.download(content, _("Annual report %(period)s", period=period) + ".xlsx", XLSX)
 
 
 async def _read_all(page: Page, from_day: date | None, to_day: date | None) -> list[Figures]:
-    """A download fails if a service is down, because it would look complete."""
-    return await asyncio.gather(*(page.api.figures.get(one, from_day, to_day) for one in SECTIONS))
+    """Return the figures of all services.
+
+    A download fails if a service is down, because it would look complete.
+    """
+    return await asyncio.gather(
+        *(page.api.figures.get(service, from_day, to_day) for service in SECTIONS)
+    )
 
 
 def _rows(parts: Sequence[Figures]) -> list[tuple[str, int]]:
-    return [(str(LABELS.get(one.name, one.name)), one.count) for p in parts for one in p.figures]
+    return [
+        (str(LABELS.get(figure.name, figure.name)), figure.count)
+        for part in parts
+        for figure in part.figures
+    ]
 
 
 def _linked_rows(page: Page, part: Figures) -> list[tuple[str, int, str]]:
     """Return each figure with the path of its list, or with an empty one if the visitor may not open that."""
-    lists = (LISTS.get(one.name, ("", ())) for one in part.figures)
-    return [
-        (label, count, path.format(to_day=part.to_day) if count and page.has_role(*roles) else "")
-        for (label, count), (path, roles) in zip(_rows([part]), lists, strict=True)
-    ]
+    rows = []
+    for figure, (label, count) in zip(part.figures, _rows([part]), strict=True):
+        path, roles = LISTS.get(figure.name, ("", ()))
+        is_linked = count and page.has_role(*roles)
+        rows.append((label, count, path.format(to_day=part.to_day) if is_linked else ""))
+    return rows
 
 
 def _period(figures: Figures) -> str:
@@ -175,12 +195,18 @@ def _period(figures: Figures) -> str:
 
 
 def _members_sheet(kind: str, changes: Sequence[ReportedChange]) -> Table:
-    """A visitor who may not read why members left gets no column for it."""
-    names = [name for name in COLUMNS if kind == "renamed" or not name.startswith("former_")]
-    if kind != "ceased" or not any(one.ending for one in changes):
-        names.remove("ending")
-    rows = [[cells[name] for name in names] for cells in map(_cells, changes)]
-    return [str(COLUMNS[name]) for name in names], rows
+    """Return the headings and rows for the members that joined, left or were renamed, as ``kind`` says.
+
+    A visitor who may not read why members left gets no column for it.
+    """
+    columns = [
+        column for column in COLUMNS if kind == "renamed" or not column.startswith("former_")
+    ]
+    if kind != "ceased" or not any(change.ending for change in changes):
+        columns.remove("ending")
+
+    rows = [[cells[column] for column in columns] for cells in map(_cells, changes)]
+    return [str(COLUMNS[column]) for column in columns], rows
 
 
 def _cells(change: ReportedChange) -> dict[str, object]:
@@ -188,4 +214,7 @@ def _cells(change: ReportedChange) -> dict[str, object]:
     for name in ("legal_name", "former_name"):
         if cells[f"{name}_en"] == cells[f"{name}_zh"]:  # the member has no English name
             cells[f"{name}_en"] = None
-    return cells | {"ending": change.ending and str(ENDINGS.get(change.ending, change.ending))}
+
+    if change.ending:
+        cells["ending"] = str(ENDINGS.get(change.ending, change.ending))
+    return cells

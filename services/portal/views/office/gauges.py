@@ -14,7 +14,10 @@ STALE_SECONDS = 30
 
 @dataclass(frozen=True)
 class Check:
-    """A gauge is a problem above ``normal``. The limits are those of ``deploy/monitoring/alerts.yml``."""
+    """The limit of a gauge, with the title and advice to show when it is exceeded.
+
+    A gauge is a problem above ``normal``. The limits are those of ``deploy/monitoring/alerts.yml``.
+    """
 
     title: str
     advice: str
@@ -25,12 +28,12 @@ CHECKS = {
     "backup_age_seconds": Check(
         _l("Time without a backup"),
         _l("Run “gongyue backup”, and schedule it nightly. See docs/operations/containers.md."),
-        2 * DAY,
+        normal=2 * DAY,
     ),
     "clock_ahead_seconds": Check(
         _l("Clock difference between the database and the service"),
         _l("Deadlines follow the database’s clock. Synchronize both machines with a time server."),
-        MINUTE,
+        normal=MINUTE,
     ),
     "deadlines_missed": Check(
         _l("Deadlines that the association has missed"),
@@ -39,7 +42,7 @@ CHECKS = {
     "deliveries_late_seconds": Check(
         _l("Delay of webhooks and e-mails"),
         _l("Check that a worker of the notifications service is running."),
-        10 * MINUTE,
+        normal=10 * MINUTE,
     ),
     "history_unprotected": Check(
         _l("History tables that are not protected against changes"),
@@ -60,12 +63,12 @@ CHECKS = {
         _l(
             "Its sender has been asked to send it again. Run “gongyue check” to see what is missing."
         ),
-        10 * MINUTE,
+        normal=10 * MINUTE,
     ),
     "incoming_oldest_seconds": Check(
         _l("Longest wait of an unprocessed event"),
         _l("Check that a worker of the service is running, and that no failed event blocks it."),
-        5 * MINUTE,
+        normal=5 * MINUTE,
     ),
     "incoming_refused": Check(
         _l("Events rejected by a business rule"),
@@ -78,7 +81,7 @@ CHECKS = {
     "outgoing_oldest_seconds": Check(
         _l("Longest wait of an unpublished event"),
         _l("Check that RabbitMQ and a worker of the service are running."),
-        5 * MINUTE,
+        normal=5 * MINUTE,
     ),
     "outgoing_unroutable": Check(
         _l("Events for which the broker has no queue"),
@@ -104,7 +107,7 @@ CHECKS = {
         _l(
             "Events, deadlines and deliveries are waiting. Start the worker, and check that it can reach RabbitMQ."
         ),
-        STALE_SECONDS,
+        normal=STALE_SECONDS,
     ),
 }
 
@@ -140,11 +143,13 @@ def problems_in(gauges: Mapping[str, Mapping[str, int] | None]) -> list[Problem]
     Outages come first. Any other problem that several services report in the same words is listed once.
     """
     outages = [_outage(service, values) for service, values in gauges.items()]
-    found: dict[str, Problem] = {}
+
+    by_title: dict[str, Problem] = {}
     for service, values in gauges.items():
         for problem in _problems_of(values or {}):
-            found.setdefault(problem.title, problem).services.append(service)
-    return [*filter(None, [*outages, _differing_rosters(gauges)]), *found.values()]
+            by_title.setdefault(problem.title, problem).services.append(service)
+
+    return [*filter(None, [*outages, _differing_rosters(gauges)]), *by_title.values()]
 
 
 def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Problem | None:
@@ -175,6 +180,7 @@ def _differing_rosters(gauges: Mapping[str, Mapping[str, int] | None]) -> Proble
 
 
 def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:
+    """Return a problem if the service's API does not answer or its worker has stopped."""
     if values is None:
         title = _("The API is not responding")
         advice = _(
@@ -189,11 +195,13 @@ def _outage(service: str, values: Mapping[str, int] | None) -> Problem | None:
 
 
 def _problems_of(values: Mapping[str, int]) -> list[Problem]:
+    """Return a problem for each gauge of one service that is over its limit, except the worker's heartbeat."""
     problems = {
         name: Problem(_title(name, abs(values[name])), check.advice)
         for name, check in CHECKS.items()
         if abs(values.get(name, 0)) > check.normal and name != HEARTBEAT
     }
+
     if values.get("backups_made") == 0:
         advice = CHECKS["backup_age_seconds"].advice
         problems["backup_age_seconds"] = Problem(_("There is no backup yet"), advice)

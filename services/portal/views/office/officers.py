@@ -118,20 +118,30 @@ async def officer_list(
 
 @router.api_route("/officers/new", methods=FORM)
 async def new_officer(page: CurrentPage, only_case: str = "") -> Response:
+    """Show or handle the form that adds a staff member, or an outside person for the case ``only_case``."""
     page.require(*MANAGERS)
-    action = NEW_OUTSIDER if only_case else NEW if page.site.signs_in_by_mail else NEW_NAME
-    if action is NEW and not (await page.api.lookups.register()).members_count:
+
+    if only_case:
+        action = NEW_OUTSIDER
+    elif not page.site.signs_in_by_mail:
+        action = NEW_NAME
+    elif (await page.api.lookups.register()).members_count:
+        action = NEW
+    else:  # an association without members needs no approval
         action = replace(NEW, button=_("Save"))
+
     form = await page.form(OfficerForm)
     _adapt_to_sign_in(page, form)
     if only_case:
         form.omit(form.roles)
+
     if await form.is_valid():
         with form.sending() as api:
             officer = await api.officers.appoint(
                 form.name.value, form.account.value, form.roles.value, only_case
             )
             return page.redirect(f"officers/{officer.id}", action.done)
+
     back = Back("officers", _("Staff"))
     return await page.render_form(form, action, back, "officers/form.html", only_case=only_case)
 
@@ -168,15 +178,18 @@ async def change_officer(page: CurrentPage, id: str) -> Response:
         account=officer.account,
         roles=officer.roles,
     )
+
     _adapt_to_sign_in(page, form)
     form.roles.required = officer.status == "in_office"
     if not page.site.signs_in_by_mail or "authority" in (officer.roles or ()):
         form.omit(form.account, form.roles)
         action = replace(action, explanation=_("Only the name can be changed here."))
+
     if await form.is_valid():
         with form.sending() as api:
             await api.officers.change(id, _changes_in(form, officer))
             return page.redirect(f"officers/{id}", action.done)
+
     return await page.render_form(form, action, Back(f"officers/{id}", officer.name))
 
 
@@ -185,11 +198,13 @@ async def dismiss_officer(page: CurrentPage, id: str) -> Response:
     officer = await page.api.officers.get(id)
     action = ACTIONS["dismissal"]
     form = await page.form(Form, officer, "dismissal")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.officers.dismiss(id)
             return page.redirect(f"officers/{id}", action.done)
-    return await _confirm(page, form, action, officer)
+
+    return await _render_confirmation(page, form, action, officer)
 
 
 @router.api_route("/workloads/{id}/stand-in-search", methods=FORM)
@@ -197,14 +212,18 @@ async def seek_stand_in(page: CurrentPage, id: str) -> Response:
     page.require(*MANAGERS)
     officer = await page.api.officers.get(id)
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.officers.seek_stand_in(id)
             return page.redirect(f"officers/{id}", STAND_IN.done)
-    return await _confirm(page, form, STAND_IN, officer)
+
+    return await _render_confirmation(page, form, STAND_IN, officer)
 
 
-async def _confirm(page: Page, form: Form, action: Action, officer: Officer) -> Response:
+async def _render_confirmation(
+    page: Page, form: Form, action: Action, officer: Officer
+) -> Response:
     back = Back(f"officers/{officer.id}", officer.name)
     return await page.render_form(
         form, action, back, "officers/confirm.html", officer=officer, role_names=ROLE_NAMES
@@ -218,7 +237,10 @@ async def _read_workload(page: Page, id: str) -> Workload | None:
 
 
 def _adapt_to_sign_in(page: Page, form: OfficerForm) -> None:
-    """With e-mail sign-in, the account is an address. Otherwise the identity provider assigns the roles."""
+    """Adapt the account and role fields to the way in which staff sign in.
+
+    With e-mail sign-in, the account is an address. Otherwise the identity provider assigns the roles.
+    """
     if page.site.signs_in_by_mail:
         form.account.label.text = _("E-mail address")
         form.account.input_type = "email"

@@ -46,7 +46,10 @@ ACTIONS = {
 
 @dataclass(frozen=True)
 class EventList:
-    """``is_stuck`` means that the operator can retry or skip the events."""
+    """One service's queued events of one status.
+
+    ``is_stuck`` means that the operator can retry or skip the events.
+    """
 
     service: Service
     title: str
@@ -56,27 +59,39 @@ class EventList:
 
 async def read_gauges(page: Page) -> dict[Service, dict[str, int] | None]:
     """Return the gauges of each service, or None if it does not answer."""
-    states = await asyncio.gather(*(page.optional(page.api.operations.gauges(s)) for s in SERVICES))
+    states = await asyncio.gather(
+        *(page.optional(page.api.operations.gauges(service)) for service in SERVICES)
+    )
     if page.site.people:  # a trial's embedded database has no protection to turn on
         for state in filter(None, states):
             state.gauges.pop("history_unprotected", None)
-    return {one: s.gauges if s else None for one, s in zip(SERVICES, states, strict=True)}
+    return {
+        service: state.gauges if state else None
+        for service, state in zip(SERVICES, states, strict=True)
+    }
 
 
 def problems_of(gauges: Mapping[Service, Mapping[str, int] | None]) -> list[Problem]:
-    return problems_in({str(SERVICES[one]): values for one, values in gauges.items()})
+    return problems_in({str(SERVICES[service]): values for service, values in gauges.items()})
 
 
 @router.get("/operator")
 async def status_page(page: CurrentPage) -> Response:
+    """Show the services' gauges and problems, their queued events, and the addresses that messages do not reach."""
     page.require("operator")
+
     receivers, gauges = await asyncio.gather(
         page.optional(page.api.webhooks.receivers(failing=True)), read_gauges(page)
     )
-    names, lists = await asyncio.gather(
-        page.member_names(one.member_id for one in (receivers.items if receivers else ())),
-        asyncio.gather(*(_read_events(page, one, gauges[one] or {}) for one in SERVICES)),
+    names, lists_by_service = await asyncio.gather(
+        page.member_names(
+            receiver.member_id for receiver in (receivers.items if receivers else ())
+        ),
+        asyncio.gather(
+            *(_read_events(page, service, gauges[service] or {}) for service in SERVICES)
+        ),
     )
+
     return await page.render(
         "operations/status.html",
         services=SERVICES,
@@ -85,7 +100,12 @@ async def status_page(page: CurrentPage) -> Response:
         queues=QUEUES,
         has_stale_worker=has_stale_worker,
         duration=duration,
-        event_lists=[one for of_service in lists for one in of_service if one.events],
+        event_lists=[
+            event_list
+            for service_lists in lists_by_service
+            for event_list in service_lists
+            if event_list.events
+        ],
         receivers=receivers,
         names=names,
         actions=ACTIONS,
@@ -96,20 +116,25 @@ async def status_page(page: CurrentPage) -> Response:
 async def resolve_event(
     page: CurrentPage, service: Service, id: str, action: Literal["retry", "discarding"]
 ) -> Response:
+    """Confirm and then retry or skip an event that a service could not process."""
     page.require("operator")
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.operations.resolve(service, id, action)
             return page.redirect("operator", ACTIONS[action].done)
-    lists = await asyncio.gather(*(page.api.operations.incoming(service, one) for one in STUCK))
+
+    lists = await asyncio.gather(
+        *(page.api.operations.incoming(service, status) for status in STUCK)
+    )
     return await page.render_form(
         form,
         ACTIONS[action],
         Back("operator", _("System status")),
         "operations/event_form.html",
         service=SERVICES[service],
-        event=next((one for events in lists for one in events.items if one.id == id), None),
+        event=next((event for events in lists for event in events.items if event.id == id), None),
     )
 
 
@@ -120,8 +145,10 @@ async def _read_events(page: Page, service: Service, gauges: Mapping[str, int]) 
     for status in STUCK:
         if gauges.get(f"incoming_{status}"):
             events = await page.optional.items(api.incoming(service, status))
-            lists.append(EventList(service, CHECKS[f"incoming_{status}"].title, True, events))
+            title = CHECKS[f"incoming_{status}"].title
+            lists.append(EventList(service, title, is_stuck=True, events=events))
+
     if gauges.get("outgoing_waiting") or gauges.get("outgoing_unroutable"):
         events = await page.optional.items(api.outgoing(service))
-        lists.append(EventList(service, QUEUES["outgoing_waiting"], False, events))
+        lists.append(EventList(service, QUEUES["outgoing_waiting"], is_stuck=False, events=events))
     return lists

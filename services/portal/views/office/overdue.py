@@ -23,7 +23,10 @@ KINDS = {
 
 @dataclass(frozen=True)
 class LateWork:
-    """``path`` is empty if the visitor may not open the list."""
+    """The overdue work of one kind that one officer or role is responsible for.
+
+    ``path`` is empty if the visitor may not open the list.
+    """
 
     kind: str
     path: str
@@ -45,15 +48,28 @@ async def read_overdue(page: Page) -> OverdueWork:
     answers = await asyncio.gather(
         optional(read("membership")), optional(read("cases")), optional(read("amendments"))
     )
-    parts = [one for one in answers if one]
-    totals = sorted((one for p in parts for one in p.totals), key=lambda one: -one.longest_days)
-    accounts = [one.officer.sub for one in totals if one.officer]
+    parts = [answer for answer in answers if answer]
+    totals = sorted(
+        (total for part in parts for total in part.totals), key=lambda total: -total.longest_days
+    )
+
+    accounts = [total.officer.sub for total in totals if total.officer]
     names = await page.officer_names(accounts) if accounts else {}
+
     rows = []
-    for one in totals:
-        kind, path, roles = KINDS.get(one.kind, (one.kind, "", ()))
-        unassigned = _("%(role)s (nobody assigned)", role=ROLE_NAMES.get(one.role, one.role))
-        responsible = names[one.officer.sub] if one.officer else unassigned
+    for total in totals:
+        kind, path, roles = KINDS.get(total.kind, (total.kind, "", ()))
+        unassigned = _("%(role)s (nobody assigned)", role=ROLE_NAMES.get(total.role, total.role))
+        responsible = names[total.officer.sub] if total.officer else unassigned
         path = path if page.has_role(*roles) else ""
-        rows.append(LateWork(kind, path, responsible, one.count, one.longest_days))
-    return OverdueWork(rows, sum(one.suspended_cases for one in parts))
+        rows.append(
+            LateWork(
+                kind=kind,
+                path=path,
+                responsible=responsible,
+                count=total.count,
+                longest_days=total.longest_days,
+            )
+        )
+
+    return OverdueWork(rows, sum(part.suspended_cases for part in parts))

@@ -28,14 +28,14 @@ async def receiver_list(
         "receivers/list.html",
         receivers=receivers,
         only_failing=only_failing,
-        names=await page.member_names(one.member_id for one in receivers.items),
+        names=await page.member_names(receiver.member_id for receiver in receivers.items),
     )
 
 
 @router.get("/{id}")
 async def receiver_page(page: CurrentPage, id: str) -> Response:
     receiver = await page.api.webhooks.receiver(id)
-    name = await _name_of(page, receiver)
+    name = await _member_name(page, receiver)
     return await page.render(
         "receivers/receiver.html", receiver=receiver, name=name, enabling=ENABLING
     )
@@ -45,15 +45,17 @@ async def receiver_page(page: CurrentPage, id: str) -> Response:
 async def enable_receiver(page: CurrentPage, id: str) -> Response:
     receiver = await page.api.webhooks.receiver(id)
     form = await page.form(Form, receiver, "enabling")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.enable_receiver(id)
             return page.redirect(f"receivers/{id}", ENABLING.done)
+
     return await page.render_form(
-        form, ENABLING, Back(f"receivers/{id}", await _name_of(page, receiver))
+        form, ENABLING, Back(f"receivers/{id}", await _member_name(page, receiver))
     )
 
 
-async def _name_of(page: Page, receiver: Receiver) -> Text | str:
+async def _member_name(page: Page, receiver: Receiver) -> Text | str:
     names = await page.member_names([receiver.member_id])
     return names.get(receiver.member_id) or _("Member")

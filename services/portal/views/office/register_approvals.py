@@ -13,7 +13,11 @@ from services.portal.web.page import Page
 
 @dataclass(frozen=True)
 class RegisterApproval:
-    """``is_mine`` means that the visitor can approve it at ``path``. The list of members does not say, so it is None."""
+    """A change to the register that awaits a second registrar.
+
+    ``is_mine`` means that the visitor can approve it at ``path``. It is None for a change to a member, because the list
+    of members does not say.
+    """
 
     path: str
     title: str
@@ -22,7 +26,10 @@ class RegisterApproval:
 
 
 async def read_register_approvals(page: Page, limit: int) -> list[RegisterApproval]:
-    """If more than ``limit`` members have a change waiting, one more entry leads to their list."""
+    """Return the changes to members, the batches of access codes and the terminations that await approval.
+
+    If more than ``limit`` members have a change waiting, one more entry leads to their list.
+    """
     api = page.api.dashboard
     optional = page.optional
     members, batches, terminations = await asyncio.gather(
@@ -30,32 +37,49 @@ async def read_register_approvals(page: Page, limit: int) -> list[RegisterApprov
         optional.items(api.access_codes()),
         optional(all_pages(api.terminations)),
     )
-    found = [
-        RegisterApproval(f"members/{one.id}", localized(one.name))
-        for one in (members.items if members else ())
+
+    approvals = [
+        RegisterApproval(f"members/{member.id}", localized(member.name))
+        for member in (members.items if members else ())
     ]
     if members and members.next_cursor:
-        found.append(RegisterApproval("members?awaits_registrar=true", _("More tasks are waiting")))
-    batches = [one for one in batches if _is_waiting(one, "release")]
-    names = await page.member_names(one.member_id for one in batches if one.member_id)
+        approvals.append(
+            RegisterApproval("members?awaits_registrar=true", _("More tasks are waiting"))
+        )
+
+    batches = [batch for batch in batches if _is_waiting(batch, "release")]
+    names = await page.member_names(batch.member_id for batch in batches if batch.member_id)
     for batch in batches:
         title = _("Legal representatives") if batch.addresses else _("Access codes")
         if name := names.get(batch.member_id or ""):
             title = _("Access code: %(name)s", name=localized(name))
-        found += _if_waiting(batch, "release", f"claim-codes/{batch.id}", title, batch.issued_at)
-    for one in terminations or ():
-        title = _("Termination: %(name)s", name=localized(one.name))
-        found += _if_waiting(one, "confirmation", f"endings/{one.id}", title, one.created_at)
-    return found
+        approvals += _if_waiting(
+            batch, "release", f"claim-codes/{batch.id}", title, batch.issued_at
+        )
+
+    for ending in terminations or ():
+        title = _("Termination: %(name)s", name=localized(ending.name))
+        approvals += _if_waiting(
+            ending, "confirmation", f"endings/{ending.id}", title, ending.created_at
+        )
+    return approvals
 
 
 def _if_waiting(
     record: Record, action: str, path: str, title: str, entered_at: datetime
 ) -> Iterator[RegisterApproval]:
     if _is_waiting(record, action):
-        yield RegisterApproval(path, title, action in record.allowed_actions, entered_at)
+        yield RegisterApproval(
+            path, title, is_mine=action in record.allowed_actions, entered_at=entered_at
+        )
 
 
 def _is_waiting(record: Record, action: str) -> bool:
-    """The registrar who entered it sees it too, because nobody else may know that it is waiting."""
-    return action in (*record.allowed_actions, *(one.action for one in record.withheld_actions))
+    """Return whether ``action`` is open on the record, for the visitor or for another registrar.
+
+    The registrar who entered it sees it too, because nobody else may know that it is waiting.
+    """
+    return action in (
+        *record.allowed_actions,
+        *(withheld.action for withheld in record.withheld_actions),
+    )

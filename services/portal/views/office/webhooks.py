@@ -147,6 +147,9 @@ async def endpoint_list(page: CurrentPage) -> Response:
 
 @router.api_route("/webhook-endpoints/new", methods=FORM)
 async def new_endpoint(page: CurrentPage, kind: str = "") -> Response:
+    """Show or handle the form that adds a webhook, or a group chat if ``kind`` is ``robot``. A new secret is shown
+    once.
+    """
     page.require("member")
     form = await page.form(EndpointForm)
     is_robot = kind == "robot"
@@ -154,14 +157,16 @@ async def new_endpoint(page: CurrentPage, kind: str = "") -> Response:
     if is_robot:
         form.target_url.label.text = _("The robot’s address")
         form.target_url.description = _("Paste the whole address, and do not share it.")
+
     if await form.is_valid():
         with form.sending() as api:
-            added = await api.webhooks.add(
+            endpoint = await api.webhooks.add(
                 form.target_url.value, form.description.value, form.event_types.value
             )
-            if added.secret:
-                return await _show_secret(page, added)
-            return page.redirect(f"webhook-endpoints/{added.id}", NEW_ROBOT.done)
+            if endpoint.secret:
+                return await _show_secret(page, endpoint)
+            return page.redirect(f"webhook-endpoints/{endpoint.id}", NEW_ROBOT.done)
+
     return await page.render_form(
         form,
         NEW_ROBOT if is_robot else NEW_WEBHOOK,
@@ -186,7 +191,7 @@ async def endpoint_page(page: CurrentPage, id: str, deliveries_at: str | None = 
         stages=stages_of(endpoint),
         deliveries=deliveries,
         type_names=_type_names(types),
-        actions=ACTIONS | {"enabling": _enabling(endpoint)},
+        actions=ACTIONS | {"enabling": _enabling_action(endpoint)},
         removal=REMOVAL,
     )
 
@@ -194,20 +199,25 @@ async def endpoint_page(page: CurrentPage, id: str, deliveries_at: str | None = 
 @router.api_route("/webhook-endpoints/{id}/change", methods=FORM)
 async def change_endpoint(page: CurrentPage, id: str) -> Response:
     endpoint, types = await asyncio.gather(page.api.webhooks.get(id), _event_types(page))
-    shown = endpoint.model_dump(include={"target_url", "description", "event_types"})
-    form = await page.form(EndpointForm, endpoint, "change", **shown)
+    initial = endpoint.model_dump(include={"target_url", "description", "event_types"})
+    form = await page.form(EndpointForm, endpoint, "change", **initial)
+
     # Filters such as "cases.*" are set through the API, and must survive this form.
     choices = _type_choices(types, with_keys=not endpoint.is_robot)
-    form.event_types.choices = {one: one for one in endpoint.event_types} | choices
+    form.event_types.choices = {
+        event_type: event_type for event_type in endpoint.event_types
+    } | choices
     form.target_url.description = _("A new URL is verified again. The secret stays the same.")
     if endpoint.is_robot:
         form.omit(form.target_url)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.change(
                 id, form.target_url.value, form.description.value, form.event_types.value
             )
             return page.redirect(f"webhook-endpoints/{id}", ACTIONS["change"].done)
+
     return await page.render_form(
         form, ACTIONS["change"], _back(endpoint), "webhooks/settings.html", instructions=""
     )
@@ -218,10 +228,12 @@ async def confirm_robot(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
     form = await page.form(CodeForm, endpoint, "confirmation")
     form.etag.data = ""  # the verification changes the version in the background
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.confirm(id, form.group_code.value)
             return page.redirect(f"webhook-endpoints/{id}", ACTIONS["confirmation"].done)
+
     return await page.render_form(form, ACTIONS["confirmation"], _back(endpoint))
 
 
@@ -229,13 +241,15 @@ async def confirm_robot(page: CurrentPage, id: str) -> Response:
 async def enable_endpoint(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
     form = await page.form(Form, endpoint, "enabling")
-    action = _enabling(endpoint)
+    action = _enabling_action(endpoint)
     form.etag.data = ""  # the verification changes the version in the background
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.enable(id)
             return page.redirect(f"webhook-endpoints/{id}", action.done)
-    return await _confirm(page, form, action, endpoint)
+
+    return await _render_confirmation(page, form, action, endpoint)
 
 
 @router.api_route("/webhook-endpoints/{id}/disabling", methods=FORM)
@@ -247,7 +261,8 @@ async def stop_endpoint(page: CurrentPage, id: str) -> Response:
         with form.sending() as api:
             await api.webhooks.stop(id)
             return page.redirect(f"webhook-endpoints/{id}", ACTIONS["disabling"].done)
-    return await _confirm(page, form, ACTIONS["disabling"], endpoint)
+
+    return await _render_confirmation(page, form, ACTIONS["disabling"], endpoint)
 
 
 @router.api_route("/webhook-endpoints/{id}/test-event", methods=FORM)
@@ -255,10 +270,12 @@ async def send_test_event(page: CurrentPage, id: str) -> Response:
     endpoint, types = await asyncio.gather(page.api.webhooks.get(id), _event_types(page))
     form = await page.form(TestForm, endpoint, "test-event")
     form.type.choices = _type_choices(types, with_keys=False)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.send_test(id, form.type.value)
             return page.redirect(f"webhook-endpoints/{id}", ACTIONS["test-event"].done)
+
     return await page.render_form(form, ACTIONS["test-event"], _back(endpoint))
 
 
@@ -267,10 +284,12 @@ async def resend_messages(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
     form = await page.form(RecoveryForm, endpoint, "recovery", since=_first_missed(page, endpoint))
     form.etag.data = ""  # the verification changes the version in the background
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.recover(id, form.since.value.replace(tzinfo=page.site.zone))
             return page.redirect(f"webhook-endpoints/{id}", ACTIONS["recovery"].done)
+
     return await page.render_form(form, ACTIONS["recovery"], _back(endpoint))
 
 
@@ -278,11 +297,13 @@ async def resend_messages(page: CurrentPage, id: str) -> Response:
 async def rotate_secret(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
     form = await page.form(RotationForm, endpoint, "secret-rotation")
+
     if await form.is_valid():
         with form.sending() as api:
             rotated = await api.webhooks.rotate_secret(id, form.compromised.value)
             return await _show_secret(page, rotated)
-    return await _confirm(page, form, ACTIONS["secret-rotation"], endpoint)
+
+    return await _render_confirmation(page, form, ACTIONS["secret-rotation"], endpoint)
 
 
 @router.api_route("/webhook-endpoints/{id}/removal", methods=FORM)
@@ -290,17 +311,20 @@ async def remove_endpoint(page: CurrentPage, id: str) -> Response:
     endpoint = await page.api.webhooks.get(id)
     if endpoint.kind == "email":
         raise ActionUnavailable(None)
+
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.remove(id)
             return page.redirect("webhook-endpoints", REMOVAL.done)
-    return await _confirm(page, form, REMOVAL, endpoint)
+
+    return await _render_confirmation(page, form, REMOVAL, endpoint)
 
 
 @router.get("/deliveries")
 async def delivery_list(page: CurrentPage) -> Response:
-    """Deliveries are listed on the page of their endpoint."""
+    """Redirect to the endpoints, whose pages list their deliveries."""
     return page.redirect("webhook-endpoints")
 
 
@@ -317,10 +341,12 @@ async def delivery_page(page: CurrentPage, id: str) -> Response:
 async def redeliver(page: CurrentPage, id: str) -> Response:
     delivery, types = await asyncio.gather(page.api.webhooks.delivery(id), _event_types(page))
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.webhooks.redeliver(id)
             return page.redirect(f"deliveries/{id}", REDELIVERY.done)
+
     back = Back(f"deliveries/{id}", _type_names(types).get(delivery.type, delivery.type))
     return await page.render_form(form, REDELIVERY, back)
 
@@ -330,7 +356,7 @@ def name_of(endpoint: Endpoint) -> str:
 
 
 def stages_of(endpoint: Endpoint) -> list[Stage]:
-    """The progress line of an address that is not verified yet."""
+    """Build the progress line of an address that is not verified yet."""
     labels = {
         "added": pgettext("stage", "Setup"),
         "verification": pgettext("stage", "Verification"),
@@ -348,7 +374,8 @@ def _first_missed(page: Page, endpoint: Endpoint) -> datetime | None:
     return local.replace(second=0, microsecond=0, tzinfo=None)
 
 
-def _enabling(endpoint: Endpoint) -> Action:
+def _enabling_action(endpoint: Endpoint) -> Action:
+    """Return the action that enables an endpoint, worded for its kind and status."""
     action = ACTIONS["enabling"]
     if endpoint.is_robot:
         action = replace(action, done=_("The robot is posting a new code in the group."))
@@ -362,21 +389,24 @@ async def _event_types(page: Page) -> list[EventType]:
 
 
 def _type_names(types: list[EventType]) -> dict[str, str]:
-    """The first sentence of a type's description is its name. The rest says who gets it."""
+    """Return the name of each event type: the first sentence of its description. The rest says who gets it."""
     names = {
-        one.type: localized(one.description).partition("。")[0].partition(". ")[0].removesuffix(".")
-        for one in types
+        event_type.type: localized(event_type.description)
+        .partition("。")[0]
+        .partition(". ")[0]
+        .removesuffix(".")
+        for event_type in types
     }
     return names | {"notifications.endpoint.verification_requested.v1": _("Address verification")}
 
 
 def _type_choices(types: list[EventType], *, with_keys: bool) -> dict[str, str | Option]:
-    """Programmers also need the keys of the types."""
+    """Return the event types that a member can choose. ``with_keys`` also shows their keys, which programmers need."""
     names = _type_names(types)
     return {
-        one.type: Option(names[one.type], one.type if with_keys else "")
-        for one in types
-        if one.choosable
+        event_type.type: Option(names[event_type.type], event_type.type if with_keys else "")
+        for event_type in types
+        if event_type.choosable
     }
 
 
@@ -384,7 +414,9 @@ def _back(endpoint: Endpoint) -> Back:
     return Back(f"webhook-endpoints/{endpoint.id}", name_of(endpoint))
 
 
-async def _confirm(page: Page, form: Form, action: Action, endpoint: Endpoint) -> Response:
+async def _render_confirmation(
+    page: Page, form: Form, action: Action, endpoint: Endpoint
+) -> Response:
     return await page.render_form(
         form, action, _back(endpoint), "webhooks/confirm.html", endpoint=endpoint
     )

@@ -39,24 +39,27 @@ class WordingForm(Form):
 
 @router.get("")
 async def wording_list(page: CurrentPage, q: str = "") -> Response:
+    """List the templates that contain ``q``, with the edited ones first."""
     wordings = (await page.api.association.wordings()).items
-    found = [one for one in wordings if q.strip().casefold() in _searchable(one)]
-    found.sort(key=lambda one: one.own is None)
-    return await page.render("wordings/list.html", wordings=found)
+    matches = [wording for wording in wordings if q.strip().casefold() in _searchable(wording)]
+    matches.sort(key=lambda wording: wording.own is None)
+    return await page.render("wordings/list.html", wordings=matches)
 
 
 @router.api_route("/{type}", methods=FORM)
 async def change_wording(page: CurrentPage, type: str) -> Response:
+    """Show or handle the form that edits a template. Any button other than ``save`` only previews the result."""
     wording = await _read_wording(page, type)
     preview = None
-    words = wording.own or wording.builtin
+    template = wording.own or wording.builtin
     form = await page.form(
         WordingForm,
-        title_zh=words.title.zh,
-        title_en=words.title.en,
-        body_zh=words.body.zh,
-        body_en=words.body.en,
+        title_zh=template.title.zh,
+        title_en=template.title.en,
+        body_zh=template.body.zh,
+        body_en=template.body.en,
     )
+
     if await form.is_valid():
         with form.sending() as api:
             preview = await api.association.save_wording(
@@ -67,6 +70,7 @@ async def change_wording(page: CurrentPage, type: str) -> Response:
             )
             if form.pressed == "save":
                 return page.redirect("wordings", CHANGE.done)
+
     return await page.render_form(
         form, CHANGE, BACK, "wordings/form.html", wording=wording, preview=preview, restore=RESTORE
     )
@@ -76,10 +80,12 @@ async def change_wording(page: CurrentPage, type: str) -> Response:
 async def restore_wording(page: CurrentPage, type: str) -> Response:
     wording = await _read_wording(page, type)
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.association.restore_wording(type)
             return page.redirect("wordings", RESTORE.done)
+
     return await page.render_form(form, RESTORE, BACK, "wordings/restore.html", wording=wording)
 
 
@@ -91,6 +97,6 @@ async def _read_wording(page: Page, type: str) -> Wording:
 
 
 def _searchable(wording: Wording) -> str:
-    words = wording.own or wording.builtin
-    texts = (text for text in (wording.description, words.title, words.body) if text)
+    template = wording.own or wording.builtin
+    texts = (text for text in (wording.description, template.title, template.body) if text)
     return " ".join([wording.type, *(f"{text.zh} {text.en}" for text in texts)]).casefold()

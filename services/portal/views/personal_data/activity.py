@@ -6,7 +6,7 @@ from services.portal.views.downloads.values import VALUES
 from services.portal.views.members.operations import OPERATIONS
 from services.portal.web.i18n import _lp
 
-_SERVICE = re.compile("(_in|_of)?_(membership|amendments|notifications|cases)")
+_SERVICE_IN_NAME = re.compile("(_in|_of)?_(membership|amendments|notifications|cases)")
 
 _LABELS = {
     # The register
@@ -153,5 +153,8 @@ def value_label(field: str, value: str) -> str:
         return str(VALUES["capacity"].get(value, value))
     if field not in ("operation", "action"):
         return value
+
     label = OPERATIONS.get(value) if field == "operation" else None
-    return str(label or ACTIVITIES.get(value) or ACTIVITIES.get(_SERVICE.sub("", value), value))
+    return str(
+        label or ACTIVITIES.get(value) or ACTIVITIES.get(_SERVICE_IN_NAME.sub("", value), value)
+    )

@@ -92,10 +92,12 @@ class ClosingForm(Form):
 
 @router.get("/my-data")
 async def my_data(page: PublicPage) -> Response:
-    own = page.api.personal_data.own
+    read_own_data = page.api.personal_data.own
     parts = await asyncio.gather(
-        own("membership"), *(page.optional(own(s)) for s in OTHER_SERVICES)
+        read_own_data("membership"),
+        *(page.optional(read_own_data(service)) for service in OTHER_SERVICES),
     )
+
     places = [place for part in parts if part for place in part.places]
     entries = place_entries(places, page.formats)
     return await page.render("personal_data/my_data.html", entries=entries, new=NEW)
@@ -125,7 +127,9 @@ async def request_list(page: PublicPage, cursor: str | None = None) -> Response:
 
 @router.api_route("/deletion-requests/new", methods=FORM)
 async def new_request(page: PublicPage) -> Response:
+    """Show or handle the form that requests a deletion. A registrar can also enter another person's request."""
     page.require("signed-in")
+
     form: OwnRequestForm | RegistrarRequestForm
     if page.has_role("registrar"):
         form = await page.form(RegistrarRequestForm)
@@ -137,10 +141,12 @@ async def new_request(page: PublicPage) -> Response:
         form = await page.form(OwnRequestForm)
         account = ""
         back = Back("my-data", _("My personal data"))
+
     if await form.is_valid():
         with form.sending() as api:
             request = await api.personal_data.submit(form.person_email.value, account)
             return page.redirect(f"deletion-requests/{request.id}", NEW.done)
+
     return await page.render_form(form, NEW, back)
 
 
@@ -155,7 +161,7 @@ async def request_page(page: PublicPage, id: str) -> Response:
         request=request,
         stages=_stages_of(request),
         entries=place_entries(request.places, page.formats),
-        actions={"deletion": DELETION, "closing": _closing(page, request)},
+        actions={"deletion": DELETION, "closing": _closing_action(page, request)},
     )
 
 
@@ -171,18 +177,20 @@ async def request_as_workbook(page: PublicPage, id: str) -> Response:
 async def delete_data(page: PublicPage, id: str) -> Response:
     request = await page.api.personal_data.request(id)
     form = await page.form(Form, request, "deletion")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.personal_data.delete(id)
             return page.redirect(f"deletion-requests/{id}", DELETION.done)
-    deleted = [one for one in request.places if not one.kept_because]
+
+    to_delete = [place for place in request.places if not place.kept_because]
     return await page.render_form(
         form,
         DELETION,
         _back_to(request),
         "personal_data/deletion.html",
         request=request,
-        entries=place_entries(deleted, page.formats),
+        entries=place_entries(to_delete, page.formats),
     )
 
 
@@ -190,26 +198,27 @@ async def delete_data(page: PublicPage, id: str) -> Response:
 async def close_request(page: PublicPage, id: str) -> Response:
     request = await page.api.personal_data.request(id)
     form = await page.form(ClosingForm, request, "closing")
+
     if await form.is_valid():
         with form.sending() as api:
             await api.personal_data.close(id, form.reasons.value)
             return page.redirect(f"deletion-requests/{id}", CLOSING.done)
-    return await page.render_form(form, _closing(page, request), _back_to(request))
+
+    return await page.render_form(form, _closing_action(page, request), _back_to(request))
 
 
 def _stages_of(request: DeletionRequest) -> list[Stage]:
-    is_closed = request.status == "closed"
-    labels = {
-        "submitted": pgettext("stage", "Submitted"),
-        "end": pgettext("application stage", "Closure")
-        if is_closed
-        else pgettext("stage", "Answer"),
-    }
+    labels = {"submitted": pgettext("stage", "Submitted")}
+    if request.status == "closed":
+        labels["end"] = pgettext("application stage", "Closure")
+    else:
+        labels["end"] = pgettext("stage", "Answer")
+
     dates = {"submitted": request.created_at, "end": request.ended_at}
     return progress_line(labels, None if request.ended_at else "end", dates)
 
 
-def _closing(page: Page, request: DeletionRequest) -> Action:
+def _closing_action(page: Page, request: DeletionRequest) -> Action:
     return WITHDRAWAL if request.person_account == page.visitor.sub else CLOSING
 
 
@@ -218,7 +227,10 @@ def _back_to(request: DeletionRequest) -> Back:
 
 
 async def _all_own_places(page: Page) -> list[Place]:
-    """Fail if a service is unavailable, because the file would look complete."""
+    """Return the places in all services that hold the visitor's personal data.
+
+    Fail if a service is unavailable, because the file would look complete.
+    """
     services: tuple[Service, ...] = ("membership", *OTHER_SERVICES)
     parts = await asyncio.gather(*map(page.api.personal_data.own, services))
     return [place for part in parts for place in part.places]

@@ -11,7 +11,7 @@ from services.portal.web.formats import Formats
 from services.portal.web.i18n import _, _l, _lp, localized
 
 COUNTED = ("act", "matter")
-"""There can be thousands of these, so a page shows only their number."""
+"""The kinds of place for which a page shows only a number, because there can be thousands."""
 
 INSTANTS = ("at", "valid_from", "valid_until", "read_at", "acknowledged_at")
 
@@ -61,7 +61,10 @@ FIELDS = {
 
 @dataclass(frozen=True)
 class PlaceEntry:
-    """A place in words. ``retention`` is empty if the data can be deleted. ``count`` is set for counted places."""
+    """The description of a place that holds personal data.
+
+    ``retention`` is empty if the data can be deleted. ``count`` is set for counted places.
+    """
 
     title: str
     member: Text
@@ -72,16 +75,21 @@ class PlaceEntry:
 
 def place_entries(places: Sequence[Place], formats: Formats) -> list[PlaceEntry]:
     """Describe ``places`` for the macro ``place_list``. The data that can be deleted comes first."""
-    listed = [one for one in distinct(places) if one.place not in COUNTED]
-    entries = [entry_of(one, formats) for one in sorted(listed, key=lambda p: bool(p.kept_because))]
-    counts = Counter(one.place for one in places)
-    for kind, one in {one.place: one for one in places if one.place in COUNTED}.items():
+    listed = [place for place in distinct(places) if place.place not in COUNTED]
+    entries = [
+        entry_of(place, formats)
+        for place in sorted(listed, key=lambda place: bool(place.kept_because))
+    ]
+
+    counts = Counter(place.place for place in places)
+    last_of_kind = {place.place: place for place in places if place.place in COUNTED}
+    for kind, place in last_of_kind.items():
         entries.append(
             PlaceEntry(
                 title=PLACES[kind],
                 member=Text(),
                 values=[],
-                retention=_retention(one, formats),
+                retention=_retention(place, formats),
                 count=counts[kind],
             )
         )
@@ -102,13 +110,13 @@ def entry_of(place: Place, formats: Formats) -> PlaceEntry:
 
 def distinct(places: Sequence[Place]) -> list[Place]:
     """Leave out the places without data whose description would repeat that of another."""
-    seen = {_description(one) for one in places if one.data}
-    found = []
-    for one in places:
-        if one.data or _description(one) not in seen:
-            seen.add(_description(one))
-            found.append(one)
-    return found
+    seen = {_description(place) for place in places if place.data}
+    distinct_places = []
+    for place in places:
+        if place.data or _description(place) not in seen:
+            seen.add(_description(place))
+            distinct_places.append(place)
+    return distinct_places
 
 
 def _description(place: Place) -> tuple[object, ...]:
@@ -116,8 +124,10 @@ def _description(place: Place) -> tuple[object, ...]:
 
 
 def _retention(place: Place, formats: Formats) -> str:
+    """Explain why and until when the data is retained. The text is empty if it can be deleted."""
     if not place.kept_because:
         return ""
+
     reason = localized(Text.model_validate(place.explanation or {}))
     if place.kept_until:
         until = formats.day(place.kept_until)

@@ -15,13 +15,16 @@ PLACE_COLUMNS = ("place", "member", "data", "retention")
 
 def places_workbook(places: Sequence[Place], outcome: str, formats: Formats) -> bytes:
     """Build a workbook with a row for each place. ``outcome`` is the text for data that is not retained."""
-    rows = [_place_row(entry_of(_in_words(one), formats), outcome) for one in distinct(places)]
+    rows = [
+        _place_row(entry_of(_with_translated_values(place), formats), outcome)
+        for place in distinct(places)
+    ]
     note = [_("Deleted data stays in earlier backups until they expire, usually after a month.")]
     table = [heading(column) for column in PLACE_COLUMNS], [*rows, note]
     return as_workbook({heading("place"): table}, wide=len(PLACE_COLUMNS), width=60)
 
 
-def _in_words(place: Place) -> Place:
+def _with_translated_values(place: Place) -> Place:
     data = {field: value_label(field, value) for field, value in place.data.items()}
     return place.model_copy(update={"data": data})
 

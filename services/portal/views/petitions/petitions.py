@@ -79,7 +79,9 @@ async def petition_list(
     page: CurrentPage, status: str = "", q: str = "", cursor: str | None = None
 ) -> Response:
     petitions = await page.api.petitions.listing(cursor, status=status, q=q)
-    senders = [one.member_id for one in petitions.items] if page.has_role("secretary") else []
+    senders = (
+        [petition.member_id for petition in petitions.items] if page.has_role("secretary") else []
+    )
     names = await page.member_names(senders)
     return await page.render("petitions/list.html", petitions=petitions, names=names, new=NEW)
 
@@ -88,10 +90,12 @@ async def petition_list(
 async def new_petition(page: CurrentPage) -> Response:
     page.require("member")
     form = await page.form(PetitionForm)
+
     if await form.is_valid():
         with form.sending() as api:
             petition = await api.petitions.submit(form.title.value, form.text.value)
             return page.redirect(f"petitions/{petition.id}", NEW.done)
+
     return await page.render_form(form, NEW, Back("petitions", _("Questions and requests")))
 
 
@@ -115,10 +119,12 @@ async def answer_petition(page: CurrentPage, id: str) -> Response:
     petition = await page.api.petitions.get(id)
     form = await page.form(AnswerForm, petition, "answer")
     await _offer_others(page, form.petitions, id)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.petitions.answer([id, *form.petitions.value], form.text.value)
             return page.redirect(f"petitions/{id}", ACTIONS["answer"].done)
+
     return await _render_form(page, form, "answer", petition)
 
 
@@ -127,6 +133,7 @@ async def forward_petition(page: CurrentPage, id: str) -> Response:
     petition = await page.api.petitions.get(id)
     form = await page.form(ForwardingForm, petition, "forwarding")
     await _offer_others(page, form.petitions, id)
+
     if await form.is_valid():
         with form.sending() as api:
             ids = [id, *form.petitions.value]
@@ -134,6 +141,7 @@ async def forward_petition(page: CurrentPage, id: str) -> Response:
                 ids, form.department.value, form.receipt.value, form.text.value
             )
             return page.redirect(f"petitions/{id}", ACTIONS["forwarding"].done)
+
     return await _render_form(page, form, "forwarding", petition)
 
 
@@ -142,10 +150,12 @@ async def correct_answer(page: CurrentPage, id: str) -> Response:
     petition = await page.api.petitions.get(id)
     answer = petition.steps[-1].text if petition.steps else ""
     form = await page.form(CorrectionForm, petition, "correction", text=answer)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.petitions.correct(id, form.text.value)
             return page.redirect(f"petitions/{id}", ACTIONS["correction"].done)
+
     return await _render_form(page, form, "correction", petition)
 
 
@@ -164,11 +174,15 @@ def stages_of(petition: Petition) -> list[Stage]:
 async def _offer_others(page: Page, field: CheckboxesField, id: str) -> None:
     """Offer the other unanswered petitions, which can be handled in the same step."""
     lists = (page.api.petitions.listing(status=status) for status in ("submitted", "forwarded"))
-    found = await asyncio.gather(*map(page.optional.items, lists))
-    others = [one for petitions in found for one in petitions if one.id != id]
-    names = await page.member_names(one.member_id for one in others)
+    petitions_by_status = await asyncio.gather(*map(page.optional.items, lists))
+    others = [
+        petition for petitions in petitions_by_status for petition in petitions if petition.id != id
+    ]
+
+    names = await page.member_names(petition.member_id for petition in others)
     field.choices = {
-        one.id: Option(one.title, localized(names.get(one.member_id, Text()))) for one in others
+        petition.id: Option(petition.title, localized(names.get(petition.member_id, Text())))
+        for petition in others
     }
     field.is_omitted = not others
 
