@@ -50,8 +50,11 @@ class ChangeValues:
 
     @property
     def translation(self) -> str | None:
+        """The translation to submit, or None if it is empty or outdated."""
         is_outdated = self.texts_en == self.present_en and not self.translation_fits
-        return None if is_outdated else self.texts_en or None
+        if is_outdated:
+            return None
+        return self.texts_en or None
 
 
 @dataclass
@@ -84,32 +87,37 @@ class Amendment:
 
     def __init__(self, text: Convention, rulebook: Rulebook) -> None:
         self.binding = text.binding
-        self.provisions = {one.id: one for one in text.provisions}
-        self.rules = {one.key: one for one in rulebook.entries if self._needs_ballot(one)}
+        self.provisions = {provision.id: provision for provision in text.provisions}
+        self.rules = {rule.key: rule for rule in rulebook.entries if self._needs_ballot(rule)}
         self.changes: list[ChangeValues] = []
         self.rule_changes: list[RuleValues] = []
 
     def load(self, changes: Iterable[ChangeValues], rule_changes: Iterable[RuleValues]) -> None:
-        """Continue with these rows. Rows that depend on a removed one are renumbered or dropped."""
-        self.changes = [one for one in changes if re.fullmatch(PROVISION_ID_PATTERN, one.id, re.A)]
-        self.rule_changes = [one for one in rule_changes if one.key in self.rules]
+        """Replace the rows with those of the given ones that are valid.
+
+        Rows that depend on a removed one are renumbered or dropped.
+        """
+        self.changes = [row for row in changes if re.fullmatch(PROVISION_ID_PATTERN, row.id, re.A)]
+        self.rule_changes = [row for row in rule_changes if row.key in self.rules]
+
         self._drop_orphans()
         self._close_gaps()
         self._match_rules()
 
     def values_of(self, change: Change) -> ChangeValues:
         """Return the row for a saved change. The present wording fills in what the change leaves out."""
-        given = change.texts or Text()
+        proposed = change.texts or Text()
         present = self.provisions.get(change.id) if change.kind == "replace" else None
         old = present.texts if present else Text()
+
         row = ChangeValues(change.kind, change.id, change.parent or "")
         if self.binding == "en":
-            row.texts = given.en or old.en or ""
+            row.texts = proposed.en or old.en or ""
         else:
-            row.texts = given.zh or old.zh or ""
-            row.texts_en = given.en or old.en or ""
+            row.texts = proposed.zh or old.zh or ""
+            row.texts_en = proposed.en or old.en or ""
             row.present_en = old.en or ""
-            row.translation_fits = bool(old.en) and given.en == old.en
+            row.translation_fits = bool(old.en) and proposed.en == old.en
         return row
 
     def add_provision(self, id: str, how: str) -> str | None:
@@ -117,21 +125,24 @@ class Amendment:
         present = self.provisions.get(id)
         if present is None or present.is_repealed:
             return None
+
         if how in ("after", "inside"):
-            row = ChangeValues("insert", *self._place(present, is_inside=how == "inside"))
+            new_id, parent = self._insertion_point(present, is_inside=how == "inside")
+            row = ChangeValues("insert", new_id, parent)
         else:
             row = self.values_of(Change(kind="repeal" if how == "repeal" else "replace", id=id))
-        same = next((one for one in self.changes if one.id == row.id), None)
-        if same is None:
+
+        existing = next((change for change in self.changes if change.id == row.id), None)
+        if existing is None:
             self.changes.append(row)
-        elif same.kind != row.kind:
-            self.changes[self.changes.index(same)] = row
+        elif existing.kind != row.kind:
+            self.changes[self.changes.index(existing)] = row
         self._match_rules()
         return row.id
 
     def add_clause(self, annex: str) -> str | None:
         """Add an item to an annex that this amendment inserts, and return its id."""
-        if all(one.id != annex for one in self.changes):
+        if all(row.id != annex for row in self.changes):
             return None
         self.changes.append(ChangeValues("insert", self.next_id(annex)))
         return self.changes[-1].id
@@ -141,22 +152,29 @@ class Amendment:
         rule = self.rules.get(key)
         if rule is None:
             return None
+
         if rule.given_by == "text" and not self._changes_article_of(rule):
             return self.add_provision(f"art_{rule.article}", "replace")
-        self._include(rule)
+        self._include_rule(rule)
         return key
 
     def predecessor(self, id: str) -> Provision | None:
         """Return the existing provision that a new one follows, or None if it is the first of its series."""
         new = Position.of(id)
         earlier = [
-            p for p in map(Position.of, self.provisions) if p.series == new.series and p < new
+            position
+            for position in map(Position.of, self.provisions)
+            if position.series == new.series and position < new
         ]
         return self.provisions[max(earlier).id] if earlier else None
 
     def next_id(self, series: str) -> str:
-        numbers = (p.number for p in self._used() if p.series == series)
-        return Position(series, max((n for n in numbers if n < UNNUMBERED_START), default=0) + 1).id
+        """Return the id after the highest number in ``series``, counting new provisions but not unnumbered ones."""
+        numbers = (
+            position.number for position in self._used_positions() if position.series == series
+        )
+        highest = max((number for number in numbers if number < UNNUMBERED_START), default=0)
+        return Position(series, highest + 1).id
 
     def _needs_ballot(self, rule: Rule) -> bool:
         article = self.provisions.get(f"art_{rule.article}")
@@ -164,11 +182,12 @@ class Amendment:
         return rule.given_by == "members" or (rule.given_by == "text" and has_article)
 
     def _drop_orphans(self) -> None:
-        known = {*self.provisions, *(one.id for one in self.changes), ANNEXES, "art", "ch"}
+        """Drop the new provisions whose parent is neither in the text nor among the rows."""
+        known_series = {*self.provisions, *(row.id for row in self.changes), ANNEXES, "art", "ch"}
         self.changes = [
-            one
-            for one in self.changes
-            if one.kind != "insert" or Position.of(one.id).series in known
+            row
+            for row in self.changes
+            if row.kind != "insert" or Position.of(row.id).series in known_series
         ]
 
     def _close_gaps(self) -> None:
@@ -178,58 +197,88 @@ class Amendment:
             series, number, insertion = Position.of(row.id)
             if row.kind != "insert" or series == ANNEXES:
                 continue
+
             while insertion > 1 and (series, number, insertion - 1) not in known:
                 insertion -= 1
             while not insertion and number > 1 and (series, number - 1, 0) not in known:
                 number -= 1
+
             known.add(Position(series, number, insertion))
             row.id = Position(series, number, insertion).id
 
-    def _place(self, present: Provision, *, is_inside: bool) -> tuple[str, str]:
-        """Return the id of a provision after or at the end of ``present``, and its chapter if it comes first there."""
+    def _insertion_point(self, present: Provision, *, is_inside: bool) -> tuple[str, str]:
+        """Return the id and the parent for a new provision after ``present``, or at its end if ``is_inside``.
+
+        The parent is empty unless the new provision comes first in a chapter or section.
+        """
         if present.kind in ("chapter", "section"):
-            order = list(self.provisions)
-            inner = [id for id in order if present.id in self._ancestors(id)]
-            end = order.index(inner[-1] if is_inside and inner else present.id)
-            articles = (id for id in order[end::-1] if self.provisions[id].kind == "article")
-            last = next(articles, "art_1")
-            return self._id_after(last), "" if last in inner else present.id
+            ids_in_order = list(self.provisions)
+            descendants = [id for id in ids_in_order if present.id in self._ancestors(id)]
+            end = ids_in_order.index(descendants[-1] if is_inside and descendants else present.id)
+            articles_backwards = (
+                id for id in ids_in_order[end::-1] if self.provisions[id].kind == "article"
+            )
+            previous_article = next(articles_backwards, "art_1")
+            parent = "" if previous_article in descendants else present.id
+            return self._id_after(previous_article), parent
+
         if not is_inside:
             return self._id_after(present.id), ""
-        has_items = any(one.parent == present.id for one in self.provisions.values())
+
+        has_items = any(provision.parent == present.id for provision in self.provisions.values())
         sibling_of = present.parent if present.kind == "item" and not has_items else None
         return self.next_id(sibling_of or present.id), ""
 
     def _id_after(self, id: str) -> str:
-        """Article 9 is followed by 9-1, and the last article by the next whole number."""
+        """Return a free id for a new provision after ``id``.
+
+        Article 9 is followed by 9-1, and the last article by the next whole number.
+        """
         series, number, _insertion = Position.of(id)
-        siblings = (p.number for p in map(Position.of, self.provisions) if p.series == series)
-        if number < UNNUMBERED_START and not any(number < n < UNNUMBERED_START for n in siblings):
+        siblings = (
+            position.number
+            for position in map(Position.of, self.provisions)
+            if position.series == series
+        )
+        is_last_numbered = number < UNNUMBERED_START and not any(
+            number < sibling < UNNUMBERED_START for sibling in siblings
+        )
+        if is_last_numbered:
             return self.next_id(series)
-        taken = (p.insertion for p in self._used() if (p.series, p.number) == (series, number))
+
+        taken = (
+            position.insertion
+            for position in self._used_positions()
+            if (position.series, position.number) == (series, number)
+        )
         return Position(series, number, max(taken, default=0) + 1).id
 
-    def _used(self) -> Iterator[Position]:
+    def _used_positions(self) -> Iterator[Position]:
         return map(Position.of, (*self.provisions, *(row.id for row in self.changes)))
 
     def _ancestors(self, id: str) -> Iterator[str]:
-        while id in self.provisions and (id := self.provisions[id].parent or ""):
-            yield id
+        while id in self.provisions:
+            parent = self.provisions[id].parent
+            if not parent:
+                return
+            yield parent
+            id = parent
 
     def _match_rules(self) -> None:
         """Include the rules of exactly those articles that change, as the API requires."""
         for rule in self.rules.values():
             if rule.given_by == "text" and self._changes_article_of(rule):
-                self._include(rule)
+                self._include_rule(rule)
             elif rule.given_by == "text":
-                self.rule_changes = [one for one in self.rule_changes if one.key != rule.key]
+                self.rule_changes = [row for row in self.rule_changes if row.key != rule.key]
 
     def _changes_article_of(self, rule: Rule) -> bool:
+        """Return whether a row changes the article that states ``rule``, or repeals its chapter or section."""
         article = f"art_{rule.article}"
         repealed = {row.id for row in self.changes if row.kind == "repeal"}
         is_changed = any(is_within(row.id, article) for row in self.changes)
         return is_changed or not repealed.isdisjoint(self._ancestors(article))
 
-    def _include(self, rule: Rule) -> None:
-        if all(one.key != rule.key for one in self.rule_changes):
+    def _include_rule(self, rule: Rule) -> None:
+        if all(row.key != rule.key for row in self.rule_changes):
             self.rule_changes.append(RuleValues.of(rule.key, rule.value))

@@ -29,11 +29,14 @@ class Changes:
 async def changes_of(
     page: Page, content: Content, redline: Redline | None, effect: Effect | None = None
 ) -> Changes:
+    """Describe the changed provisions and rules of a draft or proposal for its page."""
     base = await page.optional(page.site.texts.convention(content.base_version))
-    effects = {one.key: one.sentence for one in effect.rules} if effect else {}
+    effects = {rule.key: rule.sentence for rule in effect.rules} if effect else {}
     rules = [
-        ProposedRule(rule_name(one.key), describe_rule(one.key, one.value), effects.get(one.key))
-        for one in content.rule_changes
+        ProposedRule(
+            rule_name(rule.key), describe_rule(rule.key, rule.value), effects.get(rule.key)
+        )
+        for rule in content.rule_changes
     ]
     labels = full_labels(base.provisions) if base else {}
     return Changes(redline.provisions if redline else [], rules, labels)
@@ -44,5 +47,5 @@ def can_propose(page: Page) -> bool:
 
 
 def can_see_conflicts(page: Page) -> bool:
-    """Unfinished proposals are not public."""
+    """Return whether the visitor may see unfinished proposals, which are not public."""
     return can_propose(page) or page.has_role("ballot_officer", "authority")

@@ -103,12 +103,14 @@ async def draft_page(page: CurrentPage, id: str) -> Response:
 async def submit_draft(page: CurrentPage, id: str) -> Response:
     draft = await page.api.proposal_drafts.get(id)
     form = await page.form(Form, draft, "submission")
+
     if await form.is_valid():
         with form.sending() as api:
             proposal = await api.proposal_drafts.submit(id)
             called = _("The proposal has been submitted, and the ballot has been called.")
             done = ACTIONS["submission"].done if proposal.status == "gathering" else called
             return page.redirect(f"proposals/{proposal.id}", done)
+
     seconders = await _seconders_needed(page, draft)
     return await _render_form(page, form, "submission", draft, seconders=seconders)
 
@@ -118,18 +120,22 @@ async def record_misprint(page: CurrentPage, id: str) -> Response:
     page.require("secretary")
     draft = await page.api.proposal_drafts.get(id)
     form = await page.form(Form, draft, "submission")
+
     if await form.is_valid():
         with form.sending() as api:
             proposal = await api.proposal_drafts.record_misprint(id)
             return page.redirect(f"proposals/{proposal.id}", _RECORDED)
+
     return await _render_form(page, form, "correction", draft)
 
 
 @router.api_route("/{id}/minutes", methods=FORM)
 async def record_minutes(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that records a draft as adopted at a meeting. Only the signed file's hash is sent."""
     page.require("secretary")
     draft = await page.api.proposal_drafts.get(id)
     form = await page.form(MinutesForm, draft, "submission")
+
     if await form.is_valid():
         files = form.signed_copy.files
         minutes = MinutesInput(
@@ -143,27 +149,32 @@ async def record_minutes(page: CurrentPage, id: str) -> Response:
         with form.sending() as api:
             proposal = await api.proposal_drafts.record_minutes(id, minutes)
             return page.redirect(f"proposals/{proposal.id}", _RECORDED)
+
     return await _render_form(page, form, "minutes", draft)
 
 
 @router.api_route("/{id}/new-address", methods=FORM)
 async def replace_address(page: CurrentPage, id: str) -> Response:
     form = await page.form(Form)
+
     # The draft is read only afterwards, because a second click finds nothing at this address.
     if await form.is_valid():
         with form.sending() as api:
             moved = await api.proposal_drafts.replace_address(id)
             return page.redirect(f"proposal-drafts/{moved.id}", ACTIONS["new-address"].done)
+
     return await _render_confirmation(page, form, "new-address", id)
 
 
 @router.api_route("/{id}/removal", methods=FORM)
 async def discard_draft(page: CurrentPage, id: str) -> Response:
     form = await page.form(Form)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.proposal_drafts.discard(id)
             return page.redirect("proposals", ACTIONS["removal"].done)
+
     return await _render_confirmation(page, form, "removal", id)
 
 
@@ -171,16 +182,20 @@ async def _seconders_needed(page: Page, draft: Draft) -> int | None:
     """Return how many members other than the author must second the draft, or None if that is unknown."""
     if not draft.member_id:
         return 0
+
     rulebook, register = await asyncio.gather(
         page.optional(page.site.texts.rulebook()), page.optional(page.api.public.register())
     )
-    is_annex = not draft.rule_changes and all(one.id.startswith("anx_") for one in draft.changes)
-    key = "annex.initiative" if is_annex else "amendment.initiative"
-    share = (
-        next((one.value for one in rulebook.entries if one.key == key), None) if rulebook else None
+
+    is_annex = not draft.rule_changes and all(
+        change.id.startswith("anx_") for change in draft.changes
     )
+    key = "annex.initiative" if is_annex else "amendment.initiative"
+    rules = rulebook.entries if rulebook else ()
+    share = next((rule.value for rule in rules if rule.key == key), None)
     if not (isinstance(share, Ratio) and register and register.members_count):
         return None
+
     threshold = ratio.Ratio(share.numerator, share.denominator, inclusive=share.inclusive)
     return max(0, threshold.needed_of(register.members_count) - 1)
 
@@ -191,22 +206,22 @@ async def _conflicts_of(page: Page, draft: Draft) -> list[Proposal]:
     return await page.optional.items(page.api.proposal_drafts.conflicts(draft.id))
 
 
-async def _render_confirmation(page: Page, form: Form, name: str, id: str) -> Response:
+async def _render_confirmation(page: Page, form: Form, action: str, id: str) -> Response:
     draft = await page.api.proposal_drafts.get(id)
     if not form.is_posted:
-        form = await page.form(Form, draft, name)
-    return await page.render_form(form, ACTIONS[name], Back(f"proposal-drafts/{id}", draft.title))
+        form = await page.form(Form, draft, action)
+    return await page.render_form(form, ACTIONS[action], Back(f"proposal-drafts/{id}", draft.title))
 
 
 async def _render_form(
-    page: Page, form: Form, name: str, draft: Draft, seconders: int | None = None
+    page: Page, form: Form, action: str, draft: Draft, seconders: int | None = None
 ) -> Response:
     return await page.render_form(
         form,
-        ACTIONS[name],
+        ACTIONS[action],
         Back(f"proposal-drafts/{draft.id}", draft.title),
         "proposals/draft_form.html",
-        name=name,
+        name=action,
         draft=draft,
         changes=await changes_of(page, draft, draft.redline),
         conflicts=await _conflicts_of(page, draft),

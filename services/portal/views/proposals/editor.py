@@ -83,42 +83,50 @@ class Base:
 
 @router.api_route("/new", methods=FORM)
 async def new_draft(page: CurrentPage, provision: str = "", again: str = "") -> Response:
-    """``provision`` is the id of a provision to change, and ``again`` that of a proposal to copy."""
+    """Open the editor for a new draft.
+
+    ``provision`` is the id of a provision to change, and ``again`` that of a proposal to copy.
+    """
     if provision == "annex":
         return page.redirect("proposal-drafts/annex")
     _require_proposer(page)
     earlier = await page.api.proposals.get(again) if again else None
-    return await _edit(page, None, earlier, provision)
+    return await _edit(page, draft=None, start=earlier, provision=provision)
 
 
 @router.api_route("/annex", methods=FORM)
 async def new_annex(page: CurrentPage) -> Response:
+    """Show or handle the form that drafts an annex for one sector."""
     _require_proposer(page)
     if not (base := await _read_base(page)):
         return await page.render("proposals/no_text.html", action=ANNEX)
+
     sectors = base.rulebook.sector_names
     form = await page.form(AnnexForm)
     choices = {key: localized(name) for key, name in sectors.items()}
     form.sector.choices = {**choices, OTHER_SECTOR: _("Another sector")}
     if not sectors:
         form.omit(form.sector)
-        form.other_sector.when = form.other_sector.controller = None
+        form.other_sector.when = None
+        form.other_sector.controller = None
         form.other_sector.label.text = _("Which sector does it apply to?")
     name_binding_language(
         base.text.binding, form.other_sector, form.title, form.clauses, form.reasons
     )
+
     if await form.is_valid():
         sector = sectors.get(form.sector.value, Text(zh=form.other_sector.value))
         with form.sending() as api:
             saved = await api.proposal_drafts.create(_annex_input(form, base, sector))
             return page.redirect(f"proposal-drafts/{saved.id}", ANNEX.done)
+
     return await page.render_form(form, ANNEX, Back("proposals", _("Ballots")))
 
 
 @router.api_route("/{id}/change", methods=FORM)
 async def change_draft(page: CurrentPage, id: str) -> Response:
     draft = await page.api.proposal_drafts.get(id)
-    return await _edit(page, draft, draft)
+    return await _edit(page, draft, start=draft)
 
 
 async def _edit(
@@ -128,33 +136,43 @@ async def _edit(
     action = CHANGE if draft else NEW
     if not (base := await _read_base(page)):
         return await page.render("proposals/no_text.html", action=action)
+
     binding = base.text.binding
-    opened = Amendment(base.text, base.rulebook)
-    _start(opened, start, provision)
-    initial = {**_initial_values(start, binding), **rows_of(opened)}
+    initial_amendment = Amendment(base.text, base.rulebook)
+    _load_initial_rows(initial_amendment, start, provision)
+    initial = {**_initial_values(start, binding), **rows_of(initial_amendment)}
     form = await page.form(EditorForm, draft, "change", **initial)
-    seen_version = _number(form.base_version.value, base.version)
-    written_for = _number(form.written_for.value, base.version)
+
+    seen_version = _parse_version(form.base_version.value, base.version)
+    written_for = _parse_version(form.written_for.value, base.version)
     form.base_version.data = str(base.version)
     form.written_for.data = str(written_for)
 
-    amendment = Amendment(base.text, base.rulebook) if form.is_posted else opened
-    added = _update_rows(form, amendment) if form.is_posted else None
+    if form.is_posted:
+        amendment = Amendment(base.text, base.rulebook)
+        added = _update_rows(form, amendment)
+    else:
+        amendment = initial_amendment
+        added = None
     form.show(amendment)
+
+    is_adding_rows = bool(form.pressed or added)
     if form.pressed in ("provision", "rule") and not added:
         picker = form.rule if form.pressed == "rule" else form.provision
         picker.add_error(picker.missing_message())
-    elif form.has_begun and not (form.pressed or added) and await form.is_ready_to_save():
+    elif form.has_begun and not is_adding_rows and await form.is_ready_to_save():
         content = form.to_input(seen_version, binding)
         with form.sending() as api:
-            drafts = api.proposal_drafts
-            saved = await (drafts.change(draft.id, content) if draft else drafts.create(content))
+            if draft:
+                saved = await api.proposal_drafts.change(draft.id, content)
+            else:
+                saved = await api.proposal_drafts.create(content)
             return page.redirect(f"proposal-drafts/{saved.id}", action.done)
-    back = (
-        Back(f"proposal-drafts/{draft.id}", draft.title)
-        if draft
-        else Back("proposals", _("Ballots"))
-    )
+
+    if draft:
+        back = Back(f"proposal-drafts/{draft.id}", draft.title)
+    else:
+        back = Back("proposals", _("Ballots"))
     return await page.render_form(
         form,
         action,
@@ -167,9 +185,9 @@ async def _edit(
     )
 
 
-def _start(amendment: Amendment, start: Content | None, provision: str) -> None:
+def _load_initial_rows(amendment: Amendment, start: Content | None, provision: str) -> None:
     if start:
-        rules = (RuleValues.of(one.key, one.value) for one in start.rule_changes)
+        rules = (RuleValues.of(rule.key, rule.value) for rule in start.rule_changes)
         amendment.load(map(amendment.values_of, start.changes), rules)
     amendment.add_provision(provision, "replace")
 
@@ -179,6 +197,7 @@ def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
     changes = form.changes.all_rows
     rules = form.rule_changes.all_rows
     amendment.load((row.values for row in changes), (row.values for row in rules))
+
     added = [
         amendment.add_provision(form.provision.value, form.how.value),
         amendment.add_rule(form.rule.value),
@@ -190,21 +209,26 @@ def _update_rows(form: EditorForm, amendment: Amendment) -> str | None:
 def _initial_values(start: Content | None, binding: str) -> dict[str, Any]:
     if start is None:
         return {}
+
     values = {"written_for": str(start.base_version), "in_force_on": start.in_force_on}
     for name, text in (("title", start.title), ("reasons", start.reasons)):
-        values |= {name: choose(text, binding)[1], f"{name}_en": text.en}
+        _language, binding_text = choose(text, binding)
+        values |= {name: binding_text, f"{name}_en": text.en}
     return values
 
 
 def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
+    """Build a draft that inserts an annex: its name, a first clause that names the sector, and the entered clauses."""
     binding = base.text.binding
     name = form.title.value
+
     with using_language(binding):
         title = _("Add the annex “%(name)s”", name=name)
         scope = _("This annex applies to members in the sector “%(name)s”.", name=localized(sector))
-    annex = Amendment(base.text, base.rulebook).next_id(ANNEXES)
+
+    annex_id = Amendment(base.text, base.rulebook).next_id(ANNEXES)
     clauses = enumerate([scope, *form.clauses.lines], 1)
-    texts = {annex: name} | {f"{annex}_{number}": clause for number, clause in clauses}
+    texts = {annex_id: name} | {f"{annex_id}_{number}": clause for number, clause in clauses}
     return DraftInput(
         base_version=base.version,
         title=text_input(binding, title),
@@ -217,10 +241,11 @@ def _annex_input(form: AnnexForm, base: Base, sector: Text) -> DraftInput:
 
 
 async def _read_base(page: Page) -> Base | None:
-    """Return None until the convention has been published."""
+    """Return the latest version's text and rules, or None until the convention has been published."""
     latest = next(iter((await page.api.proposal_drafts.latest_version()).items), None)
     if not (latest and latest.in_force_on):
         return None
+
     text, rulebook = await asyncio.gather(
         page.api.proposal_drafts.base_text(latest.version),
         page.api.lookups.rulebook(latest.rulebook_version),
@@ -234,5 +259,5 @@ def _require_proposer(page: Page) -> None:
         raise ActionUnavailable(None)
 
 
-def _number(text: str, default: int) -> int:
+def _parse_version(text: str, default: int) -> int:
     return int(text) if text.isdecimal() and len(text) < 10 else default

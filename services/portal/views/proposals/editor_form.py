@@ -53,7 +53,10 @@ def name_binding_language(binding: str, *fields: Field) -> None:
 
 
 class ChangeRow(Row):
-    """``present`` is the provision that the row changes or repeals."""
+    """The editor's row that changes, repeals or inserts one provision.
+
+    ``present`` is the provision that the row changes or repeals.
+    """
 
     kind = HiddenField()
     id = HiddenField()
@@ -92,20 +95,24 @@ class ChangeRow(Row):
         return self.kind.value == "insert" and Position.of(self.id.value).series == ANNEXES
 
     def set_up(self, amendment: Amendment, labels: dict[str, Text]) -> None:
+        """Set the row's heading and hints, and omit the fields that this kind of change does not need."""
         kind = self.kind.value
         id = self.id.value
         self.present = amendment.provisions.get(id) if kind != "insert" else None
-        self.has_children = any(one.parent == id for one in amendment.provisions.values())
+        self.has_children = any(
+            provision.parent == id for provision in amendment.provisions.values()
+        )
+
         if kind == "insert":
-            self.heading = self._place(amendment, labels)
+            self.heading = self._insertion_heading(amendment, labels)
             self.texts_en.description = ""
         else:
             name = localized(labels[id]) if id in labels else _("a provision that no longer exists")
-            self.heading = (
-                _("Repeal %(provision)s", provision=name)
-                if kind == "repeal"
-                else _("Change %(provision)s", provision=name)
-            )
+            if kind == "repeal":
+                self.heading = _("Repeal %(provision)s", provision=name)
+            else:
+                self.heading = _("Change %(provision)s", provision=name)
+
         if kind == "repeal":
             self.omit(self.texts, self.texts_en)
         elif kind == "replace":
@@ -113,22 +120,25 @@ class ChangeRow(Row):
         if self.is_new_annex:
             self.texts.label.text = _("Name of the annex")
             self.texts.rows = 2
+
         if amendment.binding == "en":
             self.omit(self.texts_en)
         if not self.present_en.value:
             self.omit(self.translation_fits)
         name_binding_language(amendment.binding, self.texts)
 
-    def _place(self, amendment: Amendment, labels: dict[str, Text]) -> str:
+    def _insertion_heading(self, amendment: Amendment, labels: dict[str, Text]) -> str:
+        """Return the heading that says where a new provision goes."""
         series, number, _insertion = Position.of(self.id.value)
-        before = amendment.predecessor(self.id.value)
+        predecessor = amendment.predecessor(self.id.value)
         chapter = self.parent.value
+
         if series == ANNEXES:
             return _("New annex")
         if chapter in labels:
             return _("Add at the start of %(provision)s", provision=localized(labels[chapter]))
-        if before:
-            return _("Add after %(provision)s", provision=localized(labels[before.id]))
+        if predecessor:
+            return _("Add after %(provision)s", provision=localized(labels[predecessor.id]))
         if series in labels:
             return _("Add an item to %(provision)s", provision=localized(labels[series]))
         if series.startswith(ANNEXES):
@@ -139,6 +149,7 @@ class ChangeRow(Row):
         row = self.values
         if row.kind == "repeal":
             return ChangeInput(kind="repeal", id=row.id)
+
         texts = text_input(binding, row.texts, row.translation)
         if row.kind == "insert":
             return ChangeInput(kind="insert", id=row.id, texts=texts, parent=row.parent or None)
@@ -146,6 +157,8 @@ class ChangeRow(Row):
 
 
 class RuleRow(Row):
+    """The editor's row that changes one rule: a share, a period or a switch."""
+
     key = HiddenField()
     comparison = RadioField(
         _l("Threshold"),
@@ -158,19 +171,18 @@ class RuleRow(Row):
     is_on = CheckboxField(_l("Switch this rule on"))
 
     rule: Rule
-    heading = present_value = ""
+    heading = ""
+    present_value = ""
 
     @property
     def values(self) -> RuleValues:
-        numbers = (self.numerator, self.denominator, self.months, self.days)
-        numerator, denominator, months, days = (one.optional for one in numbers)
         return RuleValues(
             key=self.key.value,
             comparison=self.comparison.value,
-            numerator=numerator,
-            denominator=denominator,
-            months=months,
-            days=days,
+            numerator=self.numerator.optional,
+            denominator=self.denominator.optional,
+            months=self.months.optional,
+            days=self.days.optional,
             is_on=self.is_on.value,
         )
 
@@ -178,6 +190,7 @@ class RuleRow(Row):
         self.rule = rule
         self.heading = rule_name(rule.key)
         self.present_value = describe_rule(rule.key, rule.value)
+
         if isinstance(rule.value, Ratio):
             self.omit(self.months, self.days, self.is_on)
         elif rule.key.startswith(HOLIDAYS_PREFIX):
@@ -186,11 +199,12 @@ class RuleRow(Row):
             self.omit(self.comparison, self.numerator, self.denominator, self.is_on)
 
     def field_at(self, pointer: Sequence[str]) -> Field | RowsField[Any] | None:
-        """An error in the value as a whole marks the first number."""
-        numbers = (one for one in (self.numerator, self.days) if one.is_active)
+        """Return the field that an API error points to. An error in the value as a whole marks the first number."""
+        numbers = (field for field in (self.numerator, self.days) if field.is_active)
         return super().field_at(pointer) or next(numbers, None)
 
     def to_input(self) -> RuleChangeInput:
+        """Return the rule's new value for the API, which takes a switch as a period of one day (on) or none (off)."""
         value: RatioInput | TermInput
         if isinstance(self.rule.value, Ratio):
             value = RatioInput(
@@ -200,14 +214,17 @@ class RuleRow(Row):
                 of=self.rule.value.of,
             )
         elif self.is_on.is_active:
-            value = TermInput(months=0, days=int(self.is_on.value))
+            value = TermInput(months=0, days=1 if self.is_on.value else 0)
         else:
             value = TermInput(months=self.months.value, days=self.days.value)
         return RuleChangeInput(key=self.rule.key, value=value)
 
 
 class EditorForm(Form):
-    """``base_version`` is the version that the visitor last saw, and ``written_for`` the one that the rows began with."""
+    """The amendment editor: its rows, the fields that add a row, and the proposal's title and reasons.
+
+    ``base_version`` is the version that the visitor last saw, and ``written_for`` the one that the rows began with.
+    """
 
     base_version = HiddenField()
     written_for = HiddenField()
@@ -248,13 +265,14 @@ class EditorForm(Form):
             change.set_up(amendment, labels)
         for row in self.rule_changes.all_rows:
             row.set_up(amendment.rules[row.key.value])
+
         self.provision.data = ""
         self.how.data = "replace"
         self.rule.data = ""
         self.provision.choices = {
-            one.id: f"{localized(labels[one.id])} {_first_words(one)}"
-            for one in amendment.provisions.values()
-            if not one.is_repealed
+            provision.id: f"{localized(labels[provision.id])} {_first_words(provision)}"
+            for provision in amendment.provisions.values()
+            if not provision.is_repealed
         }
         self.rule.choices = {
             key: _(
@@ -262,15 +280,18 @@ class EditorForm(Form):
             )
             for key, rule in amendment.rules.items()
         }
+
         if amendment.binding == "en":
             self.omit(self.title_en, self.reasons_en)
         name_binding_language(amendment.binding, self.title, self.reasons)
 
     async def is_ready_to_save(self) -> bool:
         """Validate all fields except those that only add a row."""
-        self.provision.required = self.rule.required = False
+        self.provision.required = False
+        self.rule.required = False
         is_valid = await self.is_valid()
-        self.provision.required = self.rule.required = True
+        self.provision.required = True
+        self.rule.required = True
         return is_valid
 
     @property
@@ -292,11 +313,11 @@ class EditorForm(Form):
 def rows_of(amendment: Amendment) -> dict[str, list[dict[str, Any]]]:
     """Return the values of the editor's rows, by field name."""
     return {
-        "changes": [asdict(one) for one in amendment.changes],
-        "rule_changes": [asdict(one) for one in amendment.rule_changes],
+        "changes": [asdict(row) for row in amendment.changes],
+        "rule_changes": [asdict(row) for row in amendment.rule_changes],
     }
 
 
 def _first_words(provision: Provision) -> str:
-    words = localized(provision.texts)
-    return shortened(words, 52 if words.isascii() else 24)
+    text = localized(provision.texts)
+    return shortened(text, 52 if text.isascii() else 24)

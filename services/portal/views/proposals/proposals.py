@@ -116,11 +116,12 @@ class PublicationForm(Form):
 
 @router.get("")
 async def proposal_list(page: CurrentPage, status: str = "", cursor: str | None = None) -> Response:
+    """List the proposals. The first page also shows a few drafts to visitors who can propose."""
+
     async def own_drafts() -> Listing[ListedDraft] | None:
-        has_drafts = can_propose(page) and not cursor
-        return (
-            await page.optional(page.api.proposal_drafts.listing(limit=5)) if has_drafts else None
-        )
+        if not can_propose(page) or cursor:
+            return None
+        return await page.optional(page.api.proposal_drafts.listing(limit=5))
 
     proposals, drafts = await asyncio.gather(
         page.api.proposals.listing(cursor, status=status), own_drafts()
@@ -149,6 +150,7 @@ async def proposal_page(page: CurrentPage, id: str) -> Response:
     effect, proof, conflicts = await asyncio.gather(
         read_effect(), read_proof(), _conflicts_of(page, proposal)
     )
+
     return await page.render(
         "proposals/proposal.html",
         proposal=proposal,
@@ -175,9 +177,11 @@ async def vote_receipt(page: CurrentPage, id: str) -> Response:
 async def vote(page: CurrentPage, id: str) -> Response:
     proposal = await page.api.proposals.get(id)
     form = await page.form(VoteForm, proposal, "vote", choice=proposal.own_vote)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.proposals.vote(id, cast("Choice", form.choice.value))
+
             done = ACTIONS["vote"].done
             if proposal.due_on:
                 day = page.formats.month_day(proposal.due_on)
@@ -187,6 +191,7 @@ async def vote(page: CurrentPage, id: str) -> Response:
             if proposal.own_vote not in (None, form.choice.value):
                 done = _("Your vote has been changed.")
             return page.redirect(f"proposals/{id}", done)
+
     return await _render_form(page, form, "vote", proposal)
 
 
@@ -194,6 +199,7 @@ async def vote(page: CurrentPage, id: str) -> Response:
 async def second_proposal(page: CurrentPage, id: str) -> Response:
     proposal = await page.api.proposals.get(id)
     form = await page.form(Form, proposal, "support")
+
     if await form.is_valid():
         with form.sending() as api:
             is_called = (await api.proposals.second(id)).status != "gathering"
@@ -203,6 +209,7 @@ async def second_proposal(page: CurrentPage, id: str) -> Response:
             return page.redirect(
                 f"proposals/{id}", called if is_called else ACTIONS["support"].done
             )
+
     return await _render_form(page, form, "support", proposal)
 
 
@@ -213,10 +220,12 @@ async def extend_ballot(page: CurrentPage, id: str) -> Response:
     if proposal.due_on:
         day = page.formats.day(proposal.due_on)
         form.last_day.description = _("Voting currently ends on %(date)s.", date=day)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.proposals.extend(id, form.last_day.value, form.reason.value)
             return page.redirect(f"proposals/{id}", ACTIONS["extension"].done)
+
     return await _render_form(page, form, "extension", proposal)
 
 
@@ -227,28 +236,34 @@ async def publish_amendment(page: CurrentPage, id: str) -> Response:
     form = await page.form(PublicationForm, proposal, "promulgation", document_number=number)
     if proposal.in_force_on:  # the members have voted on this date
         form.omit(form.in_force_on)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.proposals.publish(id, form.in_force_on.optional, form.document_number.value)
             page.site.texts.forget()
             return page.redirect(f"proposals/{id}", ACTIONS["promulgation"].done)
+
     return await _render_form(page, form, "promulgation", proposal)
 
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def confirm_action(page: CurrentPage, id: str, action: Confirmation) -> Response:
+    """Confirm and carry out an action on a proposal that needs no input."""
     proposal = await page.api.proposals.get(id)
     form = await page.form(Form, proposal, action)
+
     if await form.is_valid():
         with form.sending() as api:
-            await {
+            operations = {
                 "objection": api.proposals.object_to,
                 "objection-retraction": api.proposals.retract_objection,
                 "support-retraction": api.proposals.stop_seconding,
                 "withdrawal": api.proposals.withdraw,
                 "abandonment": api.proposals.abandon,
-            }[action](id)
+            }
+            await operations[action](id)
             return page.redirect(f"proposals/{id}", ACTIONS[action].done)
+
     return await _render_form(page, form, action, proposal)
 
 
@@ -258,14 +273,14 @@ async def _conflicts_of(page: Page, proposal: Proposal) -> list[Proposal]:
     return await page.optional.items(page.api.proposals.conflicts(proposal.id))
 
 
-async def _render_form(page: Page, form: Form, name: str, proposal: Proposal) -> Response:
+async def _render_form(page: Page, form: Form, action: str, proposal: Proposal) -> Response:
     redline = await page.optional(page.api.proposals.redline(proposal.id))
     return await page.render_form(
         form,
-        ACTIONS[name],
+        ACTIONS[action],
         Back(f"proposals/{proposal.id}", proposal.title),
         "proposals/form.html",
-        name=name,
+        name=action,
         proposal=proposal,
         changes=await changes_of(page, proposal, redline),
     )

@@ -42,7 +42,7 @@ class Grid:
 
 @dataclass(frozen=True)
 class Group:
-    """The members that did the same. ``name`` is a choice, ``seconded``, ``silent`` or ``unknown``."""
+    """The members that voted or acted alike. ``name`` is a choice, ``seconded``, ``silent`` or ``unknown``."""
 
     name: str
     count: int
@@ -64,6 +64,7 @@ def picture_of(proposal: Proposal) -> Picture | None:
     members = tally.units if tally else proposal.needed.of
     if not (proposal.has_ballot and needed and members):
         return None
+
     if tally:
         counts = {"for": tally.consenting, "against": tally.against, "abstain": tally.abstaining}
         counts["silent"] = members - sum(counts.values())
@@ -73,6 +74,7 @@ def picture_of(proposal: Proposal) -> Picture | None:
         counts = {"unknown": members}
     else:
         return None
+
     grid = Grid(members)
     groups = []
     start = 0

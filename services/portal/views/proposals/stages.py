@@ -16,7 +16,10 @@ CURRENT_STAGES = {
 
 
 def stages_of(proposal: Proposal) -> list[Stage]:
-    """A proposal that has failed shows only the stages that it is known to have reached, and its end."""
+    """Build the progress line.
+
+    A proposal that has failed shows only the stages that it is known to have reached, and its end.
+    """
     labels = {"proposal": pgettext("proposal stage", "Proposal")}
     if proposal.member_id:
         labels["seconding"] = pgettext("proposal stage", "Seconding")
@@ -26,6 +29,7 @@ def stages_of(proposal: Proposal) -> list[Stage]:
         labels["notice"] = pgettext("proposal stage", "Notice")
     if proposal.has_ballot:
         labels["voting"] = pgettext("proposal stage", "Voting")
+
     if proposal.is_unfinished or proposal.status == "promulgated":
         labels["publication"] = pgettext("proposal stage", "Publication")
     else:
@@ -38,7 +42,9 @@ def stages_of(proposal: Proposal) -> list[Stage]:
     dates |= dict.fromkeys(("publication", "end"), proposal.updated_at)
     if proposal.closes_at:
         last_moment = proposal.closes_at - timedelta(seconds=1)
-        dates["voting" if proposal.has_ballot else "notice"] = last_moment
+        closing_stage = "voting" if proposal.has_ballot else "notice"
+        dates[closing_stage] = last_moment
+
     is_awaiting_roll = (
         proposal.status == "notice" and proposal.without_ballot and proposal.has_ballot
     )
