@@ -21,7 +21,10 @@ from services.portal.web.params import OptionalBool
 
 
 class StatementForm(Form):
-    """A text and files. A subclass replaces ``text``, or the view calls ``label_text``."""
+    """A form for a text and its attached files.
+
+    The text has no label: a subclass replaces ``text``, or the view calls ``label_text``.
+    """
 
     text = TextAreaField("")
     documents = files_field()
@@ -57,8 +60,10 @@ async def _list_filter(
     unassigned: OptionalBool = None,
     changed_since: Annotated[datetime | None, BeforeValidator(lambda value: value or None)] = None,
 ) -> CaseFilter:
+    """Read the list's filter from the query string. A time without a zone is in the association's zone."""
     if changed_since and not changed_since.tzinfo:
         changed_since = changed_since.replace(tzinfo=page.site.zone)
+
     return CaseFilter(
         status=status,
         unit=unit,
@@ -77,7 +82,7 @@ ListFilter = Annotated[CaseFilter, Depends(_list_filter)]
 
 
 def running_deadline(matter: Matter) -> Deadline | None:
-    return next((one for one in matter.deadlines if one.status == "running"), None)
+    return next((deadline for deadline in matter.deadlines if deadline.status == "running"), None)
 
 
 def last_entry(docket: Sequence[Entry[Any]], *actions: str) -> Entry[Any] | None:
@@ -86,13 +91,16 @@ def last_entry(docket: Sequence[Entry[Any]], *actions: str) -> Entry[Any] | None
 
 async def officers_in(page: Page, matter: Matter, docket: Sequence[Entry[Any]]) -> dict[str, str]:
     """Return the names of the people who take part in a matter or have acted in it, by account."""
-    subjects = [one.subject for one in matter.participants] + [entry.subject for entry in docket]
+    subjects = [participant.subject for participant in matter.participants] + [
+        entry.subject for entry in docket
+    ]
     subjects += [
         file.erasure_request.requested_by
         for entry in docket
         for file in entry.documents
         if file.erasure_request
     ]
+
     accounts = {subject.sub for subject in subjects if subject}
     return await page.officer_names(accounts) if accounts else {}
 
@@ -113,7 +121,10 @@ async def name_of_member(page: Page, id: str) -> str:
 
 
 async def days_of_term(page: Page, key: str) -> int | None:
-    """Return the length of a term in the rules of procedure, or None if they cannot be read."""
+    """Return the length in days of a term in the rules of procedure, or None if they cannot be read.
+
+    A month counts as 30 days.
+    """
     rulebook = await page.optional(page.site.texts.rulebook())
     for rule in rulebook.entries if rulebook else ():
         if rule.key == key and isinstance(rule.value, Term):

@@ -75,7 +75,7 @@ async def assessment_list(
 
 @router.get("/{id}")
 async def assessment_page(page: CurrentPage, id: str) -> Response:
-    assessment, docket = await _read(page, id)
+    assessment, docket = await _read_assessment(page, id)
     return await page.render(
         "inspections/assessment.html",
         assessment=assessment,
@@ -90,14 +90,17 @@ async def assessment_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) -> Response:
-    (assessment, docket) = await _read(page, id)
+    """Show or handle the form that adds to a self-assessment, accepts it or asks for more information."""
+    assessment, docket = await _read_assessment(page, id)
     step = STEPS[action]
     form = await page.form(StatementForm, assessment, action)
     form.label_text(step)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.inspections.add_to_assessment(id, action, form.statement)
             return page.redirect(f"assessments/{id}", step.action.done)
+
     member = assessment.member
     return await page.render_form(
         form,
@@ -110,13 +113,16 @@ async def add_statement(page: CurrentPage, id: str, action: AssessmentAction) ->
     )
 
 
-async def _read(page: Page, id: str) -> tuple[Assessment, list[InspectionEntry]]:
+async def _read_assessment(page: Page, id: str) -> tuple[Assessment, list[InspectionEntry]]:
     api = page.api.inspections
     docket = all_pages(partial(api.docket, "assessments", id))
     return await asyncio.gather(api.assessment(id), docket)
 
 
 def _stages_of(assessment: Assessment, docket: list[InspectionEntry]) -> list[Stage]:
+    """Build the progress line. It has the stage of an addition only if the officer has asked for one."""
     dates = {entry.action: entry.entered_at for entry in docket}
-    labels = {key: one for key, one in STAGES.items() if key != "returned" or "returning" in dates}
+    labels = {
+        key: label for key, label in STAGES.items() if key != "returned" or "returning" in dates
+    }
     return progress_line(labels, assessment.status, dates)

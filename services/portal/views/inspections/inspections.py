@@ -111,7 +111,7 @@ class InspectionForm(Form):
 
     @property
     def request(self) -> Statement:
-        """The API takes the first line as the title."""
+        """The request to the members. The API takes the first line of its text as the title."""
         text = f"{self.title.value}\n{self.text.value}"
         return Statement(text=text, documents=self.documents.attachments)
 
@@ -128,16 +128,22 @@ async def inspection_list(
 async def new_inspection(page: CurrentPage) -> Response:
     page.require("case_officer")
     form = await page.form(InspectionForm)
+
     convention = await page.site.texts.convention()
     sectors = await page.site.texts.sectors()
-    repealed = {one.id for one in convention.provisions if one.is_repealed}
+    repealed = {provision.id for provision in convention.provisions if provision.is_repealed}
     choices = provision_choices(convention).items()
     form.provisions.choices = {id: label for id, label in choices if id not in repealed}
+
     form.sector.choices = {key: localized(name) for key, name in sectors.items()}
     if not sectors:
-        form.audience.choices = {k: v for k, v in form.audience.options.items() if k != "sector"}
+        form.audience.choices = {
+            kind: label for kind, label in form.audience.options.items() if kind != "sector"
+        }
+
     if days := await days_of_term(page, "inspection.answer_term"):
         form.due_on.description = _("Leave blank to give members %(days)s days.", days=days)
+
     if await form.is_valid():
         with form.sending() as api:
             inspection = await api.inspections.open(
@@ -149,6 +155,7 @@ async def new_inspection(page: CurrentPage) -> Response:
                 due_on=form.due_on.optional,
             )
             return page.redirect(f"inspections/{inspection.id}", NEW.done)
+
     back = Back("inspections", _("Inspections"))
     return await page.render_form(form, NEW, back, "inspections/new.html")
 
@@ -157,12 +164,18 @@ async def new_inspection(page: CurrentPage) -> Response:
 async def inspection_page(
     page: CurrentPage, id: str, assessments_at: str | None = None, unanswered_at: str | None = None
 ) -> Response:
+    """Show an inspection with its self-assessments. Case officers also see which members have not answered.
+
+    ``assessments_at`` and ``unanswered_at`` are the cursors of these two lists.
+    """
     (inspection, docket), answers = await asyncio.gather(
-        _read(page, id), page.api.inspections.answers(id, assessments_at)
+        _read_inspection(page, id), page.api.inspections.answers(id, assessments_at)
     )
+
     unanswered = None
     if page.has_role("case_officer"):
         unanswered = await page.api.inspections.unanswered(id, unanswered_at)
+
     request = last_entry(docket, "opening")
     dates = {entry.action: entry.entered_at for entry in docket}
     return await page.render(
@@ -174,7 +187,7 @@ async def inspection_page(
         answers=answers,
         unanswered=unanswered,
         stages=progress_line(STAGES, inspection.status, dates),
-        citations=await _provisions_of(page, request),
+        citations=await _cite_provisions(page, request),
         sectors=await page.site.texts.sectors(),
         officers=await officers_in(page, inspection, docket),
         proof=await docket_proof(page, inspection),
@@ -184,39 +197,44 @@ async def inspection_page(
 
 @router.api_route("/{id}/assessments", methods=FORM)
 async def submit_assessment(page: CurrentPage, id: str) -> Response:
-    inspection, docket = await _read(page, id)
+    inspection, docket = await _read_inspection(page, id)
     form = await page.form(StatementForm)
     if not (form.is_posted or inspection.must_answer):
         raise ActionUnavailable(None)
     form.label_text(ANSWER)
+
     if await form.is_valid():
         with form.sending() as api:
             assessment = await api.inspections.submit_assessment(id, form.statement)
             return page.redirect(f"assessments/{assessment.id}", ANSWER.action.done)
+
     return await _render_form(page, form, ANSWER.action, inspection, docket)
 
 
 @router.api_route("/{id}/closure", methods=FORM)
 async def close_inspection(page: CurrentPage, id: str) -> Response:
-    inspection, docket = await _read(page, id)
+    inspection, docket = await _read_inspection(page, id)
     form = await page.form(StatementForm, inspection, "closure")
     form.label_text(CLOSURE)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.inspections.close(id, form.statement)
             return page.redirect(f"inspections/{id}", CLOSURE.action.done)
+
     return await _render_form(page, form, CLOSURE.action, inspection, docket)
 
 
-async def _read(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]:
+async def _read_inspection(page: Page, id: str) -> tuple[Inspection, list[InspectionEntry]]:
     api = page.api.inspections
     return await asyncio.gather(api.get(id), all_pages(partial(api.docket, "inspections", id)))
 
 
-async def _provisions_of(page: Page, request: InspectionEntry | None) -> dict[str, Applied]:
+async def _cite_provisions(page: Page, request: InspectionEntry | None) -> dict[str, Applied]:
     """Cite the provisions as they read on the day on which the inspection was announced."""
     if not (request and request.details.provisions):
         return {}
+
     day = page.formats.local_date(request.entered_at)
     text = await page.optional(page.api.convention.text(on=day))
     version = text.version.version if text else None
@@ -234,5 +252,5 @@ async def _render_form(
         "inspections/form.html",
         inspection=inspection,
         request=request,
-        citations=await _provisions_of(page, request),
+        citations=await _cite_provisions(page, request),
     )

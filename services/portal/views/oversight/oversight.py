@@ -58,7 +58,10 @@ ANSWER = Action(
 
 
 class ComplaintForm(Form):
-    """``new_code`` takes the place of the idempotency key, which the API does not store for complaints."""
+    """The form for a complaint about the association.
+
+    ``new_code`` takes the place of the idempotency key, which the API does not store for complaints.
+    """
 
     new_code = HiddenField()
     text = TextAreaField(
@@ -114,11 +117,13 @@ class AnswerForm(Form):
 
 @router.api_route("/oversight", methods=FORM)
 async def complain_to_authority(page: OfflinePage) -> Response:
+    """Show or handle the form that sends an encrypted complaint to the supervising authority."""
     form = await page.form(ComplaintForm)
     form.new_code.data = form.new_code.value or _new_code()
     if not page.site.takes_complaints:
         status = HTTPStatus.CONFLICT if form.is_posted else HTTPStatus.OK
         return await page.render("oversight/no_key.html", status, text=form.text.value)
+
     # The page with the replies posts only the code, to continue a complaint without putting the code in an address.
     if form.pressed != "continue" and (await form.is_valid() or await _was_filed(page, form)):
         with form.sending() as api, _explaining_wrong_code():
@@ -133,6 +138,7 @@ async def complain_to_authority(page: OfflinePage) -> Response:
             return await page.render(
                 "oversight/sent.html", filed=filed, file_names=names, form=form
             )
+
     return await page.render_form(form, COMPLAIN, Back("", _("Home")), "oversight/form.html")
 
 
@@ -140,9 +146,11 @@ async def _was_filed(page: Page, form: ComplaintForm) -> bool:
     """Recognize the reload of a filed complaint, in which the browser sends each shrunk photo as an empty file."""
     if all(upload.size for upload in form.attachments.data or ()):
         return False
+
     api = Client(page.connection.as_public())
     if await Optionals()(api.oversight.replies(form.new_code.value)) is not None:
         return True
+
     # An addition to an earlier complaint cannot be looked up.
     form.add_error(
         _("If you have only reloaded the page, send the form again. It is filed only once.")
@@ -157,12 +165,14 @@ def _new_code() -> str:
 @router.api_route("/oversight/follow-up", methods=FORM)
 async def read_replies(page: OfflinePage) -> Response:
     form = await page.form(FollowUpForm)
+
     if await form.is_valid():
         with form.sending() as api, _explaining_wrong_code():
             replies = await api.oversight.replies(form.code.value)
             return await page.render(
                 "oversight/replies.html", replies=replies.items, code=form.code.value
             )
+
     return await page.render_form(form, FOLLOW_UP, Back("oversight", COMPLAIN.label))
 
 
@@ -178,17 +188,20 @@ async def sealed_complaints(
 async def answer_complaint(page: PublicPage, id: str) -> Response:
     page.require("authority")
     form = await page.form(AnswerForm)
+
     if await form.is_valid():
         message = _("This is not an encrypted reply. Copy the whole result from oversight.html.")
         with form.sending() as api, _replacing_errors("/sealed", message):
             await api.oversight.answer(id, "".join(form.sealed.value.split()))
             return page.redirect("oversight-reports", ANSWER.done)
+
     back = Back("oversight-reports", _("Complaints about the association"))
     return await page.render_form(form, ANSWER, back, "oversight/answer.html", id=id)
 
 
 @contextmanager
 def _explaining_wrong_code() -> Iterator[None]:
+    """Turn the API's refusal of a malformed or unknown follow-up code into an error on the code's field."""
     message = _("No complaint has this code. Check all 28 characters.")
     try:
         with _replacing_errors("/code", message):
@@ -205,7 +218,7 @@ def _replacing_errors(pointer: str, message: str) -> Iterator[None]:
     try:
         yield
     except Refused as refusal:
-        if any(one.get("pointer") == pointer for one in refusal.problem.get("errors") or ()):
+        if any(error.get("pointer") == pointer for error in refusal.problem.get("errors") or ()):
             raise _refusal_at(pointer, message, refusal.status) from None
         raise
 

@@ -20,7 +20,10 @@ from services.portal.web.i18n import _l, _lp
 from services.portal.web.member_field import MemberField
 
 NO_CITATION = "–"
-"""The API requires the broken rule in words. Here a complainant chooses a provision, or leaves that to the officer."""
+"""A placeholder for the broken rule, which the API requires in words.
+
+Here a complainant chooses a provision, or leaves that to the officer.
+"""
 
 NEW = Action(
     _l("Complain about a member"),

@@ -20,11 +20,12 @@ router = APIRouter(prefix="/reports")
 
 @router.get("/{id}/letters/{number}")
 async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
+    """Show the printable letter to a complainant about the docket entry ``number``."""
     file, correspondence = await asyncio.gather(
         read_file(page, id), page.api.reports.correspondence(id)
     )
-    letter = next((one for one in correspondence.letters if one.number == number), None)
-    entry = next((one for one in file.docket if one.number == number), None)
+    letter = next((letter for letter in correspondence.letters if letter.number == number), None)
+    entry = next((entry for entry in file.docket if entry.number == number), None)
     if letter is None or entry is None:
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
 
@@ -38,8 +39,13 @@ async def letter_page(page: CurrentPage, id: str, number: int) -> Response:
         recipient=correspondence,
         letter=letter,
         entry=entry,
-        deadline=next((d for d in file.report.deadlines if d.rule == SCREENING_TERM), None),
-        is_correction=any(one.verdict and one.number < number for one in correspondence.letters),
+        deadline=next(
+            (deadline for deadline in file.report.deadlines if deadline.rule == SCREENING_TERM),
+            None,
+        ),
+        is_correction=any(
+            other.verdict and other.number < number for other in correspondence.letters
+        ),
         citations=await file.citations(page),
         measures=MEASURES,
     )
@@ -55,9 +61,11 @@ async def mark_letter_posted(page: CurrentPage, id: str, number: int) -> Respons
 async def correct_sender(page: CurrentPage, id: str) -> Response:
     sender = await page.api.reports.correspondence(id)
     form = await page.form(SenderForm, name=sender.name, postal_address=sender.postal_address)
+
     if await form.is_valid():
         with form.sending() as api:
             corrected = Sender(name=form.name.value, postal_address=form.postal_address.value)
             await api.reports.correct_sender(id, corrected)
             return page.redirect(f"reports/{id}", SENDER.done)
+
     return await page.render_form(form, SENDER, Back(f"reports/{id}", _("Complaint")))

@@ -78,12 +78,18 @@ class File:
 
     @property
     def filing(self) -> ReportEntry | None:
-        """None for the authority, which sees only that the association has missed its deadline."""
+        """The entry with which the complaint was filed.
+
+        It is None for the authority, which sees only that the association has missed its deadline.
+        """
         return last_entry(self.docket, "filing", "tip")
 
     @property
     def respondent(self) -> str:
-        return (self.filing.details.respondent if self.filing else None) or ""
+        """The id of the member that the complaint is about, or an empty string if the visitor cannot see it."""
+        if not self.filing:
+            return ""
+        return self.filing.details.respondent or ""
 
     @property
     def open_question(self) -> ReportEntry | None:
@@ -97,9 +103,13 @@ class File:
         return (await page.member_names(filter(None, [self.respondent]))).get(self.respondent)
 
     async def citations(self, page: Page) -> dict[str, Citation]:
-        alleged = (one.provision for entry in self.docket for one in entry.details.allegations)
-        found = (id for entry in self.docket for id in entry.details.provisions)
-        return await cite_all(page, [*alleged, *found])
+        alleged = (
+            allegation.provision
+            for entry in self.docket
+            for allegation in entry.details.allegations
+        )
+        established = (id for entry in self.docket for id in entry.details.provisions)
+        return await cite_all(page, [*alleged, *established])
 
 
 @router.get("/complain")
@@ -107,8 +117,10 @@ async def how_to_complain(page: PublicPage, member: str = "") -> Response:
     names, days = await asyncio.gather(
         page.member_names([member] if member else []), days_of_term(page, SCREENING_TERM)
     )
-    form = page.formats.url("reports/new", respondent=member if member in names else "")
-    return await page.render("reports/complain.html", name=names.get(member), days=days, form=form)
+    form_url = page.formats.url("reports/new", respondent=member if member in names else "")
+    return await page.render(
+        "reports/complain.html", name=names.get(member), days=days, form=form_url
+    )
 
 
 @router.get("/reports")
@@ -124,13 +136,16 @@ async def report_list(
 async def new_report(
     page: CurrentPage, respondent: str = "", by_post: OptionalBool = None
 ) -> Response:
+    """Show or handle the form with which a visitor complains about a member, or a case officer records a complaint."""
     _require_complainant(page)
+
     name = await name_of_member(page, respondent)
     form = await page.form(forms.ReportForm, respondent=name, by_post=by_post)
     is_officer = page.has_role("case_officer")
     action = forms.RECORD if is_officer else forms.NEW
     form.by_post.is_omitted = not is_officer
     await opening.offer_provisions_in(page, (row.provision for row in form.allegations.all_rows))
+
     is_valid = await form.is_valid()
     # An employee must not file a complaint about their own organization in its name by mistake.
     is_own = bool(page.acting_for) and form.respondent.member_id == page.acting_for
@@ -145,6 +160,7 @@ async def new_report(
                 form.respondent.member_id, form.incidents, form.request, form.sender
             )
             return page.redirect(f"reports/{report.id}", action.done)
+
     return await page.render_form(
         form, action, Back("reports", _("Complaints")), "reports/new.html"
     )
@@ -163,22 +179,28 @@ def _require_complainant(page: Page) -> None:
 
 @router.get("/reports/{id}")
 async def report_page(page: CurrentPage, id: str) -> Response:
+    """Show a complaint. A case officer also sees the member's cases, and the letters to a complainant without an
+    account.
+    """
     file = await read_file(page, id)
     report = file.report
     is_officer = page.has_role("case_officer")
+
     complainant = report.complainant
     correspondence = None
     if is_officer and complainant and not (complainant.member_id or complainant.subject):
         correspondence = await page.optional(page.api.reports.correspondence(id))
-    cases, name, proof = await asyncio.gather(
+
+    cases, respondent_name, proof = await asyncio.gather(
         _cases_about(page, file), file.respondent_name(page), docket_proof(page, report)
     )
+
     steps = {name: step.action for name, step in forms.steps_for(is_officer=is_officer).items()}
     joining = {"joining": forms.JOINING} if _joinable(cases) else {}
     return await page.render(
         "reports/report.html",
         file=file,
-        respondent=name,
+        respondent=respondent_name,
         outcome=last_entry(file.docket, "answer", "refusal"),
         stages=stages_of(report, file.docket),
         days=await days_of_term(page, SCREENING_TERM) if report.status == "open" else None,
@@ -195,19 +217,22 @@ async def report_page(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/reports/{id}/opening", methods=FORM)
 async def open_case(page: CurrentPage, id: str) -> Response:
+    """Show or handle the form that opens a violation case, prefilled with the complaint's incidents."""
     file = await read_file(page, id)
     incidents = file.filing.details.allegations if file.filing else []
-    rows = [one.model_dump(exclude={"citation"}) for one in incidents]
+    rows = [incident.model_dump(exclude={"citation"}) for incident in incidents]
     form = await page.form(opening.OpeningForm, file.report, "opening", allegations=rows)
     form.text.description = _("The complainant may read this, but nothing else about the case.")
     case_officers, _offered = await asyncio.gather(
         opening.count_case_officers(page), opening.offer_provisions(page, form.allegations)
     )
+
     if await form.is_valid():
         with form.sending() as api:
             case_id = (await api.reports.open_case(id, form.statement, form.conduct)).case_id
             await opening.assign_investigator(page, form, case_id or "")
             return page.redirect(f"violation-cases/{case_id}", forms.OPENING.done)
+
     return await _render_form(
         page, form, forms.OPENING, file, "reports/opening.html", case_officers=case_officers
     )
@@ -215,12 +240,16 @@ async def open_case(page: CurrentPage, id: str) -> Response:
 
 @router.api_route("/reports/{id}/joining", methods=FORM)
 async def add_to_case(page: CurrentPage, id: str, case_id: str = "") -> Response:
+    """Show or handle the form that adds a complaint to an existing case about the same member."""
     file = await read_file(page, id)
     cases = _joinable(await _cases_about(page, file))
-    only = cases[0].id if len(cases) == 1 else ""
-    form = await page.form(forms.JoiningForm, file.report, "joining", case_id=case_id or only)
+    only_case_id = cases[0].id if len(cases) == 1 else ""
+    form = await page.form(
+        forms.JoiningForm, file.report, "joining", case_id=case_id or only_case_id
+    )
     if not (cases or form.is_posted):
         raise ActionUnavailable(None)
+
     form.case_id.choices = {
         case.id: Option(
             f"{shortened(case.title or '', 60)} {short_id(case.id)}",
@@ -228,23 +257,28 @@ async def add_to_case(page: CurrentPage, id: str, case_id: str = "") -> Response
         )
         for case in cases
     }
+
     if await form.is_valid():
         with form.sending() as api:
             await api.reports.join_case(id, form.reasons, form.case_id.value)
             return page.redirect(file.path, forms.JOINING.done)
+
     return await _render_form(page, form, forms.JOINING, file)
 
 
 @router.api_route("/reports/{id}/{action}", methods=FORM)
 async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> Response:
+    """Show or handle an action that takes only a text and files. The form shows the entry that it answers, if any."""
     file = await read_file(page, id)
     step = forms.steps_for(is_officer=page.has_role("case_officer"))[action]
     form = await page.form(StatementForm, file.report, action)
     form.label_text(step)
+
     if await form.is_valid():
         with form.sending() as api:
             await api.reports.add_statement(id, action, form.statement)
             return page.redirect(file.path, step.action.done)
+
     answered = {
         "response": file.open_question,
         "objection": last_entry(file.docket, "refusal", "joining"),
@@ -254,17 +288,22 @@ async def add_statement(page: CurrentPage, id: str, action: StatementAction) -> 
 
 async def read_file(page: Page, id: str) -> File:
     api = page.api.reports
-    return File(*await asyncio.gather(api.get(id), all_pages(partial(api.docket, id))))
+    report, docket = await asyncio.gather(api.get(id), all_pages(partial(api.docket, id)))
+    return File(report, docket)
 
 
 def stages_of(report: Report, docket: Sequence[ReportEntry]) -> list[Stage]:
-    """An informant's line has one stage for screening and investigation, because it may not know which applies."""
+    """Build the progress line.
+
+    An informant's line has one stage for screening and investigation, because it may not know which applies.
+    """
     if report.status in ("open", "closed"):
         names = ["filing", "handling", "outcome"]
     elif report.status in ("refused", "withdrawn"):
         names = ["filing", "screening", "outcome"]
     else:
         names = ["filing", "screening", "investigation", "outcome"]
+
     ends = {
         "screening": last_entry(docket, "opening", "joining", "refusal"),
         "outcome": last_entry(docket, "answer", "refusal", "withdrawal"),
