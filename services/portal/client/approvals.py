@@ -8,7 +8,7 @@ from shared.http.paging import MAX_PAGE_SIZE
 
 
 class Change(Model):
-    """``name`` is a label, or else the key of a field or a rule."""
+    """A value that a request would change. ``name`` is a label, or else the key of a field or a rule."""
 
     name: Text | str
     old: Text | str | None
@@ -56,7 +56,10 @@ class Entered(Model):
 
 
 class Approval(Record):
-    """``about`` holds the paths of the affected resources, starting with their collection."""
+    """A request for a second officer's approval.
+
+    ``about`` holds the paths of the affected resources, starting with their collection.
+    """
 
     id: str
     url: str
@@ -96,9 +99,12 @@ class Deletable(Model):
 
 class ApprovalsApi(Endpoints):
     async def waiting(self, service: Service) -> Listing[Approval]:
-        path = f"{service}-pending-acts"
         return await self._get(
-            Listing[Approval], path, waiting=True, brief=True, limit=MAX_PAGE_SIZE
+            Listing[Approval],
+            f"{service}-pending-acts",
+            waiting=True,
+            brief=True,
+            limit=MAX_PAGE_SIZE,
         )
 
     async def latest(self, service: Service) -> Listing[Approval]:
@@ -111,8 +117,9 @@ class ApprovalsApi(Endpoints):
         await self._request("POST", f"{service}-pending-acts", id, "agreement")
 
     async def decline(self, service: Service, id: str, reasons: str) -> None:
-        path = f"{service}-pending-acts"
-        await self._request("POST", path, id, "declining", body={"reasons": reasons})
+        await self._request(
+            "POST", f"{service}-pending-acts", id, "declining", body={"reasons": reasons}
+        )
 
     async def withdraw(self, service: Service, id: str) -> None:
         await self._request("POST", f"{service}-pending-acts", id, "retraction")

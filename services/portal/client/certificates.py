@@ -25,7 +25,7 @@ class SignedText(Model):
 
 
 class Certificate(Issued):
-    """For a past membership, ``ended_on`` is set and ``as_of`` is its last day."""
+    """A certificate of membership. For a past membership, ``ended_on`` is set and ``as_of`` is its last day."""
 
     member_since: date
     as_of: date
@@ -61,8 +61,14 @@ class Log(Model):
 
 class CertificatesApi(Endpoints):
     async def listing(self, member_id: str, cursor: str | None = None) -> Listing[Certificate]:
-        path = ("members", member_id, "certificates")
-        return await self._get(Listing[Certificate], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Certificate],
+            "members",
+            member_id,
+            "certificates",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
     async def get(self, member_id: str, id: str) -> Certificate:
         return await self._get(Certificate, "members", member_id, "certificates", id)
@@ -74,8 +80,9 @@ class CertificatesApi(Endpoints):
         return await self._send("POST", Issued, "members", member_id, "past-certificates")
 
     async def clearances(self, member_id: str, cursor: str | None = None) -> Listing[Issued]:
-        path = ("clearances", member_id)
-        return await self._get(Listing[Issued], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Issued], "clearances", member_id, cursor=cursor, limit=MAX_PAGE_SIZE
+        )
 
     async def clearance(self, member_id: str, id: str) -> Issued:
         return await self._get(Issued, "clearances", member_id, id)
@@ -87,10 +94,17 @@ class CertificatesApi(Endpoints):
         """Return whether a registrar has confirmed the name. The cases service, which issues clearances, cannot tell."""
         if isinstance(issued, Certificate):
             return issued.name_status
+
         names = issued.model_dump(include={"legal_name_zh", "legal_name_en"})
-        path = ("members", issued.member_id, "name-status")
-        found = await self._get(NameStatus, *path, issued_at=issued.issued_at.isoformat(), **names)
-        return found.status
+        name_check = await self._get(
+            NameStatus,
+            "members",
+            issued.member_id,
+            "name-status",
+            issued_at=issued.issued_at.isoformat(),
+            **names,
+        )
+        return name_check.status
 
     async def verify(self, id: str) -> Certificate:
         return await self._get(Certificate, "certificates", id)

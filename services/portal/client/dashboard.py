@@ -52,7 +52,7 @@ class Founding(Record):
 
 
 class Holidays(Model):
-    """``missing_year`` is a year whose public holidays have not been entered."""
+    """The state of the holiday calendar. ``missing_year`` is a year whose public holidays have not been entered."""
 
     missing_year: int | None
 
@@ -77,7 +77,7 @@ class Termination(Named, Record):
 
 
 class Mailbox(Model):
-    """``fault`` is set while the association cannot send e-mail."""
+    """The state of outgoing e-mail. ``fault`` is set while the association cannot send e-mail."""
 
     fault: str | None = None
     since: datetime | None = None
@@ -105,8 +105,9 @@ class DashboardApi(Endpoints):
         mine: bool | None = None,
         overdue: bool | None = None,
     ) -> Listing[ListedMatter]:
-        model = Listing[ListedMatter]
-        return await self._get(model, kind, status=status, mine=mine, overdue=overdue, limit=limit)
+        return await self._get(
+            Listing[ListedMatter], kind, status=status, mine=mine, overdue=overdue, limit=limit
+        )
 
     async def unposted_letters(self, limit: int) -> Listing[ListedMatter]:
         return await self._get(Listing[ListedMatter], "reports", "unposted", limit=limit)
@@ -149,9 +150,8 @@ class DashboardApi(Endpoints):
         )
 
     async def movements(self, limit: int) -> Listing[Movement]:
-        model = Listing[Movement]
         return await self._get(
-            model, "register", "movements", latest_first=True, by_day=True, limit=limit
+            Listing[Movement], "register", "movements", latest_first=True, by_day=True, limit=limit
         )
 
     async def redline(self, old: int, new: int) -> Redline:

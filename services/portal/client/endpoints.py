@@ -23,7 +23,7 @@ OPTIONAL_TIMEOUT_SECONDS = 15
 
 
 class AwaitsApproval(Exception):
-    """The API has stored the request until a second officer approves it. ``path`` is the page of that request."""
+    """Raised if the API has stored a request until a second officer approves it. ``path`` is that request's page."""
 
     def __init__(self, url: str) -> None:
         super().__init__(url)
@@ -51,20 +51,28 @@ class Endpoints:
     async def _request(
         self, method: Method | Literal["GET"], *path: str | int, body: Body = None, **query: Any
     ) -> httpx.Response:
-        """Send a request whose response is empty, is not JSON, or is not needed."""
-        params = {name: _json(value) for name, value in query.items() if value not in (None, "")}
-        url = f"{_url(path)}?{httpx.QueryParams(params)}" if params else _url(path)
+        """Send a request and return the unparsed response. Raises ``AwaitsApproval`` if a second officer must approve.
+
+        Call it directly if the response is empty, is not JSON, or is not needed.
+        """
+        params = {
+            name: _to_json_data(value) for name, value in query.items() if value not in (None, "")
+        }
+        url = f"{_join_path(path)}?{httpx.QueryParams(params)}" if params else _join_path(path)
+
         options: dict[str, Any] = {}
         if isinstance(body, bytes):
             options |= {"content": body, "headers": {"Content-Type": BYTES}}
         elif body is not None:
-            options["json"] = _json(body)
+            options["json"] = _to_json_data(body)
+
         try:
             response = await self._api.raw(method, url, **options)
         except Refused as refusal:
             if refusal.problem.get("code") == "awaits_second_officer":
                 raise AwaitsApproval(refusal.problem["url"]) from None
             raise
+
         if response.status_code == HTTPStatus.ACCEPTED and response.content:
             accepted = response.json()
             if accepted.get("object") == "pending_act":
@@ -101,7 +109,7 @@ async def all_pages(read: Callable[[str | None], Awaitable[Listing[T]]]) -> list
 
 
 class Optionals:
-    """Runs the calls that a page can do without. ``failed`` is true once a service has not answered."""
+    """A runner for the calls that a page can do without. ``failed`` is true once a service has not answered."""
 
     failed = False
     is_token_rejected = False
@@ -114,8 +122,10 @@ class Optionals:
         except TimeoutError:
             self.failed = True
         except Refused as refusal:
-            self.failed |= refusal.is_temporary
-            self.is_token_rejected |= refusal.status == HTTPStatus.UNAUTHORIZED
+            if refusal.is_temporary:
+                self.failed = True
+            if refusal.status == HTTPStatus.UNAUTHORIZED:
+                self.is_token_rejected = True
         return None
 
     async def items(self, call: Awaitable[Items[T]]) -> list[T]:
@@ -124,19 +134,20 @@ class Optionals:
         return listing.items if listing else []
 
 
-def _json(value: Any) -> Any:
+def _to_json_data(value: Any) -> Any:
     if isinstance(value, BaseModel):
         return value.model_dump(mode="json", exclude_unset=True, by_alias=True)
     if isinstance(value, Mapping):
-        return {name: _json(inner) for name, inner in value.items()}
+        return {name: _to_json_data(inner) for name, inner in value.items()}
     if isinstance(value, list | tuple):
-        return [_json(inner) for inner in value]
+        return [_to_json_data(inner) for inner in value]
     return to_jsonable_python(value)
 
 
-def _url(path: Sequence[str | int]) -> str:
+def _join_path(path: Sequence[str | int]) -> str:
     if any(segment in ("", ".", "..") for segment in path):  # these would address another resource
         raise Refused(HTTPStatus.NOT_FOUND, {"code": "not_found"})
+
     first, *rest = map(str, path)
     start = first if first == "/operations" else quote(first, safe="")
     return "/".join([start, *(quote(segment, safe="") for segment in rest)])

@@ -59,7 +59,7 @@ class Association(Model):
 
 
 class OfficerName(Model):
-    """``digest`` is the SHA-256 hash of the officer's account."""
+    """The name of a present or former officer. ``digest`` is the SHA-256 hash of the officer's account."""
 
     digest: str
     name: str
@@ -67,7 +67,10 @@ class OfficerName(Model):
 
 
 class Register(Model):
-    """``as_of`` is today's date for the association, unless another date was asked for."""
+    """The size of the member register.
+
+    ``as_of`` is today's date for the association, unless another date was asked for.
+    """
 
     as_of: date
     register_version: int = 0
@@ -179,7 +182,7 @@ class Rulebook(Model):
     @property
     def sector_names(self) -> dict[str, Text]:
         """The names of the sectors by key. Empty if the association has only the general sector."""
-        names = {one.key: one.name for one in self.sectors}
+        names = {sector.key: sector.name for sector in self.sectors}
         return names if has_sectors(names) else {}
 
 
@@ -207,7 +210,7 @@ class LookupsApi(Endpoints):
         return await self._get(InboxCounts, "inbox", "counts")
 
     async def association(self, at: datetime | None = None) -> Association:
-        """A letter passes its date as ``at``, so that it keeps its letterhead."""
+        """Return the association's profile. A letter passes its date as ``at``, so that it keeps its letterhead."""
         return await self._get(Association, "association", at=at)
 
     async def officer_names(self) -> Items[OfficerName]:
@@ -246,8 +249,13 @@ class LookupsApi(Endpoints):
         return await self._get(Rulebook, "rulebook", version=version)
 
     async def pending_requests(self, service: Service, about: str) -> Listing[PendingRequest]:
-        path = f"{service}-pending-acts"
-        return await self._get(Listing[PendingRequest], path, waiting=True, about=about, brief=True)
+        return await self._get(
+            Listing[PendingRequest],
+            f"{service}-pending-acts",
+            waiting=True,
+            about=about,
+            brief=True,
+        )
 
     async def proof(self, name: str) -> str:
         return (await self._request("GET", "log", "proof", name=name)).text

@@ -74,15 +74,17 @@ class Due(Model):
 
 class MemberRecordApi(Endpoints):
     async def votes(self, member_id: str, cursor: str | None = None) -> Listing[Vote]:
-        path = ("votes", member_id)
-        return await self._get(Listing[Vote], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Vote], "votes", member_id, cursor=cursor, limit=MAX_PAGE_SIZE
+        )
 
     async def results(
         self, member_id: str, cursor: str | None = None, *, limit: int = MAX_PAGE_SIZE
     ) -> Listing[Result]:
         """List the published results that found a violation by the member."""
-        path = "case-results"
-        return await self._get(Listing[Result], path, unit=member_id, cursor=cursor, limit=limit)
+        return await self._get(
+            Listing[Result], "case-results", unit=member_id, cursor=cursor, limit=limit
+        )
 
     async def circulars(self, member_id: str, cursor: str | None = None) -> Listing[Circular]:
         return await self._get(
@@ -97,7 +99,10 @@ class MemberRecordApi(Endpoints):
     async def matters(
         self, kind: MatterKind, member_id: str, cursor: str | None = None
     ) -> Listing[Matter]:
-        """Staff print the record for the member, so this leaves out matters that the member has not been told of."""
+        """List the member's matters of one kind.
+
+        Staff print the record for the member, so this leaves out matters that the member has not been told of.
+        """
         return await self._get(
             Listing[Matter],
             kind,
@@ -114,12 +119,20 @@ class MemberRecordApi(Endpoints):
 
     async def deadlines(self, service: Service) -> Items[Due]:
         """List the deadlines of the member that the visitor acts for, for the coming year."""
-        path = f"{service}-agenda"
-        return await self._get(Items[Due], path, mine=True, overdue=True, days=366, limit=500)
+        return await self._get(
+            Items[Due], f"{service}-agenda", mine=True, overdue=True, days=366, limit=500
+        )
 
     async def audit_log(
         self, service: AuditedService, member_id: str, cursor: str | None = None
     ) -> Listing[AuditEntry]:
         """List the changes that the member's representatives made."""
-        path = ("/operations", service, "acts", member_id)
-        return await self._get(Listing[AuditEntry], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[AuditEntry],
+            "/operations",
+            service,
+            "acts",
+            member_id,
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )

@@ -24,13 +24,20 @@ class OperationsApi(Endpoints):
         return await self._get(Gauges, "/operations", service, "gauges")
 
     async def incoming(self, service: Service, status: Stuck) -> Listing[QueuedEvent]:
-        path = "/operations", service, "incoming-events"
-        if status == "failing":
-            return await self._get(Listing[QueuedEvent], *path, status="pending", failing=True)
-        return await self._get(Listing[QueuedEvent], *path, status=status)
+        is_failing = status == "failing"
+        return await self._get(
+            Listing[QueuedEvent],
+            "/operations",
+            service,
+            "incoming-events",
+            status="pending" if is_failing else status,
+            failing=True if is_failing else None,
+        )
 
     async def outgoing(self, service: Service) -> Listing[QueuedEvent]:
         return await self._get(Listing[QueuedEvent], "/operations", service, "outgoing-events")
 
-    async def resolve(self, service: Service, id: str, how: Literal["retry", "discarding"]) -> None:
-        await self._request("POST", "/operations", service, "incoming-events", id, how)
+    async def resolve(
+        self, service: Service, id: str, action: Literal["retry", "discarding"]
+    ) -> None:
+        await self._request("POST", "/operations", service, "incoming-events", id, action)

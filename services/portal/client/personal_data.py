@@ -25,7 +25,10 @@ class PersonalData(Model):
 
 
 class DeletionRequest(Record):
-    """``places`` is the answer. While the request is open, only registrars get it, as a preview."""
+    """A request to delete personal data.
+
+    ``places`` is the answer. While the request is open, only registrars get it, as a preview.
+    """
 
     id: str
     status: str

@@ -29,8 +29,10 @@ class AnnotatedProvision(Provision):
 
 
 class DatedVersion(Version):
-    """``replaced_by`` is set if the version never takes effect. ``source`` is a proposal's id, or says how the
-    text was loaded.
+    """A version of the convention with its dates.
+
+    ``replaced_by`` is set if the version never takes effect. ``source`` is a proposal's id, or says how the text was
+    loaded.
     """
 
     source: str
@@ -102,7 +104,7 @@ class Extraction(Model):
 
 
 class RuleInput(Input):
-    """``article`` is the number of the article that states the rule."""
+    """A rule that is imported with the text. ``article`` is the number of the article that states the rule."""
 
     key: str
     value: RatioInput | TermInput
@@ -131,12 +133,12 @@ class ConventionApi(Endpoints):
         return await self._get(FullText, "convention", version=version, on=on)
 
     async def file(self, media_type: FileType, version: int | None, language: str) -> bytes:
-        """Without a ``language``, the file has the binding text."""
+        """Download the convention. Without a ``language``, the file has the binding text."""
         query = given(version=version, lang=language)
-        found = await self._api.raw(
+        response = await self._api.raw(
             "GET", "convention", headers={"Accept": media_type}, params=query
         )
-        return found.content
+        return response.content
 
     async def versions(self, cursor: str | None = None) -> Listing[DatedVersion]:
         return await self._get(

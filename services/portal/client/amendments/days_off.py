@@ -16,7 +16,10 @@ class Days(Model):
 
 
 class Calendar(Model):
-    """``entered`` holds the days that the office has recorded. ``days`` includes them."""
+    """One year's holidays and working weekends.
+
+    ``entered`` holds the days that the office has recorded. ``days`` includes them.
+    """
 
     year: int
     today: date
@@ -30,8 +33,8 @@ class Calendar(Model):
         return self.today.year, self.today.year + 1
 
     def is_off(self, day: date) -> bool:
-        listed = (one.is_off for one in self.days if one.first_day <= day <= one.last_day)
-        return next(listed, day.weekday() >= SATURDAY)
+        overrides = (span.is_off for span in self.days if span.first_day <= day <= span.last_day)
+        return next(overrides, day.weekday() >= SATURDAY)
 
 
 class DayChange(Model):

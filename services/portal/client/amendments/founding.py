@@ -21,11 +21,11 @@ class FounderDetails(Model):
     @property
     def signatories(self) -> list[str]:
         accounts = (self.legal_representative_subject, self.entrusted_subject)
-        return [one.sub for one in accounts if one]
+        return [account.sub for account in accounts if account]
 
 
 class Founder(Named):
-    """Only secretaries get ``emails`` and ``particulars``."""
+    """A founding member. Only secretaries get ``emails`` and ``particulars``."""
 
     signed_at: datetime | None
     has_lost_sector: bool
@@ -67,7 +67,7 @@ class FoundingApi(Endpoints):
     async def name(
         self, founders: str | Sequence[FounderInput], *, dry_run: bool = False
     ) -> Founding:
-        """``founders`` can be the text of a table."""
+        """Name the founding members. ``founders`` can be the text of a table."""
         if isinstance(founders, str):
             body = {"table": founders}
             return await self._send("POST", Founding, "founding", body=body, dry_run=dry_run)

@@ -8,7 +8,10 @@ from services.portal.client.models import Input, Listing, Model, Text
 
 
 class Interpretation(Model):
-    """``stale_since`` is the first later version of the convention that changed the provision."""
+    """An interpretation of a provision.
+
+    ``stale_since`` is the first later version of the convention that changed the provision.
+    """
 
     id: str
     number: int

@@ -17,7 +17,7 @@ class ListedDraft(Model):
 
 
 class Draft(Content):
-    """``redline`` is None if the changes do not fit a text that was imported later."""
+    """A draft of a proposal. ``redline`` is None if the changes do not fit a text that was imported later."""
 
     url: str
     updated_at: datetime
@@ -41,7 +41,7 @@ class TextInput(Input):
 
 
 class ChangeInput(Input):
-    """A repeal has no ``texts``, and only an insertion has a ``parent``."""
+    """A change to one provision. A repeal has no ``texts``, and only an insertion has a ``parent``."""
 
     kind: Literal["replace", "insert", "repeal"]
     id: str
@@ -95,7 +95,7 @@ class ProposalDraftsApi(Endpoints):
         return await self._get(Listing[Proposal], "proposal-drafts", id, "collisions")
 
     async def latest_version(self) -> Listing[PublishedVersion]:
-        """The list is empty until a text has been imported."""
+        """List only the latest version of the convention. The list is empty until a text has been imported."""
         return await self._get(Listing[PublishedVersion], "convention", "versions", limit=1)
 
     async def base_text(self, version: int) -> BaseText:

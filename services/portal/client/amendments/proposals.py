@@ -107,7 +107,10 @@ class Proposal(Content):
 
     @property
     def has_ballot(self) -> bool:
-        """False for a misprint or a meeting's decision, unless enough members have objected."""
+        """Whether members vote on the proposal.
+
+        False for a misprint or a meeting's decision, unless enough members have objected.
+        """
         return not self.without_ballot or self.without_ballot.is_contested
 
     @property
@@ -160,7 +163,7 @@ class ProposalsApi(Endpoints):
         return await self._get(Listing[Proposal], "proposals", id, "collisions")
 
     async def own_votes(self, id: str) -> bytes:
-        """Return the JSON unparsed, because a receipt must be passed on exactly."""
+        """Return the member's own votes as unparsed JSON, because a receipt must be passed on exactly."""
         return (await self._request("GET", "proposals", id, "vote")).content
 
     async def vote(self, id: str, choice: Choice) -> None:

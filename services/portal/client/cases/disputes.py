@@ -17,7 +17,7 @@ OfferAction = Literal["acceptance", "offer-refusal"]
 
 
 class Dispute(Matter):
-    """``title`` is None for mediators who have not taken the dispute."""
+    """A dispute between members. ``title`` is None for mediators who have not taken the dispute."""
 
     title: str | None
     watched_days: list[Commitment] = []
@@ -30,7 +30,7 @@ class Dispute(Matter):
     @property
     def parties(self) -> list[Participant]:
         """All parties, including those that have left."""
-        return [one for one in self.participants if one.capacity == "party"]
+        return [participant for participant in self.participants if participant.capacity == "party"]
 
     @property
     def places(self) -> list[Participant]:
@@ -39,12 +39,14 @@ class Dispute(Matter):
 
     @property
     def current_party_ids(self) -> list[str]:
-        return [one.member_id for one in self.parties if one.member_id and not one.until]
+        return [party.member_id for party in self.parties if party.member_id and not party.until]
 
     @property
     def mediator(self) -> Subject | None:
-        current = (p for p in self.participants if p.capacity == "mediator" and not p.until)
-        return next((one.subject for one in current), None)
+        for participant in self.participants:
+            if participant.capacity == "mediator" and not participant.until:
+                return participant.subject
+        return None
 
 
 class ChosenDate(Model):
@@ -114,9 +116,13 @@ class DisputesApi(Endpoints):
         settles: Literal["all", "part"],
         commitments: Sequence[Line],
     ) -> None:
-        """An empty ``to`` addresses all other parties."""
-        tracked = [{"due_on": one.due_on, "text": one.words} for one in commitments]
-        body = dict(terms) | given(to=to or None, settles=settles, commitments=tracked or None)
+        """Offer terms of settlement. An empty ``to`` addresses all other parties."""
+        tracked_dates = [
+            {"due_on": commitment.due_on, "text": commitment.words} for commitment in commitments
+        ]
+        body = dict(terms) | given(
+            to=to or None, settles=settles, commitments=tracked_dates or None
+        )
         await self._request("POST", "disputes", id, "offer", body=body)
 
     async def answer_offer(self, id: str, action: OfferAction, offer: int, text: str) -> Dispute:

@@ -14,25 +14,28 @@ AssessmentAction = Literal["answer", "returning", "review"]
 
 
 class Inspection(Matter):
-    """``must_answer`` is None for officers."""
+    """An inspection, which asks members to assess themselves. ``must_answer`` is None for officers."""
 
     title: str | None
     must_answer: bool | None
 
 
 class Assessment(Matter):
-    """``source_id`` is the inspection. Only officers see it."""
+    """A member's answer to an inspection. ``source_id`` is the inspection. Only officers see it."""
 
     title: str | None
     source_id: str | None
 
     @property
     def member(self) -> Participant | None:
-        return next((one for one in self.participants if one.capacity == "inspected"), None)
+        for participant in self.participants:
+            if participant.capacity == "inspected":
+                return participant
+        return None
 
 
 class Audience(Model):
-    """A member sees only itself in ``members``."""
+    """The members that an inspection asks. A member sees only itself in ``members``."""
 
     kind: str
     sector: str | None = None
@@ -78,21 +81,33 @@ class InspectionsApi(Endpoints):
         members: Sequence[str],
         due_on: date | None,
     ) -> Inspection:
-        asked = given(kind=audience, sector=sector, members=members or None)
-        body = dict(request) | given(provisions=provisions, audience=asked, due_on=due_on)
+        recipients = given(kind=audience, sector=sector, members=members or None)
+        body = dict(request) | given(provisions=provisions, audience=recipients, due_on=due_on)
         return await self._send("POST", Inspection, "inspections", body=body)
 
     async def close(self, id: str, report: Statement) -> None:
         await self._request("POST", "inspections", id, "closure", body=report)
 
     async def answers(self, id: str, cursor: str | None) -> Listing[Assessment]:
-        """A member sees only its own answer."""
-        path = "inspections", id, "assessments"
-        return await self._get(Listing[Assessment], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        """List the answers to an inspection. A member sees only its own answer."""
+        return await self._get(
+            Listing[Assessment],
+            "inspections",
+            id,
+            "assessments",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
     async def unanswered(self, id: str, cursor: str | None) -> Listing[AskedMember]:
-        path = "inspections", id, "unanswered"
-        return await self._get(Listing[AskedMember], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[AskedMember],
+            "inspections",
+            id,
+            "unanswered",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
     async def submit_assessment(self, id: str, answer: Statement) -> Assessment:
         return await self._send("POST", Assessment, "inspections", id, "assessments", body=answer)

@@ -35,6 +35,7 @@ class Participant(Named):
         return self.history[0] if self.history else self.since
 
     def took_part_at(self, at: datetime) -> bool:
+        """Check whether the participant had joined more often than it had left by the time ``at``."""
         if self.until and self.until <= at:
             return False
         arrivals_and_departures = [time for time in self.history or [self.since] if time <= at]

@@ -23,12 +23,12 @@ class Receipt(Model):
 
     @property
     def arrived_at(self) -> datetime:
-        """``hour`` stays a string, because the signature covers its exact spelling."""
+        """The hour of arrival. ``hour`` stays a string, because the signature covers its exact spelling."""
         return datetime.fromisoformat(self.hour)
 
 
 class Filed(Model):
-    """``code`` is None if the complaint continues an earlier one."""
+    """The confirmation of a sealed complaint. ``code`` is None if the complaint continues an earlier one."""
 
     code: str | None
     receipt: Receipt
@@ -36,7 +36,10 @@ class Filed(Model):
 
 
 class Reply(Model):
-    """``text`` is None if the reply was not encrypted for the complainant's code."""
+    """The authority's reply to a sealed complaint.
+
+    ``text`` is None if the reply was not encrypted for the complainant's code.
+    """
 
     hour: datetime
     text: str | None
@@ -80,7 +83,7 @@ class Statistics(Model):
     def years(self) -> list[int]:
         """The years that have a figure, latest first."""
         counts = (*self.outcomes, *self.without_breach, *self.provisions, *self.times)
-        return sorted({one.year for one in counts}, reverse=True)
+        return sorted({count.year for count in counts}, reverse=True)
 
 
 class OversightApi(Endpoints):

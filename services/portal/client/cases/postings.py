@@ -18,7 +18,7 @@ class Posting(Model):
 
 
 class Postings(Model):
-    """``needs_posting`` tells whether the next paper will have to be posted."""
+    """The papers of one case that go by post. ``needs_posting`` tells whether the next paper will have to be posted."""
 
     as_of: date
     needs_posting: bool

@@ -7,7 +7,7 @@ from services.portal.client.models import Listing, Record
 
 
 class Recusal(Record):
-    """``unit`` is the id of the member whose matters are hidden."""
+    """An officer's conflict of interest. ``unit`` is the id of the member whose matters are hidden."""
 
     id: str
     unit: str

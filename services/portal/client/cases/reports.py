@@ -14,7 +14,10 @@ StatementAction = Literal["refusal", "question", "response", "objection", "withd
 
 
 class Report(Matter):
-    """An informant, such as a private person, sees only the statuses ``open`` and ``closed``, and no deadlines."""
+    """A complaint about a member.
+
+    An informant, such as a private person, sees only the statuses ``open`` and ``closed``, and no deadlines.
+    """
 
     title: str | None
     case_id: str | None
@@ -22,16 +25,22 @@ class Report(Matter):
     @property
     def reported(self) -> Participant | None:
         """The member that the complaint is about. Only case officers see it here."""
-        return next((one for one in self.participants if one.capacity == "reported"), None)
+        for participant in self.participants:
+            if participant.capacity == "reported":
+                return participant
+        return None
 
     @property
     def complainant(self) -> Participant | None:
-        """None for an anonymous tip, and for visitors who may not know."""
-        return next((p for p in self.participants if p.capacity in ("reporter", "informant")), None)
+        """The member or person that complained. None for an anonymous tip, and for visitors who may not know."""
+        for participant in self.participants:
+            if participant.capacity in ("reporter", "informant"):
+                return participant
+        return None
 
 
 class Incident(Model):
-    """``citation`` is the broken rule in the complainant's words."""
+    """An incident that a complaint describes. ``citation`` is the broken rule in the complainant's words."""
 
     facts: str
     from_on: date
@@ -57,7 +66,7 @@ ReportEntry = Entry[Details]
 
 
 class Letter(Model):
-    """``number`` is that of the docket entry which the letter conveys."""
+    """A paper letter to a complainant. ``number`` is that of the docket entry which the letter conveys."""
 
     number: int
     action: str

@@ -42,7 +42,10 @@ class Case(Matter):
     @property
     def respondent(self) -> Participant | None:
         """The accused member. After a merger, its successor is a second respondent."""
-        return next((one for one in self.participants if one.capacity == "respondent"), None)
+        for participant in self.participants:
+            if participant.capacity == "respondent":
+                return participant
+        return None
 
 
 class Source(Model):
@@ -72,7 +75,10 @@ class Finding(Model):
 
     @property
     def verdict(self) -> str:
-        """``harmful`` and ``harmless`` are proven breaches, with and without an adverse effect."""
+        """The finding in one word.
+
+        ``harmful`` and ``harmless`` are proven breaches, with and without an adverse effect.
+        """
         if self.breach and self.verified:
             return "harmful" if self.adverse else "harmless"
         return "no_breach" if self.verified else "unproven"
@@ -147,7 +153,7 @@ class FiledDocuments(Model):
 
 
 class Erasure(Model):
-    """``erased_at`` is None until a second officer has approved."""
+    """The result of a request to erase a file. ``erased_at`` is None until a second officer has approved."""
 
     erased_at: datetime | None
 
@@ -267,13 +273,13 @@ class ViolationCasesApi(Endpoints):
         await self._request("POST", CASES, id, "assignment", body=body)
 
     async def add_statement(self, id: str, action: StatementAction, statement: Statement) -> None:
-        await self._post(id, action, statement)
+        await self._post_statement(id, action, statement)
 
     async def serve(
         self, id: str, statement: Statement, allegations: Sequence[Conduct] | None, number: str
     ) -> None:
         """Serve new ``allegations``, or the current ones if there are none."""
-        await self._post(
+        await self._post_statement(
             id, "service", statement, allegations=allegations, **given(document_number=number)
         )
 
@@ -285,7 +291,7 @@ class ViolationCasesApi(Endpoints):
         *,
         complete: bool,
     ) -> None:
-        await self._post(id, action, statement, complete=complete)
+        await self._post_statement(id, action, statement, complete=complete)
 
     async def record_letter(
         self, id: str, action: str, statement: Statement, received_on: date, *, is_verbatim: bool
@@ -304,7 +310,7 @@ class ViolationCasesApi(Endpoints):
     async def record_findings(
         self, id: str, statement: Statement, findings: Sequence[NewFinding], intended: str | None
     ) -> None:
-        await self._post(id, "findings", statement, findings=findings, intended=intended)
+        await self._post_statement(id, "findings", statement, findings=findings, intended=intended)
 
     async def decide(
         self,
@@ -315,11 +321,18 @@ class ViolationCasesApi(Endpoints):
         findings: Sequence[NewFinding],
         number: str,
     ) -> None:
-        fields = {"measure": measure, "effective_on": effective_on, "findings": findings}
-        await self._post(id, "decision", statement, **fields | given(document_number=number))
+        await self._post_statement(
+            id,
+            "decision",
+            statement,
+            measure=measure,
+            effective_on=effective_on,
+            findings=findings,
+            **given(document_number=number),
+        )
 
     async def decide_appeal(self, id: str, statement: Statement, decision: AppealDecision) -> None:
-        await self._post(id, "reconsideration", statement, **dict(decision))
+        await self._post_statement(id, "reconsideration", statement, **dict(decision))
 
     async def publish(
         self,
@@ -329,18 +342,21 @@ class ViolationCasesApi(Endpoints):
         redactions: Sequence[NewRedaction],
         number: str,
     ) -> Case:
-        body = {"text": text, "summary": summary, "redactions": redactions} | given(
-            document_number=number
-        )
+        body = {
+            "text": text,
+            "summary": summary,
+            "redactions": redactions,
+            **given(document_number=number),
+        }
         return await self._send("POST", Case, CASES, id, "publication", body=body)
 
     async def correct_result(self, id: str, text: ResultText, summary: ResultText | None) -> Case:
-        """Sending a colleague's text unchanged approves it."""
+        """Correct the text of a published result. Sending a colleague's text unchanged approves it."""
         body = {"text": text, "summary": summary}
         return await self._send("POST", Case, CASES, id, "addendum", body=body)
 
     async def merge(self, id: str, statement: Statement, case_id: str) -> None:
-        await self._post(id, "joining", statement, case_id=case_id)
+        await self._post_statement(id, "joining", statement, case_id=case_id)
 
     async def challenge(
         self,
@@ -350,7 +366,7 @@ class ViolationCasesApi(Endpoints):
         capacity: str,
     ) -> None:
         """Ask for the officer in ``capacity`` to be replaced, or reject that request."""
-        await self._post(id, action, statement, capacity=capacity)
+        await self._post_statement(id, action, statement, capacity=capacity)
 
     async def extend(
         self,
@@ -364,12 +380,12 @@ class ViolationCasesApi(Endpoints):
         return await self._send("POST", Case, CASES, id, action, body=body)
 
     async def refuse_extension(self, id: str, statement: Statement, deadline: str) -> None:
-        await self._post(id, "extension-refusal", statement, deadline=deadline)
+        await self._post_statement(id, "extension-refusal", statement, deadline=deadline)
 
     async def update_commitment(
         self, id: str, statement: Statement, commitment: str, *, is_done: bool
     ) -> None:
-        await self._post(id, "review", statement, watched_day=commitment, is_done=is_done)
+        await self._post_statement(id, "review", statement, watched_day=commitment, is_done=is_done)
 
     async def filed_documents(
         self, kind: MatterKind, id: str, cursor: str | None = None
@@ -382,5 +398,7 @@ class ViolationCasesApi(Endpoints):
         body = {"reason": reason}
         return await self._send("POST", Erasure, "documents", id, "erasure", body=body)
 
-    async def _post(self, id: str, action: str, statement: Statement, **fields: object) -> None:
+    async def _post_statement(
+        self, id: str, action: str, statement: Statement, **fields: object
+    ) -> None:
         await self._request("POST", CASES, id, action, body=dict(statement) | fields)

@@ -20,7 +20,7 @@ from services.portal.client.models import (
 
 
 class Particulars(Named):
-    """The names and contact details are empty once the personal data has been deleted."""
+    """An applicant's details. The names and contact details are empty once the personal data has been deleted."""
 
     sectors: list[str]
     legal_representative: str
@@ -39,7 +39,7 @@ class Signatory(Model):
 
 
 class EarlierRefusal(Model):
-    """``taken_back_because`` is None if only the reasons were corrected."""
+    """A refusal that was taken back or corrected. ``taken_back_because`` is None if only the reasons were corrected."""
 
     ground: str | None
     reasons: str | None
@@ -163,7 +163,10 @@ class ClerkInput(Input):
 
 
 class ApplicationInput(Input):
-    """Without ``legal_representative_subject`` or ``clerk``, the applicant is the legal representative."""
+    """The content of an application.
+
+    Without ``legal_representative_subject`` or ``clerk``, the applicant is the legal representative.
+    """
 
     particulars: ParticularsInput
     legal_representative_subject: AccountInput | None

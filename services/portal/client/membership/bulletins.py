@@ -7,7 +7,7 @@ from services.portal.client.models import Listing, Model, Named, Text
 
 
 class BulletinSummary(Model):
-    """``erratum_of`` is the number of the bulletin that this one corrects."""
+    """A bulletin's period and counts. ``erratum_of`` is the number of the bulletin that this one corrects."""
 
     number: int
     erratum_of: int | None
@@ -22,7 +22,10 @@ class BulletinSummary(Model):
 
 
 class Movement(Named):
-    """``is_late`` is true for a change that took effect before the bulletin's period."""
+    """A membership change in a bulletin.
+
+    ``is_late`` is true for a change that took effect before the bulletin's period.
+    """
 
     kind: str
     on: date
@@ -39,7 +42,7 @@ class Movement(Named):
 
     @property
     def former_name(self) -> Text:
-        """Only in the languages in which the name has changed."""
+        """The earlier name, only in the languages in which it has changed."""
         return Text(
             zh=self.former_name_zh if self.former_name_zh != self.legal_name_zh else None,
             en=self.former_name_en if self.former_name_en != self.legal_name_en else None,

@@ -16,7 +16,10 @@ class NotAppointed(Model):
 
 
 class Batch(Record):
-    """``addresses`` counts the people whom an import named by e-mail address. They need no code."""
+    """A batch of access codes.
+
+    ``addresses`` counts the people whom an import named by e-mail address. They need no code.
+    """
 
     id: str
     codes: int
@@ -57,7 +60,7 @@ class ClaimCodesApi(Endpoints):
         return (await self._request("POST", "claim-codes", body=body)).text
 
     async def issue_for_import(self, import_id: str) -> str:
-        """Like ``issue``, for the members of one import."""
+        """Issue codes to the members of one import, and return them as CSV."""
         return (await self._request("POST", "imports", import_id, "claim-codes")).text
 
     async def approve(self, id: str) -> None:

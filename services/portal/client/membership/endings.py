@@ -17,7 +17,10 @@ class Reversal(Model):
 
 
 class Ending(Named, Record):
-    """``evidence`` is set if a registrar recorded the termination. ``reasons`` answer the objections."""
+    """The termination of a membership.
+
+    ``evidence`` is set if a registrar recorded the termination. ``reasons`` answer the objections.
+    """
 
     id: str
     status: str

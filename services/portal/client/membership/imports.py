@@ -23,7 +23,10 @@ class ListWarning(Text):
 
 
 class Import(Model):
-    """``columns`` and ``extra_columns`` map each field to the name of its column in the file."""
+    """An import of a member list.
+
+    ``columns`` and ``extra_columns`` map each field to the name of its column in the file.
+    """
 
     id: str
     status: str
@@ -70,7 +73,7 @@ class Change(Model):
 
 
 class ImportRow(Model):
-    """Only the first rows of a check have an ``entry``."""
+    """The outcome for one row of a member list. Only the first rows of a check have an ``entry``."""
 
     line: int
     sheet: str | None
@@ -90,7 +93,7 @@ class ImportedEntry(Named):
 
 
 class ImportOptions(Input):
-    """``seen`` is the id of an earlier import whose conflicts the registrar has reviewed."""
+    """The options of an import. ``seen`` is the id of an earlier import whose conflicts the registrar has reviewed."""
 
     has_changes: bool
     with_extras: bool
@@ -112,7 +115,9 @@ class ImportsApi(Endpoints):
     ) -> Listing[ImportedEntry]:
         return await self._get(
             Listing[ImportedEntry],
-            *("imports", id, "entries"),
+            "imports",
+            id,
+            "entries",
             member_id=member_id,
             cursor=cursor,
             limit=MAX_PAGE_SIZE,
@@ -130,7 +135,9 @@ class ImportsApi(Endpoints):
     ) -> Listing[ImportRow]:
         return await self._get(
             Listing[ImportRow],
-            *("imports", id, "rows"),
+            "imports",
+            id,
+            "rows",
             only_refused=only_refused,
             cursor=cursor,
             limit=MAX_PAGE_SIZE,

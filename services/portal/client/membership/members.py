@@ -9,7 +9,10 @@ from services.portal.client.models import Input, Items, Listing, Model, Named, R
 
 
 class Contact(Model):
-    """``legal_representative`` and ``contact_email`` are empty if an imported list did not have them."""
+    """A member's contact details.
+
+    ``legal_representative`` and ``contact_email`` are empty if an imported list did not have them.
+    """
 
     legal_representative: str
     contact_email: str
@@ -258,9 +261,15 @@ class MembersApi(Endpoints):
 
     async def audit_log(self, id: str, cursor: str | None = None) -> Listing[AuditEntry]:
         """List the changes that anybody made to the member's entry."""
-        path = ("/operations", "membership", "acts")
         resource = f"/v1/members/{id}"
-        return await self._get(Listing[AuditEntry], *path, resource=resource, cursor=cursor)
+        return await self._get(
+            Listing[AuditEntry],
+            "/operations",
+            "membership",
+            "acts",
+            resource=resource,
+            cursor=cursor,
+        )
 
     async def change(self, id: str, changes: Changes) -> None:
         await self._request("PATCH", "members", id, body=changes)
@@ -288,8 +297,8 @@ class MembersApi(Endpoints):
         body = given(evidence=evidence, effective_on=effective_on)
         return await self._send("POST", Member, "members", id, "written-withdrawal", body=body)
 
-    async def retract(self, id: str, what: Retractable) -> None:
-        await self._request("DELETE", "members", id, what)
+    async def retract(self, id: str, action: Retractable) -> None:
+        await self._request("DELETE", "members", id, action)
 
     async def correct(self, id: str, correction: NewCorrection) -> Member:
         return await self._send("POST", Member, "members", id, "correction", body=correction)

@@ -10,7 +10,7 @@ from shared.http.paging import MAX_PAGE_SIZE
 
 
 class Officer(Record):
-    """``roles`` is None if they come from the association's own identity provider."""
+    """A member of staff. ``roles`` is None if they come from the association's own identity provider."""
 
     id: str
     status: str
@@ -22,7 +22,7 @@ class Officer(Record):
 
 
 class OfficerChanges(Input):
-    """Setting ``roles`` also ends an outside person's access to a single case."""
+    """The changes to an officer. Setting ``roles`` also ends an outside person's access to a single case."""
 
     name: str
     account: str | None = None
@@ -41,7 +41,7 @@ class Assignment(Model):
 
 
 class Workload(Record):
-    """``taken_on`` holds only the matters that the visitor may see."""
+    """The matters assigned to an officer. ``taken_on`` holds only the matters that the visitor may see."""
 
     taken_on: list[Assignment]
     mediations_due_on: list[date] | None

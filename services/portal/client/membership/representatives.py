@@ -30,7 +30,7 @@ class Representative(Record):
 
 
 class Invitation(Model):
-    """``code`` is returned only when the invitation is created."""
+    """An invitation to represent a member. ``code`` is returned only when the invitation is created."""
 
     id: str
     kind: str
@@ -58,8 +58,14 @@ class Authorization(Input):
 
 class RepresentativesApi(Endpoints):
     async def listing(self, member_id: str, cursor: str | None = None) -> Listing[Representative]:
-        path = ("members", member_id, "representatives")
-        return await self._get(Listing[Representative], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Representative],
+            "members",
+            member_id,
+            "representatives",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
     async def get(self, member_id: str, id: str) -> Representative:
         return await self._get(Representative, "members", member_id, "representatives", id)
@@ -83,25 +89,48 @@ class RepresentativesApi(Endpoints):
         await self._request("POST", "members", member_id, "representatives", id, "removal")
 
     async def set_reading(self, member_id: str, id: str, *, reads_all: bool) -> None:
-        path = ("members", member_id, "representatives", id, "reading")
-        await self._request("POST", *path, body={"reads_all": reads_all})
+        await self._request(
+            "POST",
+            "members",
+            member_id,
+            "representatives",
+            id,
+            "reading",
+            body={"reads_all": reads_all},
+        )
 
     async def revoke(self, member_id: str, id: str, evidence: str) -> Representative:
-        path = ("members", member_id, "representatives", id, "revocation")
-        return await self._send("POST", Representative, *path, body={"evidence": evidence})
+        return await self._send(
+            "POST",
+            Representative,
+            "members",
+            member_id,
+            "representatives",
+            id,
+            "revocation",
+            body={"evidence": evidence},
+        )
 
     async def invitations(self, member_id: str, cursor: str | None = None) -> Listing[Invitation]:
-        path = ("members", member_id, "invitations")
-        return await self._get(Listing[Invitation], *path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Invitation],
+            "members",
+            member_id,
+            "invitations",
+            cursor=cursor,
+            limit=MAX_PAGE_SIZE,
+        )
 
     async def invite(self, member_id: str, authorization: Authorization) -> Invitation:
-        path = ("members", member_id, "invitations")
-        return await self._send("POST", Invitation, *path, body=authorization)
+        return await self._send(
+            "POST", Invitation, "members", member_id, "invitations", body=authorization
+        )
 
     async def withdraw_invitation(self, member_id: str, id: str) -> None:
         await self._request("DELETE", "members", member_id, "invitations", id)
 
     async def webhooks(self, cursor: str | None = None) -> Listing[Webhook]:
         """List where the messages of the member that the visitor acts for are sent."""
-        path = "webhook-endpoints"
-        return await self._get(Listing[Webhook], path, cursor=cursor, limit=MAX_PAGE_SIZE)
+        return await self._get(
+            Listing[Webhook], "webhook-endpoints", cursor=cursor, limit=MAX_PAGE_SIZE
+        )

@@ -50,9 +50,9 @@ class AssociationApi(Endpoints):
         return await self._get(Listing[Wording], "wordings")
 
     async def save_wording(self, type: str, title: Source, body: Source, dry_run: bool) -> Words:
-        """Return the template rendered with sample data."""
-        words = {"title": title, "body": body}
-        return await self._send("PUT", Words, "wordings", type, body=words, dry_run=dry_run)
+        """Save a custom template, unless ``dry_run`` is set, and return it rendered with sample data."""
+        template = {"title": title, "body": body}
+        return await self._send("PUT", Words, "wordings", type, body=template, dry_run=dry_run)
 
     async def restore_wording(self, type: str) -> None:
         await self._request("DELETE", "wordings", type)

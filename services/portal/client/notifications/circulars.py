@@ -12,7 +12,7 @@ from shared.slips.lines import CHOICE_SEPARATOR, allows_several
 
 
 class Audience(Model):
-    """Only secretaries see ``members``."""
+    """The recipients of a circular. Only secretaries see ``members``."""
 
     kind: str
     sector: str | None
@@ -82,7 +82,7 @@ class Circular(Record):
 
 
 class ListedCircular(Circular):
-    """Only secretaries see the counts."""
+    """A circular in a list. Only secretaries see the counts."""
 
     addressed: int | None
     acknowledged: int | None

@@ -53,7 +53,7 @@ class Muted(Model):
 
 
 class OfficerEmail(Model):
-    """``refusal`` is the mail server's response if it rejected the latest e-mail."""
+    """An officer's e-mail address. ``refusal`` is the mail server's response if it rejected the latest e-mail."""
 
     email: str | None
     refusal: str | None
@@ -97,7 +97,7 @@ class InboxApi(Endpoints):
         await self._request("POST", "inbox", "read")
 
     async def reply(self, id: str, answers: Answers, seen: Reply | None) -> None:
-        body = {"answers": answers, "seen_answered_at": seen and seen.answered_at}
+        body = {"answers": answers, "seen_answered_at": seen.answered_at if seen else None}
         await self._request("PUT", "inbox", id, "reply", body=body)
 
     async def upload(self, id: str, title: str, content: bytes) -> Upload:

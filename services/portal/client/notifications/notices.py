@@ -65,7 +65,10 @@ class Reply(Model):
 
 
 class MemberReply(Named):
-    """A reply ``is_outstanding`` if it was carried over to a correction and has not been confirmed."""
+    """An addressee with its reply, if any.
+
+    A reply ``is_outstanding`` if it was carried over to a correction and has not been confirmed.
+    """
 
     member_id: str
     has_left: bool
@@ -93,7 +96,7 @@ class QuestionTotal(Model):
 
 
 class Totals(Model):
-    """``people`` counts the rows that answer a repeated question."""
+    """The totals of a group of replies. ``people`` counts the rows that answer a repeated question."""
 
     replied: int
     people: int
@@ -129,7 +132,7 @@ class MemberWithoutEmail(Named):
 
 
 class MissedMember(Named):
-    """``circular_id`` is the circular that was drafted or sent to it instead."""
+    """A member that a circular missed. ``circular_id`` is the circular that was drafted or sent to it instead."""
 
     member_id: str
     circular_id: str | None
@@ -162,10 +165,19 @@ class NoticesApi(Endpoints):
         q: str = "",
         limit: int = MAX_PAGE_SIZE,
     ) -> DeliveryRecord:
-        """Each call counts all addressees. Use ``receipts`` if the counts are not shown."""
-        path = ("notices", id, "addressees")
+        """Return a notice's delivery record.
+
+        Each call counts all addressees. Use ``receipts`` if the counts are not shown.
+        """
         return await self._get(
-            DeliveryRecord, *path, status=status, q=q, cursor=cursor, limit=limit
+            DeliveryRecord,
+            "notices",
+            id,
+            "addressees",
+            status=status,
+            q=q,
+            cursor=cursor,
+            limit=limit,
         )
 
     async def receipts(
@@ -178,9 +190,16 @@ class NoticesApi(Endpoints):
         units: Sequence[str] | None = None,
         limit: int = MAX_PAGE_SIZE,
     ) -> Receipts:
-        path = ("notices", id, "receipts")
         return await self._get(
-            Receipts, *path, status=status, q=q, unit=units, cursor=cursor, limit=limit
+            Receipts,
+            "notices",
+            id,
+            "receipts",
+            status=status,
+            q=q,
+            unit=units,
+            cursor=cursor,
+            limit=limit,
         )
 
     async def replies(
@@ -193,9 +212,16 @@ class NoticesApi(Endpoints):
         unit: str = "",
         limit: int = MAX_PAGE_SIZE,
     ) -> Replies:
-        path = ("notices", id, "replies")
         return await self._get(
-            Replies, *path, replied=replied, q=q, unit=unit, cursor=cursor, limit=limit
+            Replies,
+            "notices",
+            id,
+            "replies",
+            replied=replied,
+            q=q,
+            unit=unit,
+            cursor=cursor,
+            limit=limit,
         )
 
     async def reply_totals(self, id: str) -> ReplyTotals:
@@ -208,7 +234,7 @@ class NoticesApi(Endpoints):
     async def enter_reply(
         self, id: str, member_id: str, answers: Answers, seen: Reply | None
     ) -> None:
-        body = {"answers": answers, "seen_answered_at": seen and seen.answered_at}
+        body = {"answers": answers, "seen_answered_at": seen.answered_at if seen else None}
         await self._request("PUT", "notices", id, "replies", member_id, body=body)
 
     async def upload(self, id: str, member_id: str, title: str, content: bytes) -> Upload:

@@ -35,11 +35,12 @@ class Endpoint(Record):
 
     @property
     def kind(self) -> str:
-        """``email``, ``webhook``, or the name of a chat service."""
-        kinds = {"mailto:": "email", **ROBOT_PREFIXES}
-        return next(
-            (k for start, k in kinds.items() if self.target_url.startswith(start)), "webhook"
-        )
+        """The kind of endpoint: ``email``, ``webhook``, or the name of a chat service."""
+        kinds_by_prefix = {"mailto:": "email", **ROBOT_PREFIXES}
+        for prefix, kind in kinds_by_prefix.items():
+            if self.target_url.startswith(prefix):
+                return kind
+        return "webhook"
 
     @property
     def is_robot(self) -> bool:
@@ -47,7 +48,7 @@ class Endpoint(Record):
 
 
 class EndpointWithSecret(Endpoint):
-    """``secret`` is empty for a group chat robot."""
+    """An endpoint with its signing secret. ``secret`` is empty for a group chat robot."""
 
     secret: str
     former_secrets_until: datetime | None
@@ -123,7 +124,7 @@ class WebhooksApi(Endpoints):
         return await self._send("POST", EndpointWithSecret, "webhook-endpoints", body=body)
 
     async def change(self, id: str, url: str, description: str, types: Sequence[str]) -> None:
-        """An empty ``url`` leaves the address unchanged."""
+        """Change an endpoint. An empty ``url`` leaves the address unchanged."""
         body = given(target_url=url, event_types=types) | {"description": description or None}
         await self._request("PATCH", "webhook-endpoints", id, body=body)
 
@@ -131,9 +132,10 @@ class WebhooksApi(Endpoints):
         await self._request("DELETE", "webhook-endpoints", id)
 
     async def rotate_secret(self, id: str, compromised: bool) -> EndpointWithSecret:
-        path = ("webhook-endpoints", id, "secret-rotation")
         body = {"compromised": compromised}
-        return await self._send("POST", EndpointWithSecret, *path, body=body)
+        return await self._send(
+            "POST", EndpointWithSecret, "webhook-endpoints", id, "secret-rotation", body=body
+        )
 
     async def send_test(self, id: str, type: str) -> None:
         await self._request("POST", "webhook-endpoints", id, "test-event", body={"type": type})
@@ -155,8 +157,9 @@ class WebhooksApi(Endpoints):
         return await self._get(Listing[EventType], "event-types")
 
     async def deliveries(self, id: str, cursor: str | None = None) -> Listing[Delivery]:
-        path = "webhook-endpoints", id, "deliveries"
-        return await self._get(Listing[Delivery], *path, cursor=cursor)
+        return await self._get(
+            Listing[Delivery], "webhook-endpoints", id, "deliveries", cursor=cursor
+        )
 
     async def delivery(self, id: str) -> DeliveryDetails:
         return await self._get(DeliveryDetails, "deliveries", id)
