@@ -22,44 +22,55 @@ class Accession:
     sectors: Mapping[str, Text]
 
     def request(self, attachments: Sequence[Link]) -> Document:
+        """Return the application for membership as a paper to sign."""
         application = self.application
         opening = _(
             "Our organization applies to join the %(convention)s. Its details are:",
-            convention=self._text(),
+            convention=self._convention_name(),
         )
-        body: list[Block] = [salutation(self.office.name), Paragraph(opening), self._details()]
+
+        body: list[Block] = [
+            salutation(self.office.name),
+            Paragraph(opening),
+            self._details_table(),
+        ]
         body += written(application.remark)
         if application.accepts_rules:
             body.append(
                 Paragraph(_("We accept the rules of the convention, and will comply with them."))
             )
         body.append(Paragraph(_("We confirm that these details are true.")))
+
         title = _("Application for membership of the convention")
         return replace(
-            self._signed(title, application.created_at, body), enclosures=enclosures(attachments)
+            self._document_to_sign(title, application.created_at, body),
+            enclosures=enclosures(attachments),
         )
 
     def instrument(self) -> Document:
+        """Return the instrument of accession, with the date of signature if it has been signed."""
         name = localized(self.application.particulars.name)
         signed_at = self.application.signed_at
         declaration = _(
             "%(name)s has read the %(convention)s, accedes to it of its own free will, and undertakes to comply "
             "with it.",
             name=name,
-            convention=self._text(),
+            convention=self._convention_name(),
         )
+
         # The seal must be on the same page as the authorization, so the instrument says no more than it has to.
         rows = [
             (_("Unified social credit code"), self.application.identifier),
             (_("Legal representative"), self.application.particulars.legal_representative),
         ]
         body: list[Block] = [salutation(self.office.name), Paragraph(declaration)]
-        if authorization := self._authorization():
+        if authorization := self._authorization_rows():
             body.append(Paragraph(_("We authorize the person below to act for us.")))
         body.append(Table([*rows, *authorization]))
+
         if signed_at:
             paper = self.application.paper
-            signed_on = (paper and paper.signed_on) or signed_at
+            signed_on = paper.signed_on if paper and paper.signed_on else signed_at
             body.append(
                 Paragraph(
                     _("This instrument was signed on %(date)s.", date=self.office.day(signed_on))
@@ -74,39 +85,43 @@ class Accession:
                     )
                 )
             )
-        return self._signed(
+
+        return self._document_to_sign(
             _("Instrument of accession"), signed_at or self.application.updated_at, body
         )
 
-    def _authorization(self) -> list[tuple[str, str]]:
-        """State the applicant's mandate. If none was applied for, the signer can fill it in by hand."""
+    def _authorization_rows(self) -> list[tuple[str, str]]:
+        """Return the table rows of the applicant's mandate. If none was applied for, the signer can fill them in."""
         application = self.application
         clerk = self.application.clerk
         if application.signed_at and not clerk:
             return []
-        scopes = {
+
+        scope_labels = {
             "all": pgettext("permission", "All"),
             "circulars": pgettext("permission", "Circulars and replies"),
             "vote": pgettext("permission", "Proposals and voting"),
             "cases": pgettext("permission", "Cases and disputes"),
         }
-        permissions = " ".join(f"□{label}" for label in scopes.values())
+        permissions = " ".join(f"□{label}" for label in scope_labels.values())
         if clerk:
-            permissions = _(", ").join(scopes.get(scope, scope) for scope in clerk.scopes)
+            permissions = _(", ").join(scope_labels.get(scope, scope) for scope in clerk.scopes)
+
         return [
             (_("Authorized person"), clerk.name if clerk else ""),
             (_("Sign-in account"), application.applicant.sub),
             (_("Permissions"), permissions),
         ]
 
-    def _text(self) -> str:
+    def _convention_name(self) -> str:
         title = title_of(self.convention)
         version = self.convention.version.version
         if self.convention.is_summary:
             return title
         return _("%(title)s (version %(number)s)", title=title, number=version)
 
-    def _details(self) -> Table:
+    def _details_table(self) -> Table:
+        """Return a table of the applicant's details, without the empty ones."""
         details = self.application.particulars
         sectors = (localized(self.sectors[key]) for key in details.sectors if key in self.sectors)
         rows = [
@@ -124,7 +139,7 @@ class Accession:
         ]
         return Table([(label, value) for label, value in rows if value])
 
-    def _signed(self, title: str, day: date, body: Sequence[Block]) -> Document:
+    def _document_to_sign(self, title: str, day: date, body: Sequence[Block]) -> Document:
         lines = [
             _("%(party)s (stamp):", party=pgettext("signer", "Organization")),
             _("Signature of the legal or authorized representative:")

@@ -13,51 +13,59 @@ def bulletin_document(office: Office, bulletin: Bulletin) -> Document:
     title = _("Announcement of membership changes")
     if bulletin.erratum_of:
         title = _("Correction of membership changes No. %(number)s", number=bulletin.erratum_of)
+
     number = _("No. %(number)s", number=bulletin.number)
     corrections = _(", ").join(map(str, bulletin.errata))
     return replace(
         office.official(title, bulletin.published_at, _body(office, bulletin), number),
-        remark=corrections and _("Corrected in No. %(number)s", number=corrections),
+        remark=_("Corrected in No. %(number)s", number=corrections) if corrections else "",
     )
 
 
 def _body(office: Office, bulletin: Bulletin) -> Iterator[Block]:
-    first = office.day(bulletin.from_day)
-    last = office.day(bulletin.to_day)
+    """Yield the introduction, a table for each kind of change, and the number of members."""
+    first_day = office.day(bulletin.from_day)
+    last_day = office.day(bulletin.to_day)
     if bulletin.correction:
         yield from written(bulletin.correction)
     elif bulletin.movements:
         yield Paragraph(
             _(
                 "The membership changed as follows from %(first)s to %(last)s.",
-                first=first,
-                last=last,
+                first=first_day,
+                last=last_day,
             )
         )
     else:
         yield Paragraph(
             _(
                 "No member joined, left or changed its name from %(first)s to %(last)s.",
-                first=first,
-                last=last,
+                first=first_day,
+                last=last_day,
             )
         )
+
     yield from sections(
         (pgettext("bulletin", "Joined"), _table(office, bulletin, "joined")),
         (pgettext("bulletin", "Left"), _table(office, bulletin, "ceased")),
         (pgettext("bulletin", "Renamed"), _table(office, bulletin, "renamed")),
         (pgettext("bulletin", "Names corrected"), _table(office, bulletin, "corrected")),
     )
-    if any(one.is_late for one in bulletin.movements):
+
+    if any(movement.is_late for movement in bulletin.movements):
         yield Paragraph(_("Changes with an earlier date were recorded in this period."))
     count = bulletin.members_count
-    yield Paragraph(_("Number of members on %(date)s: %(count)s.", date=last, count=count))
+    yield Paragraph(_("Number of members on %(date)s: %(count)s.", date=last_day, count=count))
     yield from closing_formula("特此公告。")
 
 
 def _table(office: Office, bulletin: Bulletin, section: str) -> list[Table]:
-    listed = [movement for movement in bulletin.movements if movement.section == section]
-    rows = [(str(n), _name_of(one), office.day(one.on)) for n, one in enumerate(listed, start=1)]
+    """Return the table of one section's changes, or an empty list if it has none."""
+    movements = [movement for movement in bulletin.movements if movement.section == section]
+    rows = [
+        (str(number), _name_of(movement), office.day(movement.on))
+        for number, movement in enumerate(movements, start=1)
+    ]
     headings = (
         pgettext("row", "No."),
         pgettext("register", "Organization"),
@@ -67,6 +75,7 @@ def _table(office: Office, bulletin: Bulletin, section: str) -> list[Table]:
 
 
 def _name_of(movement: Movement) -> str:
+    """Return the member's name, with any former name on a second line."""
     name = localized(movement.name)
     former = movement.former_name
     if not (former.zh or former.en):

@@ -50,7 +50,7 @@ POSTAL_TITLES = TITLES | {
 
 @dataclass(frozen=True)
 class CaseLetter:
-    """What a letter is made from.
+    """A letter to the respondent, with the data that it is made from.
 
     Attributes:
         respondent: The organization whose conduct the case is about.
@@ -92,18 +92,24 @@ class CaseLetter:
         return self.entry.number in self.postings
 
     def document(self) -> Document:
+        """Build the letter for the last entry of ``docket``."""
         entry = self.entry
         notices = {
-            "service": self._investigation,
-            "findings": self._findings,
-            "reconsideration-request": self._reopening,
-            "reminder": self._error_mark,
+            "service": self._investigation_body,
+            "findings": self._findings_body,
+            "reconsideration-request": self._reopening_body,
+            "reminder": self._error_mark_body,
         }
-        body = notices.get(entry.action, self._decision)()
+        build_body = notices.get(entry.action, self._decision_body)
+        body = build_body()
+
         number = entry.details.document_number or _("Case %(reference)s", reference=self.reference)
         files = [
-            Link(f.title, f"/files/documents/{f.id}") for f in entry.documents if not f.erased_at
+            Link(file.title, f"/files/documents/{file.id}")
+            for file in entry.documents
+            if not file.erased_at
         ]
+
         letter = self.office.letter(
             str(POSTAL_TITLES[entry.action]), entry.entered_at, body, number
         )
@@ -116,20 +122,24 @@ class CaseLetter:
         )
 
     def _remark(self) -> str:
-        """Mark a letter that no longer applies."""
-        actions = {one.action for one in self.later}
+        """Return the remark that the letter no longer applies, or an empty string."""
+        later_actions = {entry.action for entry in self.later}
         if self.entry.details.reopens or self.entry.details.letter_in_error:
             return ""
-        if self.entry.action not in ("service", "findings"):
-            is_changed = any(one.details.outcome in ("replaced", "annulled") for one in self.later)
-            return _("Changed or set aside by a later decision") if is_changed else ""
-        if actions & {"service", self.entry.action}:
-            return _("Replaced by a later notice")
-        if "joining" in actions:
-            return _("This case has been merged into another")
-        return _("This case has been discontinued") if "discontinuance" in actions else ""
 
-    def _succession(self) -> Iterator[Paragraph]:
+        if self.entry.action not in ("service", "findings"):
+            is_changed = any(
+                entry.details.outcome in ("replaced", "annulled") for entry in self.later
+            )
+            return _("Changed or set aside by a later decision") if is_changed else ""
+
+        if later_actions & {"service", self.entry.action}:
+            return _("Replaced by a later notice")
+        if "joining" in later_actions:
+            return _("This case has been merged into another")
+        return _("This case has been discontinued") if "discontinuance" in later_actions else ""
+
+    def _merger_note(self) -> Iterator[Paragraph]:
         if self.successor:
             yield Paragraph(
                 _(
@@ -140,14 +150,17 @@ class CaseLetter:
                 )
             )
 
-    def _last(self, *actions: str) -> CaseEntry | None:
-        return next((one for one in reversed(self.docket[:-1]) if one.action in actions), None)
+    def _last_earlier_entry(self, *actions: str) -> CaseEntry | None:
+        return next(
+            (entry for entry in reversed(self.docket[:-1]) if entry.action in actions), None
+        )
 
     # The notice of investigation
 
-    def _investigation(self) -> Iterator[Block]:
+    def _investigation_body(self) -> Iterator[Block]:
+        """Yield the text of the notice of investigation: the allegations, how to respond, and the member's rights."""
         yield salutation(self._addressee)
-        yield from self._succession()
+        yield from self._merger_note()
         yield Paragraph(
             _(
                 "The association is investigating whether %(name)s has breached the %(convention)s "
@@ -159,17 +172,22 @@ class CaseLetter:
                 reference=self.reference,
             )
         )
-        if earlier := self._last("service"):
+        if earlier := self._last_earlier_entry("service"):
             day = self.office.day(earlier.entered_at)
             yield Paragraph(_("This notice replaces the one issued on %(date)s.", date=day))
+
         yield from sections(
             (pgettext("document", "Allegations"), list(self._facts())),
             (pgettext("document", "Provisions concerned"), self._provisions()),
-            (pgettext("document", "Your response"), [*written(self.entry.text), *self._deadline()]),
+            (
+                pgettext("document", "Your response"),
+                [*written(self.entry.text), *self._how_to_respond()],
+            ),
             (pgettext("document", "Your rights"), list(self._rights())),
         )
 
-    def _deadline(self) -> Iterator[Paragraph]:
+    def _how_to_respond(self) -> Iterator[Paragraph]:
+        """Yield by when and how the member can respond, and the office's contact details."""
         due_on = self.standing.due_on
         if due_on and self._goes_by_post:
             yield Paragraph(
@@ -197,9 +215,10 @@ class CaseLetter:
                     site=self.office.site,
                 )
             )
-        yield from self._by_post()
 
-    def _by_post(self) -> Iterator[Paragraph]:
+        yield from self._how_to_write_to_us()
+
+    def _how_to_write_to_us(self) -> Iterator[Paragraph]:
         if (
             self.standing.due_on
             and self.office.association.office_address
@@ -222,9 +241,10 @@ class CaseLetter:
 
     # The notices of findings, of a reopening and of a letter entered in error
 
-    def _findings(self) -> Iterator[Block]:
+    def _findings_body(self) -> Iterator[Block]:
+        """Yield the text of the notice of findings, with the sanction that the investigator proposes."""
         yield salutation(self._addressee)
-        yield from self._succession()
+        yield from self._merger_note()
         yield Paragraph(
             _(
                 "The investigation in case %(reference)s under the %(convention)s has led to the findings below. No "
@@ -248,12 +268,12 @@ class CaseLetter:
             (_("Summary of the investigation"), written(self.entry.text)),
             (pgettext("document", "Provisions concerned"), self._provisions()),
             (_("Proposed sanction"), [Paragraph(proposal)]),
-            (pgettext("document", "Your comments"), list(self._deadline())),
+            (pgettext("document", "Your comments"), list(self._how_to_respond())),
         )
 
-    def _reopening(self) -> Iterator[Block]:
+    def _reopening_body(self) -> Iterator[Block]:
         yield salutation(self._addressee)
-        yield from self._succession()
+        yield from self._merger_note()
         yield Paragraph(
             _(
                 "The association has reopened case %(reference)s. The decision stands until an officer who has had no "
@@ -264,10 +284,11 @@ class CaseLetter:
         yield from sections(
             (pgettext("document", "Reasons for reopening"), written(self.entry.text)),
             (pgettext("document", "Facts and findings"), list(self._facts())),
-            (pgettext("document", "Your comments"), list(self._deadline())),
+            (pgettext("document", "Your comments"), list(self._how_to_respond())),
         )
 
-    def _error_mark(self) -> Iterator[Block]:
+    def _error_mark_body(self) -> Iterator[Block]:
+        """Yield the text of the notice that a letter was recorded as the member's by mistake."""
         yield salutation(self._addressee)
         yield Paragraph(
             _(
@@ -287,6 +308,7 @@ class CaseLetter:
     # The parts that all letters have
 
     def _facts(self) -> Iterator[Paragraph]:
+        """Yield the period, provision and facts of each allegation, and its finding if there is one."""
         for number, charge in enumerate(self.charges, start=1):
             article = localized(charge.provision.citation.label)
             line = _(
@@ -297,13 +319,18 @@ class CaseLetter:
             yield Paragraph(sub_numbered(number, line) if len(self.charges) > 1 else line)
             yield from written(charge.allegation.facts)
             if finding := charge.finding:
-                yield Paragraph(_verdict(finding, article))
+                yield Paragraph(_verdict_sentence(finding, article))
                 yield from written("" if self._is_set_aside(finding) else finding.reasons)
 
     def _is_set_aside(self, finding: Finding) -> bool:
-        """An annulment clears the member, but a finding keeps its old reasons until it is rewritten."""
+        """Check whether an annulment has followed the latest finding on this allegation.
+
+        An annulment clears the member, but a finding keeps its old reasons until it is rewritten.
+        """
         for entry in reversed(self.docket):
-            if any(one.allegation == finding.allegation for one in entry.details.findings):
+            if any(
+                recorded.allegation == finding.allegation for recorded in entry.details.findings
+            ):
                 return False
             if entry.details.outcome == "annulled":
                 return True
@@ -315,46 +342,56 @@ class CaseLetter:
         return first if first == last else _("%(first)s to %(last)s", first=first, last=last)
 
     def _provisions(self) -> list[Paragraph]:
+        """Quote each provision of the charges once, and the basis of the sanction if there is one."""
         applied = [charge.provision for charge in self.charges]
-        applied += [self.basis] if self.basis and self.standing.measure else []
-        cited = {(one.citation.id, one.citation.version): one for one in applied}
-        quoted = (
-            self.office.quotation(one.citation, is_amended=one.is_amended) for one in cited.values()
-        )
-        return [paragraph for quotation in quoted for paragraph in quotation]
+        if self.basis and self.standing.measure:
+            applied.append(self.basis)
+        distinct = {
+            (provision.citation.id, provision.citation.version): provision for provision in applied
+        }
+
+        paragraphs = []
+        for provision in distinct.values():
+            paragraphs += self.office.quotation(provision.citation, is_amended=provision.is_amended)
+        return paragraphs
 
     # The decisions
 
-    def _decision(self) -> Iterator[Block]:
+    def _decision_body(self) -> Iterator[Block]:
+        """Yield the text of a decision on the case or on its review."""
         review = self._review_request()
-        ruling = _("Appeal decision") if review else pgettext("document", "Decision")
+        ruling_heading = _("Appeal decision") if review else pgettext("document", "Decision")
         yield Paragraph(_("Respondent: %(name)s", name=localized(self.respondent.name)))
         yield Paragraph(_("Unified social credit code: %(code)s", code=self.respondent.identifier))
-        yield from self._succession()
+        yield from self._merger_note()
         yield from self._background(review)
+
         yield from sections(
             (pgettext("document", "Facts and findings"), list(self._facts())),
             (pgettext("document", "The respondent’s statement"), self._statements()),
             (pgettext("document", "Reasons"), written(self.entry.text)),
             (pgettext("document", "Provisions applied"), self._provisions()),
-            (ruling, list(self._ruling())),
-            (pgettext("document", "Appeal"), list(self._appeal())),
+            (ruling_heading, list(self._ruling())),
+            (pgettext("document", "Appeal"), list(self._how_to_appeal())),
         )
 
     def _review_request(self) -> CaseEntry | None:
         """Return the appeal or the reopening that began this review."""
-        ruling = self._last("decision", "discontinuance", "reconsideration")
-        later = self.docket[self.docket.index(ruling) :] if ruling else []
-        return next((one for one in later if one.action == "reconsideration-request"), None)
+        ruling = self._last_earlier_entry("decision", "discontinuance", "reconsideration")
+        since_ruling = self.docket[self.docket.index(ruling) :] if ruling else []
+        return next(
+            (entry for entry in since_ruling if entry.action == "reconsideration-request"), None
+        )
 
-    def _postings(self) -> Iterator[Paragraph]:
+    def _posting_records(self) -> Iterator[Paragraph]:
         for paper in self.docket[:-1]:
             if posting := self.postings.get(paper.number):
                 title = str(POSTAL_TITLES[paper.action])
                 yield posting_record(self.office, title, paper, posting, self.entry)
 
     def _introduction(self) -> Paragraph:
-        service = self._last("service") or self.entry
+        """Return the opening of a decision. It dates the service of the allegations, unless they went by post."""
+        service = self._last_earlier_entry("service") or self.entry
         if service.number in self.postings:
             return Paragraph(
                 _(
@@ -375,20 +412,22 @@ class CaseLetter:
         )
 
     def _background(self, review: CaseEntry | None) -> Iterator[Paragraph]:
+        """Yield the history of the case. In a review, it includes the earlier ruling and how the review began."""
         yield self._introduction()
-        yield from self._postings()
+        yield from self._posting_records()
 
-        ruling = self._last("decision", "discontinuance", "reconsideration")
+        ruling = self._last_earlier_entry("decision", "discontinuance", "reconsideration")
         if review and ruling:
-            decided = self.office.day(ruling.entered_at)
+            decided_on = self.office.day(ruling.entered_at)
             day = self.office.day(review.entered_at)
             if number := ruling.details.document_number:
                 line = _(
-                    "The case was decided on %(date)s (%(number)s).", date=decided, number=number
+                    "The case was decided on %(date)s (%(number)s).", date=decided_on, number=number
                 )
             else:
-                line = _("The case was decided on %(date)s.", date=decided)
+                line = _("The case was decided on %(date)s.", date=decided_on)
             yield Paragraph(line)
+
             if review.details.reopens:
                 yield Paragraph(
                     _("The association reopened it on %(date)s, for these reasons:", date=day)
@@ -408,17 +447,21 @@ class CaseLetter:
     def _statements(self) -> list[Paragraph]:
         """Quote all that the respondent has submitted, and mention the hearings."""
         paragraphs = []
-        for one in self.docket:
-            day = self.office.day(one.entered_at)
-            is_statement = one.member_id and one.action in ("response", "reconsideration-request")
-            if is_statement or one.details.marked_at:
-                paragraphs += written(self._quotation(one))
-            elif one.action == "session":
+        for entry in self.docket:
+            day = self.office.day(entry.entered_at)
+            is_statement = entry.member_id and entry.action in (
+                "response",
+                "reconsideration-request",
+            )
+            if is_statement or entry.details.marked_at:
+                paragraphs += written(self._quotation(entry))
+            elif entry.action == "session":
                 paragraphs.append(
                     Paragraph(
                         _("The minutes of a hearing or interview were filed on %(date)s.", date=day)
                     )
                 )
+
         paragraphs += self._merged_quotations()
         return paragraphs or [
             Paragraph(_("The respondent submitted no written statement in this case."))
@@ -437,23 +480,28 @@ class CaseLetter:
                     yield from written(self._quotation(statement.entry))
 
     def _error_notice(self, letter: CaseEntry, marked_at: datetime) -> str:
-        """Replace the quotation of a marked letter. Only a decision made after the mark can say that it was set aside."""
-        days = {
-            "received": self.office.day(letter.details.received_on or letter.entered_at),
-            "date": self.office.day(marked_at),
-        }
+        """Return the sentence that replaces the quotation of a letter that was entered in error.
+
+        Only a decision made after the mark can say that the letter was set aside.
+        """
+        received_on = self.office.day(letter.details.received_on or letter.entered_at)
+        marked_on = self.office.day(marked_at)
+
         if marked_at > self.entry.entered_at:
             return _(
                 "The letter received on %(received)s was marked as entered in error on %(date)s, after this decision. "
                 "Its quotation has been removed.",
-                **days,
+                received=received_on,
+                date=marked_on,
             )
         return _(
             "A letter received on %(received)s was marked as entered in error on %(date)s, and was set aside.",
-            **days,
+            received=received_on,
+            date=marked_on,
         )
 
     def _quotation(self, entry: CaseEntry) -> str:
+        """Quote a statement with its author and date, unless it was entered in error."""
         if entry.details.marked_at:
             return self._error_notice(entry, entry.details.marked_at)
 
@@ -462,24 +510,33 @@ class CaseLetter:
             name = self.names.get(entry.member_id) or name
 
         day = self.office.day(entry.details.received_on or entry.entered_at)
-        values = {"date": day, "name": name, "text": entry.text}
         if entry.details.is_in_time:
             return _(
                 "In a letter received on %(date)s, within the deadline, %(name)s stated: “%(text)s”",
-                **values,
+                date=day,
+                name=name,
+                text=entry.text,
             )
         if entry.details.received_on:
-            return _("In a letter received on %(date)s, %(name)s stated: “%(text)s”", **values)
-        return _("On %(date)s, %(name)s stated: “%(text)s”", **values)
+            return _(
+                "In a letter received on %(date)s, %(name)s stated: “%(text)s”",
+                date=day,
+                name=name,
+                text=entry.text,
+            )
+        return _("On %(date)s, %(name)s stated: “%(text)s”", date=day, name=name, text=entry.text)
 
     @property
     def _is_moot(self) -> bool:
         """Whether the membership had ended before it could be cancelled. The register reports that after a ruling."""
-        following = takewhile(lambda one: one.action != "reconsideration", self.later)
-        effects = [one for one in (*self.docket, *following) if one.action == "effect"]
+        until_next_ruling = takewhile(lambda entry: entry.action != "reconsideration", self.later)
+        effects = [
+            entry for entry in (*self.docket, *until_next_ruling) if entry.action == "effect"
+        ]
         return bool(effects) and effects[-1].details.outcome == "moot"
 
     def _ruling(self) -> Iterator[Paragraph]:
+        """Yield the outcome of any review, the sanction, and what becomes of a cancellation of the membership."""
         details = self.entry.details
         outcomes = {
             "confirmed": _("The earlier decision is upheld."),
@@ -488,7 +545,8 @@ class CaseLetter:
         }
         if details.outcome in outcomes:
             yield Paragraph(outcomes[details.outcome])
-        yield Paragraph(self._measure())
+        yield Paragraph(self._sanction_sentence())
+
         if self._is_moot:
             if self.standing.measure == "cancellation":
                 yield Paragraph(
@@ -502,29 +560,31 @@ class CaseLetter:
                 _("The cancellation is lifted, and the membership counts as uninterrupted.")
             )
 
-    def _measure(self) -> str:
+    def _sanction_sentence(self) -> str:
+        """State the sanction, or that there is none. A cancellation is dated unless it precedes this letter."""
         measure = self.standing.measure
         effective_on = self.standing.effective_on
         if measure == "circular":
             return _("The respondent is reprimanded in an internal circular to all members.")
-        is_ahead = effective_on and effective_on >= self.office.formats.local_date(
-            self.entry.entered_at
-        )
-        if effective_on and is_ahead:
+
+        if effective_on and effective_on >= self.office.formats.local_date(self.entry.entered_at):
             day = self.office.day(effective_on)
             return _(
                 "The respondent’s membership is cancelled with effect from %(date)s.", date=day
             )
         if measure == "cancellation":
             return _("The respondent’s membership is cancelled.")
-        if any(one.breach and one.verified for one in self.standing.findings):
+
+        if any(finding.breach and finding.verified for finding in self.standing.findings):
             return _("The respondent breached the convention. No sanction is imposed.")
         return _("No breach of the convention was found. No sanction is imposed.")
 
-    def _appeal(self) -> Iterator[Paragraph]:
+    def _how_to_appeal(self) -> Iterator[Paragraph]:
+        """Yield by when and how the respondent can appeal, and whether an appeal suspends the sanction."""
         if self.standing.due_on is None:
             yield Paragraph(_("There is no further appeal against this decision."))
             return
+
         if self._goes_by_post:
             yield Paragraph(
                 _(
@@ -543,7 +603,8 @@ class CaseLetter:
                     site=self.office.site,
                 )
             )
-        yield from self._by_post()
+        yield from self._how_to_write_to_us()
+
         if self.standing.measure == "cancellation":
             yield Paragraph(
                 _(
@@ -554,8 +615,8 @@ class CaseLetter:
             yield Paragraph(_("An appeal does not suspend this decision."))
 
 
-def _verdict(finding: Finding, article: str) -> str:
-    return {
+def _verdict_sentence(finding: Finding, article: str) -> str:
+    sentences = {
         "harmful": _(
             "The association finds a breach of %(article)s, with adverse effects.", article=article
         ),
@@ -568,4 +629,5 @@ def _verdict(finding: Finding, article: str) -> str:
             article=article,
         ),
         "no_breach": _("The association finds no breach of %(article)s.", article=article),
-    }[finding.verdict]
+    }
+    return sentences[finding.verdict]

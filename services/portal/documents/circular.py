@@ -25,8 +25,6 @@ CELL_LENGTH = 18
 MAX_LAST_PARAGRAPH = 200
 """A longer text gets a closing line, because a word processor keeps only whole paragraphs with the signature."""
 
-"""The register has no field for the postcode, but an office's own column often does."""
-
 REPEATED_ROWS = 3
 MAX_COLUMNS = 5
 """With more repeated questions than this, the columns would be too narrow to write in."""
@@ -52,7 +50,10 @@ class CircularPapers:
 
     @property
     def is_answerable(self) -> bool:
-        """Nobody has to answer a circular that was corrected, or whose text was withdrawn."""
+        """Whether recipients can still respond.
+
+        Nobody has to answer a circular that was corrected, or whose text was withdrawn.
+        """
         is_withdrawn = any(block.file_name is None for block in self.circular.blocked)
         return not (self.circular.corrected_by or is_withdrawn)
 
@@ -66,15 +67,19 @@ class CircularPapers:
         return [self.letter(member), *slips]
 
     def letter(self, member: MemberWithoutEmail | None = None) -> Document:
+        """Return the circular as an official document, with the postal address of ``member`` if one is given."""
         circular = self.circular
         title = localized(circular.title)
         if circular.corrects:
             title = _title_of_correction(title)
+
         links = [
-            Link(one.title, f"/files/circulars/{circular.id}/documents/{one.id}")
-            for one in self.attachments
+            Link(attachment.title, f"/files/circulars/{circular.id}/documents/{attachment.id}")
+            for attachment in self.attachments
         ]
-        links += [Link(pgettext("reply sheet", "Reply slip"), "")] if self.has_slip else []
+        if self.has_slip:
+            links.append(Link(pgettext("reply sheet", "Reply slip"), href=""))
+
         number = circular.document_number or circular.number or ""
         return replace(
             self.office.official(title, self.day, self._body(member), number),
@@ -86,14 +91,15 @@ class CircularPapers:
     def _remark(self) -> str:
         if self.circular.status != "issued":
             return pgettext("circular", "Draft")
-        return (
-            pgettext("circular", "Replaced by a correction") if self.circular.corrected_by else ""
-        )
+        if self.circular.corrected_by:
+            return pgettext("circular", "Replaced by a correction")
+        return ""
 
     def _body(self, member: MemberWithoutEmail | None) -> Iterator[Block]:
-        text = letter_text(self.circular.body)
-        if text and isinstance(text[0], Paragraph) and text[0].style == "flush":
-            yield text.pop(0)
+        """Yield the salutation, any note of correction, and the text with its deadline or a closing line if needed."""
+        blocks = letter_text(self.circular.body)
+        if blocks and isinstance(blocks[0], Paragraph) and blocks[0].style == "flush":
+            yield blocks.pop(0)  # the text has its own salutation
         elif member:
             yield salutation(localized(member.name))
         elif self.circular.audience.kind == "all":
@@ -103,7 +109,7 @@ class CircularPapers:
         yield from self._correction()
 
         if self.due_on and self.is_answerable:
-            content, closing = _split_blocks_at_closing(text)
+            content, closing = _split_blocks_at_closing(blocks)
             yield from content
             day = self.office.day(self.due_on)
             if self.circular.reply_slip:
@@ -113,38 +119,46 @@ class CircularPapers:
             yield from closing
             return
 
-        yield from text
-        last = text[-1].text if text and isinstance(text[-1], Paragraph) else ""
-        if text and not 0 < len(last) <= MAX_LAST_PARAGRAPH:
+        yield from blocks
+        last_paragraph = blocks[-1].text if blocks and isinstance(blocks[-1], Paragraph) else ""
+        ends_with_short_paragraph = 0 < len(last_paragraph) <= MAX_LAST_PARAGRAPH
+        if blocks and not ends_with_short_paragraph:
             yield Paragraph(_("Thank you for your attention."))
 
     def _correction(self) -> Iterator[Paragraph]:
-        if (old := self.corrected) and old.issued_at:
-            cited = quoted(localized(old.title))
-            if number := old.document_number or old.number:
+        """Yield which circular this one replaces and what was wrong, if it is a correction."""
+        original = self.corrected
+        if original and original.issued_at:
+            cited = quoted(localized(original.title))
+            if number := original.document_number or original.number:
                 cited = _("%(label)s (%(name)s)", label=cited, name=number)
-            day = self.office.day(old.issued_at)
+            day = self.office.day(original.issued_at)
             yield Paragraph(
                 _("This circular replaces %(circular)s of %(date)s.", circular=cited, date=day)
             )
+
         if self.circular.mistake:
             yield from written(_("Correction: %(text)s", text=self.circular.mistake))
 
     def slip(self, member_name: str = "") -> Document:
         """Return the reply slip as a form to fill in by hand."""
         circular = self.circular
-        once = [one for one in self.questions if not one.repeated]
+        single_questions = [question for question in self.questions if not question.repeated]
         rows = [
             (_("Organization (stamp)"), member_name),
             (_("Contact person and phone"), ""),
-            *map(_row, once),
+            *map(_question_row, single_questions),
         ]
+
         body: list[Block] = [
             Paragraph(_("In reply to “%(title)s”", title=localized(circular.title)), "flush"),
             Table(rows),
-            *_repeated([one for one in self.questions if one.repeated]),
+            *_repeated_question_tables(
+                [question for question in self.questions if question.repeated]
+            ),
             Paragraph(_("Continue on another sheet if you need more space."), "small"),
         ]
+
         if self.due_on:
             day = self.office.day(self.due_on)
             request = _(
@@ -153,7 +167,8 @@ class CircularPapers:
                 date=day,
             )
             body.append(Paragraph(request, "small"))
-        body += (replace(one, style="small") for one in self.office.contact_details())
+        body += (replace(paragraph, style="small") for paragraph in self.office.contact_details())
+
         return replace(
             self.office.document(pgettext("reply sheet", "Reply slip"), self.day, body),
             number=circular.document_number or circular.number or "",
@@ -186,18 +201,25 @@ def _title_of_correction(title: str) -> str:
 
 
 def _address_of(member: MemberWithoutEmail) -> list[str]:
+    """Return the lines of a member's postal address: postcode, address and recipient."""
     recipient = localized(member.name)
     extras = member.extras
     if extras is None:
         return [recipient]
+
     if person := extras.contact_person:
         recipient = _("%(member)s, attention of %(person)s", member=recipient, person=person)
-    postcodes = (one.text for one in extras.others if one.column.casefold() in POSTCODE_COLUMNS)
-    return [*postcodes, *(one.text for one in written(extras.postal_address)), recipient]
+
+    # The register has no field for the postcode, but an office's own column often does.
+    postcodes = [
+        extra.text for extra in extras.others if extra.column.casefold() in POSTCODE_COLUMNS
+    ]
+    address_lines = [paragraph.text for paragraph in written(extras.postal_address)]
+    return [*postcodes, *address_lines, recipient]
 
 
-def _row(question: Question) -> tuple[str, str]:
-    return _label(question), _blank(question, CELL_LENGTH)
+def _question_row(question: Question) -> tuple[str, str]:
+    return _label(question), _blank_answer(question, CELL_LENGTH)
 
 
 def _label(question: Question) -> str:
@@ -206,7 +228,7 @@ def _label(question: Question) -> str:
     return question.text
 
 
-def _blank(question: Question, line_length: int) -> str:
+def _blank_answer(question: Question, line_length: int) -> str:
     """Return what an answer's cell holds before it is filled in. Options that do not fit on a line get one each."""
     if question.kind == "file":
         return _("(Please enclose it)")
@@ -215,11 +237,11 @@ def _blank(question: Question, line_length: int) -> str:
     return line if len(line) <= line_length else "\n".join(boxes)
 
 
-def _repeated(questions: Sequence[Question]) -> list[Table]:
+def _repeated_question_tables(questions: Sequence[Question]) -> list[Table]:
     """Lay out the questions that are answered once for each person or comment."""
     if not questions:
         return []
     if len(questions) > MAX_COLUMNS:
-        return [Table([_row(one) for one in questions])] * 2
-    row = [_blank(one, CELL_LENGTH // len(questions)) for one in questions]
-    return [Table([row] * REPEATED_ROWS, [_label(one) for one in questions])]
+        return [Table([_question_row(question) for question in questions])] * 2
+    row = [_blank_answer(question, CELL_LENGTH // len(questions)) for question in questions]
+    return [Table([row] * REPEATED_ROWS, [_label(question) for question in questions])]

@@ -17,7 +17,10 @@ class Link:
 
 @dataclass(frozen=True)
 class Paragraph:
-    """``flush`` and ``small`` paragraphs are not indented. ``language`` is set if it may not be the document's."""
+    """A paragraph of plain text.
+
+    ``flush`` and ``small`` paragraphs are not indented. ``language`` is set if it may not be the document's.
+    """
 
     kind: ClassVar = "paragraph"
 
@@ -98,5 +101,5 @@ class Document:
     def title_parts(self) -> list[str]:
         """The title, split where a line should break: around known names, and around other titles in 《》."""
         names = sorted(filter(None, self.unbroken), key=len, reverse=True)
-        whole = "|".join([_OTHER_TITLE, *(f"《?{re.escape(name)}" for name in names)])
-        return list(filter(None, re.split(f"({whole})", self.title)))
+        unbroken_pattern = "|".join([_OTHER_TITLE, *(f"《?{re.escape(name)}" for name in names)])
+        return list(filter(None, re.split(f"({unbroken_pattern})", self.title)))

@@ -75,6 +75,7 @@ class Office:
         label = localized(citation.label)
         if is_amended:
             label = _("%(article)s (version %(version)s)", article=label, version=citation.version)
+
         href = f"{self.formats.url('convention', version=citation.version)}#{citation.id}"
         text = localized(citation.text)
         first, *rest = written(
@@ -85,13 +86,13 @@ class Office:
 
 def written(text: Text | str | None) -> list[Paragraph]:
     """Split a user's text into paragraphs, one for each line that is not blank."""
-    words = localized(text) if isinstance(text, Text) else text or ""
-    lines = filter(None, map(str.strip, words.splitlines()))
+    content = localized(text) if isinstance(text, Text) else text or ""
+    lines = filter(None, map(str.strip, content.splitlines()))
     return [Paragraph(line, language="zh" if _is_chinese(line) else "") for line in lines]
 
 
 def _is_chinese(line: str) -> bool:
-    """Tell a Chinese line from an English one with a Chinese name in it."""
+    """Check whether a line is Chinese. An English line with a Chinese name in it is not."""
     return len(_HAN.findall(line)) > len(re.findall("[A-Za-z]+", line))
 
 
@@ -100,43 +101,54 @@ def letter_text(text: Text) -> list[Block]:
     blocks: list[Block] = []
     for _has_tabs, group in groupby(localized(text).splitlines(), lambda line: "\t" in line):
         blocks += _with_table(list(group))
-    for number, one in enumerate(blocks):
-        if isinstance(one, Table):
+
+    is_second_a_table = len(blocks) > 1 and isinstance(blocks[1], Table)
+    for index, block in enumerate(blocks):
+        if isinstance(block, Table):
             continue
-        is_short = len(one.text) < _MAX_SALUTATION_LENGTH
-        introduces_table = any(isinstance(block, Table) for block in blocks[1:2])
-        if _HEADING.fullmatch(one.text.rstrip("：:")):
-            blocks[number] = replace(one, style="heading")
-        elif (
-            number == 0
-            and is_short
-            and one.text.endswith(("：", ":", ","))
-            and (one.text.startswith(_GREETINGS) or not introduces_table)
-        ):
-            blocks[number] = replace(one, style="flush")
+        if _HEADING.fullmatch(block.text.rstrip("：:")):
+            blocks[index] = replace(block, style="heading")
+        elif index == 0 and _is_salutation(block.text, precedes_table=is_second_a_table):
+            blocks[index] = replace(block, style="flush")
     return blocks
 
 
-def _with_table(lines: Sequence[str]) -> list[Block]:
-    """Make a table of the lines from the first row to the last. An indented line or a list item does not start one."""
-    rows = [n for n, line in enumerate(lines) if "\t" in line.lstrip()]
-    starts = (
-        n for n in rows if "\t" in (line := lines[n].strip()) and not _LIST_ITEM.fullmatch(line)
+def _is_salutation(line: str, *, precedes_table: bool) -> bool:
+    """Check whether a letter's first line is its salutation. Before a table, it must start with a known greeting."""
+    return (
+        len(line) < _MAX_SALUTATION_LENGTH
+        and line.endswith(("：", ":", ","))
+        and (line.startswith(_GREETINGS) or not precedes_table)
     )
-    first = next(starts, None)
-    if first is None or first == rows[-1]:
+
+
+def _with_table(lines: Sequence[str]) -> list[Block]:
+    """Turn lines into paragraphs, with one table from the first row to the last if there are several rows.
+
+    A row has tabs between its cells. An indented line or a list item does not start a table.
+    """
+    row_indexes = [index for index, line in enumerate(lines) if "\t" in line.lstrip()]
+    start = next((index for index in row_indexes if _can_start_table(lines[index])), None)
+    if start is None or start == row_indexes[-1]:
         return [*written("\n".join(lines))]
-    before = lines[:first]
-    table = lines[first : rows[-1] + 1]
-    after = lines[rows[-1] + 1 :]
-    return [*written("\n".join(before)), _pasted(table), *written("\n".join(after))]
+
+    end = row_indexes[-1] + 1
+    before = written("\n".join(lines[:start]))
+    after = written("\n".join(lines[end:]))
+    return [*before, _pasted_table(lines[start:end]), *after]
 
 
-def _pasted(lines: Sequence[str]) -> Table:
+def _can_start_table(line: str) -> bool:
+    content = line.strip()
+    return "\t" in content and not _LIST_ITEM.fullmatch(content)
+
+
+def _pasted_table(lines: Sequence[str]) -> Table:
     """Make a table of rows that were pasted from a spreadsheet. The first row holds the headings."""
     rows = [[cell.strip() for cell in line.rstrip().split("\t")] for line in lines]
     width = max(map(len, rows))
-    headings, *body = ([*row, *[""] * (width - len(row))] for row in rows)
+    padded_rows = [row + [""] * (width - len(row)) for row in rows]
+    headings, *body = padded_rows
     return Table(body, headings, is_list=True)
 
 
@@ -149,36 +161,46 @@ def salutation(name: str) -> Paragraph:
 
 
 def closing_formula(words: str) -> list[Paragraph]:
-    """A customary closing line, such as 特此公告, that an English document does without."""
+    """Return a customary closing line, such as 特此公告. An English document gets none."""
     return [Paragraph(words)] if _in_chinese() else []
 
 
 def sections(*parts: tuple[str, Sequence[Block]], are_numbered: bool = True) -> Iterator[Block]:
     """Number the sections, each given as its heading and content. Empty ones are left out."""
-    for number, (heading, blocks) in enumerate((part for part in parts if part[1]), start=1):
+    filled_parts = [(heading, blocks) for heading, blocks in parts if blocks]
+    for number, (heading, blocks) in enumerate(filled_parts, start=1):
         yield Paragraph(numbered(number, heading) if are_numbered else heading, "heading")
         yield from blocks
 
 
 def numbered(number: int, text: str) -> str:
-    """一、text, or 1. text."""
-    return f"{_numeral(number)}、{text}" if _in_chinese() else f"{number}. {text}"
+    """Number a heading: 一、text, or 1. text."""
+    return f"{_chinese_numeral(number)}、{text}" if _in_chinese() else f"{number}. {text}"
 
 
 def sub_numbered(number: int, text: str) -> str:
-    """（一）text, or (1) text."""
-    return f"（{_numeral(number)}）{text}" if _in_chinese() else f"({number}) {text}"
+    """Number an item within a section: （一）text, or (1) text."""
+    return f"（{_chinese_numeral(number)}）{text}" if _in_chinese() else f"({number}) {text}"
 
 
 def _in_chinese() -> bool:
     return current_language.get() == "zh"
 
 
-def _numeral(number: int) -> str:
+def _chinese_numeral(number: int) -> str:
+    """Write a number from 1 to 99 in Chinese, and a larger one in digits."""
     tens, ones = divmod(number, 10)
     if tens > 9:
         return str(number)
-    return (_NUMERALS[tens] * (tens > 1) + "十") * (tens > 0) + _NUMERALS[ones] * (ones > 0)
+
+    numeral = ""
+    if tens > 1:
+        numeral += _NUMERALS[tens]
+    if tens > 0:
+        numeral += "十"
+    if ones > 0:
+        numeral += _NUMERALS[ones]
+    return numeral
 
 
 def enclosures(links: Sequence[Link]) -> list[Paragraph]:
@@ -192,12 +214,13 @@ def enclosures(links: Sequence[Link]) -> list[Paragraph]:
         elif _in_chinese():
             line = "\u3000" * len("附件：") + line
         lines.append(Paragraph(line, link=link if link.href else None))
+
     has_heading = len(links) > 1 and not _in_chinese()
     return [Paragraph(_("Attachments:")), *lines] if has_heading else lines
 
 
 def title_of(convention: Convention | None) -> str:
-    """The convention's name as a sentence cites it. In Chinese, it is in title marks."""
+    """Return the convention's name as a sentence cites it. In Chinese, it is in title marks."""
     title = localized(convention.titles) if convention else ""
     if not title:
         return pgettext("title", "convention")

@@ -14,7 +14,8 @@ def labels_for_new_offer(dispute: Dispute, claimant: str | None) -> dict[str, st
     places = sorted(
         dispute.places, key=lambda place: (place.member_id != claimant, place.member_id)
     )
-    return _labels(list(dict.fromkeys(place.holder for place in places if place.holder)))
+    holders = dict.fromkeys(place.holder for place in places if place.holder)
+    return _labels(list(holders))
 
 
 def labels_in_settlement(
@@ -27,12 +28,19 @@ def labels_in_settlement(
 ) -> dict[str, str]:
     """Return the labels that an accepted offer used, by the id of the party that bore them in the end.
 
-    A party that absorbed another has both labels. Other ``signers`` follow: an offer of release 0.3.0 records no parties.
+    A party that absorbed another has both labels. Other ``signers`` follow.
     """
     parties = offer.details.party_order or _claimant_first(offer.details.present_parties, claimant)
     bearers = [_bearer(dispute, party, offer.entered_at, concluded_at) for party in parties]
-    bearers += _claimant_first(set(signers) - set(bearers), claimant)
+    bearers += _unrecorded_signers(signers, bearers, claimant)
     return _labels(bearers)
+
+
+def _unrecorded_signers(
+    signers: Collection[str], recorded: Collection[str], claimant: str | None
+) -> list[str]:
+    """Return the signers that an offer does not name. An offer stored by release 0.3.0 records no parties."""
+    return _claimant_first(set(signers) - set(recorded), claimant)
 
 
 def _claimant_first(parties: Collection[str], claimant: str | None) -> list[str]:
@@ -47,6 +55,7 @@ def _bearer(dispute: Dispute, party: str, offered_at: datetime, concluded_at: da
 
 
 def _labels(parties: Sequence[str]) -> dict[str, str]:
+    """Label the parties in order, with numbers if there are too few letters. A repeated party gets several labels."""
     letters = _CHINESE_LETTERS if current_language.get() == "zh" else "ABCDEFGHIJ"
     labels: dict[str, list[str]] = {}
 
@@ -57,4 +66,4 @@ def _labels(parties: Sequence[str]) -> dict[str, str]:
             label = _("Party %(letter)s", letter=letters[index])
         labels.setdefault(party, []).append(label)
 
-    return {party: _(", ").join(own) for party, own in labels.items()}
+    return {party: _(", ").join(party_labels) for party, party_labels in labels.items()}

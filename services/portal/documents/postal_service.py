@@ -22,20 +22,24 @@ def posting_record(
     office: Office, title: str, paper: CaseEntry, posting: Posting, ruling: CaseEntry
 ) -> Paragraph:
     """State when a paper was posted, as far as that was known at the ruling. A later mark changes no decision."""
-    values = {"title": quoted(title), "date": office.day(paper.entered_at)}
+    quoted_title = quoted(title)
+    issued_on = office.day(paper.entered_at)
+
     if posting.posted_on and posting.marked_after and posting.marked_after < ruling.number:
         return Paragraph(
             _(
                 "The %(title)s of %(date)s was posted to the respondent on %(posted)s.",
                 posted=office.day(posting.posted_on),
-                **values,
+                title=quoted_title,
+                date=issued_on,
             )
         )
     return Paragraph(
         _(
             "The respondent could not open the %(title)s of %(date)s online when it was issued, and no posting had "
             "been recorded by the time of this decision.",
-            **values,
+            title=quoted_title,
+            date=issued_on,
         )
     )
 

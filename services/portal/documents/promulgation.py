@@ -25,9 +25,10 @@ from services.portal.web.rules import describe_rule, rule_name
 
 @dataclass(frozen=True)
 class Promulgation:
-    """``convention`` is the version that the amendment created, and ``changes`` compares it with the one before.
+    """The announcement of an adopted amendment, with the data that it is made from.
 
-    That version never takes effect if the amendment ``is_republished`` together with a later one.
+    ``convention`` is the version that the amendment created, and ``changes`` compares it with the one before. That
+    version never takes effect if the amendment ``is_republished`` together with a later one.
     """
 
     office: Office
@@ -40,6 +41,7 @@ class Promulgation:
     is_republished: bool
 
     def document(self) -> Document:
+        """Build the announcement: what changes, how it was adopted, and when it takes effect."""
         convention = title_of(self.convention)
         office = self.office
         opening = _(
@@ -47,6 +49,7 @@ class Promulgation:
             title=quoted(localized(self.proposal.title)),
             convention=convention,
         )
+
         effect = [
             Paragraph(
                 _("The amendment takes effect on %(date)s.", date=office.day(self.in_force_on))
@@ -59,6 +62,7 @@ class Promulgation:
                     _("The amended text is version %(version)s of the convention.", version=version)
                 )
             )
+
         body: list[Block] = [Paragraph(opening)]
         body += sections(
             (pgettext("document", "Changes"), list(self._changes())),
@@ -66,6 +70,7 @@ class Promulgation:
             (pgettext("document", "Effective date"), effect),
         )
         body += closing_formula("特此公告。")
+
         title = _("Announcement of an amendment to the %(convention)s", convention=convention)
         number = self.proposal.document_number or ""
         return replace(
@@ -75,29 +80,38 @@ class Promulgation:
         )
 
     def _changes(self) -> Iterator[Paragraph]:
+        """Describe each changed provision and rule. The parts of a repealed provision are not listed separately."""
         labels = full_labels(self.convention.provisions)
-        texts = {one.id: one.texts for one in self.convention.provisions}
-        parents = {one.id: one.parent for one in self.convention.provisions}
-        repealed = {one.id for one in self.changes if one.difference == "repealed"}
+        texts = {provision.id: provision.texts for provision in self.convention.provisions}
+        parents = {provision.id: provision.parent for provision in self.convention.provisions}
+        repealed = {change.id for change in self.changes if change.difference == "repealed"}
         lines = [
-            _change(one, labels.get(one.id, one.label), texts.get(one.id, Text()))
-            for one in self.changes
-            if parents.get(one.id) not in repealed
+            _describe_change(
+                change, labels.get(change.id, change.label), texts.get(change.id, Text())
+            )
+            for change in self.changes
+            if parents.get(change.id) not in repealed
         ]
+
         # A proposal must restate every rule of an article that it amends, even if the value stays.
-        before = {one.key: describe_rule(one.key, one.value) for one in self.earlier_rules.entries}
-        values = {one.key: describe_rule(one.key, one.value) for one in self.proposal.rule_changes}
+        old_values = {
+            rule.key: describe_rule(rule.key, rule.value) for rule in self.earlier_rules.entries
+        }
+        new_values = {
+            rule.key: describe_rule(rule.key, rule.value) for rule in self.proposal.rule_changes
+        }
         lines += [
             _("The rule “%(name)s” is set to: %(value)s.", name=rule_name(key), value=value)
-            for key, value in values.items()
-            if value != before.get(key)
+            for key, value in new_values.items()
+            if value != old_values.get(key)
         ]
+
         for number, line in enumerate(lines, start=1):
             yield from written(sub_numbered(number, line) if len(lines) > 1 else line)
 
     def _adoption(self) -> str:
+        """State how the amendment was adopted: by ballot, by a meeting, or as the correction of a misprint."""
         tally = self.proposal.tally
-        entry = self.proposal.without_ballot
         if tally and self.proposal.has_ballot and self.proposal.closes_at:
             return _(
                 "Voting ended on %(date)s. Of the %(units)s members entitled to vote, %(consenting)s voted for the "
@@ -106,25 +120,29 @@ class Promulgation:
                 date=self.office.formats.last_day(self.proposal.closes_at),
                 **tally.model_dump(),
             )
-        if meeting := entry and entry.meeting:
+
+        without_ballot = self.proposal.without_ballot
+        if without_ballot and without_ballot.meeting:
+            meeting = without_ballot.meeting
             return _(
                 "A meeting adopted the amendment on %(date)s. Of the %(units)s members, %(consenting)s voted for it, "
                 "%(against)s voted against it and %(abstaining)s abstained.",
                 date=self.office.day(meeting.held_on),
                 **meeting.model_dump(),
             )
+
         return _(
             "The amendment corrects a misprint, and was adopted without a ballot. Objections from members: %(count)s.",
-            count=entry.objections if entry else 0,
+            count=without_ballot.objections if without_ballot else 0,
         )
 
 
-def _change(change: ProvisionRedline, label: Text, text: Text) -> str:
+def _describe_change(change: ProvisionRedline, label: Text, text: Text) -> str:
     """Describe the change of one provision. A translation that lacks the change is not quoted."""
     article = localized(label)
-    words = localized(Text(zh=text.zh) if change.is_translation_older else text)
+    new_text = localized(Text(zh=text.zh) if change.is_translation_older else text)
     if change.difference == "repealed":
         return _("%(article)s is repealed.", article=article)
     if change.difference == "inserted":
-        return _("%(article)s is added: “%(text)s”", article=article, text=words)
-    return _("%(article)s is amended to read: “%(text)s”", article=article, text=words)
+        return _("%(article)s is added: “%(text)s”", article=article, text=new_text)
+    return _("%(article)s is amended to read: “%(text)s”", article=article, text=new_text)

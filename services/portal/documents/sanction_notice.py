@@ -25,6 +25,7 @@ class SanctionNotice:
     cleared: Sequence[Citation]
 
     def document(self) -> Document:
+        """Build the notice to all members: the facts, the provisions and the decision."""
         result = self.result
         convention = title_of(self.convention)
         if self.company:
@@ -39,10 +40,11 @@ class SanctionNotice:
             opening = _(
                 "The association has concluded a case under the %(title)s.", title=convention
             )
+
         is_breach = result.verdict == "breach"
         body: list[Block] = [
             Paragraph(_("To all members:"), "flush"),
-            *self._replaces(),
+            *self._replacement_note(),
             Paragraph(opening),
         ]
         body += sections(
@@ -54,6 +56,7 @@ class SanctionNotice:
             (pgettext("document", "Decision"), [Paragraph(_decision(result))]),
         )
         body += closing_formula("特此通报。")
+
         note = _("(For members only)")
         if result.document_number:
             note = _("(For members only. Reference: %(number)s)", number=result.reference)
@@ -62,9 +65,11 @@ class SanctionNotice:
         remark = "" if self.is_current else _("Replaced by a later edition")
         return replace(notice, unbroken=[self.company], note=note, remark=remark)
 
-    def _replaces(self) -> list[Paragraph]:
+    def _replacement_note(self) -> list[Paragraph]:
+        """Return the paragraph that names the previous edition, if there is one."""
         if self.previous is None:
             return []
+
         day = self.office.day(self.previous.published_at)
         number = self.previous.document_number
         if number and number != self.result.document_number:
@@ -81,17 +86,25 @@ class SanctionNotice:
 
     def _facts(self) -> list[Paragraph]:
         omissions = (
-            Paragraph(_("Omitted: %(what)s. Reason: %(why)s", what=one["what"], why=one["why"]))
-            for one in self.result.redactions
+            Paragraph(
+                _(
+                    "Omitted: %(what)s. Reason: %(why)s",
+                    what=redaction["what"],
+                    why=redaction["why"],
+                )
+            )
+            for redaction in self.result.redactions
         )
         return [*written(self.result.text), *omissions]
 
     def _provisions(self) -> list[Paragraph]:
+        """Quote the provisions that were applied, and name those that were not breached."""
         paragraphs = []
-        for one in self.applied:
-            paragraphs += self.office.quotation(one.citation, is_amended=one.is_amended)
+        for provision in self.applied:
+            paragraphs += self.office.quotation(provision.citation, is_amended=provision.is_amended)
+
         if self.cleared:
-            articles = _(", ").join(localized(one.label) for one in self.cleared)
+            articles = _(", ").join(localized(citation.label) for citation in self.cleared)
             paragraphs.append(
                 Paragraph(_("No breach of %(articles)s was found.", articles=articles))
             )

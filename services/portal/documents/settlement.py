@@ -29,32 +29,39 @@ class Settlement:
     labels: Mapping[str, str]
 
     def document(self) -> Document:
+        """Build the agreement, with signature lines for each party and any mediator."""
         is_mediated = self.mediator is not None
         title = _("Mediation agreement") if is_mediated else _("Settlement agreement")
-        files = (one for one in self.offer.documents if not one.erased_at)
+        files = (file for file in self.offer.documents if not file.erased_at)
+
         signers = [
             [
                 _("%(party)s (stamp):", party=label),
                 _("Signature of its representative:"),
                 _("Date:"),
             ]
-            for label, _party in self._labelled()
+            for label, _party in self._labelled_parties()
         ]
-        signers += [[_("Signature of the mediator:"), _("Date:")]] if is_mediated else []
+        if is_mediated:
+            signers.append([_("Signature of the mediator:"), _("Date:")])
+
         return replace(
             self.office.document(title, self.conclusion.entered_at, self._body()),
             heading=self.office.name if is_mediated else "",
             number=_("Dispute %(reference)s", reference=self.reference),
-            enclosures=enclosures([Link(one.title, f"/files/documents/{one.id}") for one in files]),
+            enclosures=enclosures(
+                [Link(file.title, f"/files/documents/{file.id}") for file in files]
+            ),
             signers=signers,
         )
 
-    def _labelled(self) -> list[tuple[str, Party]]:
+    def _labelled_parties(self) -> list[tuple[str, Party]]:
         by_id = {party.id: party for party in self.parties}
         return [(label, by_id[id]) for id, label in self.labels.items() if id in by_id]
 
     def _body(self) -> Iterator[Block]:
-        for label, party in self._labelled():
+        """Yield the parties, any mediator, the claim, the agreed terms and their acceptance."""
+        for label, party in self._labelled_parties():
             yield Paragraph(
                 _("%(label)s: %(value)s", label=label, value=localized(party.name)), "flush"
             )
@@ -63,19 +70,21 @@ class Settlement:
             )
         if self.mediator:
             yield Paragraph(_("Mediator: %(name)s", name=self.mediator), "flush")
-        filed = self.office.day(self.claim.entered_at)
+
+        filed_on = self.office.day(self.claim.entered_at)
         if self.mediator is None:
             opening = _(
                 "In the dispute filed on %(date)s, the parties have consulted and freely agreed as follows.",
-                date=filed,
+                date=filed_on,
             )
         else:
             opening = _(
                 "In the dispute filed on %(date)s, the parties have freely agreed as follows, with the help of the "
                 "association’s mediator.",
-                date=filed,
+                date=filed_on,
             )
         yield Paragraph(opening)
+
         yield from sections(
             (
                 pgettext("document", "The dispute"),
@@ -87,14 +96,20 @@ class Settlement:
         )
 
     def _acceptance(self) -> Iterator[Block]:
+        """Yield a table of how and when each party agreed, their remarks, and how much of the dispute is settled."""
         rows = []
         remarks = []
-        for label, party in self._labelled():
+        for label, party in self._labelled_parties():
             entry = self.consents[party.id]
-            how = _("Proposed these terms") if entry is self.offer else _("Accepted these terms")
-            rows.append((localized(party.name), how, self.office.formats.moment(entry.entered_at)))
+            consent = (
+                _("Proposed these terms") if entry is self.offer else _("Accepted these terms")
+            )
+            rows.append(
+                (localized(party.name), consent, self.office.formats.moment(entry.entered_at))
+            )
             if entry is not self.offer and entry.text:
                 remarks += written(_("%(party)s added: %(text)s", party=label, text=entry.text))
+
         yield Table(
             rows,
             (
@@ -104,6 +119,7 @@ class Settlement:
             ),
         )
         yield from remarks
+
         day = self.office.day(self.conclusion.entered_at)
         if self.conclusion.action == "settlement":
             yield Paragraph(

@@ -44,6 +44,8 @@ _MAX_NAME_LENGTH = 70
 _MAX_PROPERTY_LENGTH = 250
 _MIN_CHARACTER_WIDTH = 0.5
 _LABEL_SHARE = 0.38
+_MAX_COLUMN_CHARACTERS = 20
+_PADDING_CHARACTERS = 2
 
 
 def file_name(document: Document) -> str:
@@ -56,15 +58,16 @@ def word_file(documents: Sequence[Document], language: str) -> bytes:
     writer = _Writer(language)
     for document in documents:
         writer.add(document)
-    if not any(
-        document.address and not document.heading for document in documents
-    ):  # each recipient's copy would start at another number
+
+    # With page numbers, each recipient's copy would start at another number.
+    is_mass_mailing = any(document.address and not document.heading for document in documents)
+    if not is_mass_mailing:
         writer.number_pages()
     return writer.save(documents[0])
 
 
 class _Writer:
-    """Builds one file. python-docx cannot copy or move paragraphs and tables, so lxml's methods do that."""
+    """A builder of one Word file. python-docx cannot copy or move paragraphs and tables, so lxml's methods do that."""
 
     def __init__(self, language: str) -> None:
         self._language = language
@@ -72,29 +75,36 @@ class _Writer:
         self._styles = {style.name: style for style in self._file.styles}
         self._body = self._file.element.find(qn("w:body"))
         self._finished: list[BaseOxmlElement] = []
-        self._built: dict[Hashable, BaseOxmlElement] = {}
-        self._last: WordParagraph | None = None
+        self._block_cache: dict[Hashable, BaseOxmlElement] = {}
+        self._last_paragraph: WordParagraph | None = None
         self._needs_new_page = False
 
     def save(self, first: Document) -> bytes:
+        """Return the finished file, with the title and date of the ``first`` document as its properties."""
         self._body[:0] = self._finished
+
         properties = self._file.core_properties
         properties.title = shortened(_NOT_IN_XML.sub("", first.title), _MAX_PROPERTY_LENGTH)
-        properties.author = properties.last_modified_by = properties.comments = ""
-        properties.created = properties.modified = datetime.combine(first.day, time(), UTC)
+        properties.author = ""
+        properties.last_modified_by = ""
+        properties.comments = ""
+        midnight = datetime.combine(first.day, time(), UTC)
+        properties.created = midnight
+        properties.modified = midnight
         properties.language = LANGUAGES[self._language]
+
         saved = BytesIO()
         self._file.save(saved)
         return saved.getvalue()
 
     def add(self, document: Document) -> None:
-        self._opening(document)
+        self._write_opening(document)
         for block in document.body:
             if isinstance(block, Paragraph):
                 self._write(block.text, _STYLES[block.style])
             else:
-                self._table(block)
-        self._closing(document)
+                self._write_table(block)
+        self._write_closing(document)
         self._needs_new_page = True
 
         # python-docx searches the whole body for each paragraph and table, so only the page settings stay in it.
@@ -109,6 +119,7 @@ class _Writer:
             (section.footer, WD_ALIGN_PARAGRAPH.RIGHT),
             (section.even_page_footer, WD_ALIGN_PARAGRAPH.LEFT),
         )
+
         for footer, side in sides:
             paragraph = footer.paragraphs[0]
             paragraph.style = self._styles["Footer"]
@@ -125,11 +136,11 @@ class _Writer:
         Most blocks are the same for all recipients, and copying is faster than building.
         """
         page_settings = self._body[-1]
-        if key in self._built:
-            page_settings.addprevious(deepcopy(self._built[key]))
+        if key in self._block_cache:
+            page_settings.addprevious(deepcopy(self._block_cache[key]))
         else:
             build()
-            self._built[key] = deepcopy(page_settings.getprevious())
+            self._block_cache[key] = deepcopy(page_settings.getprevious())
         return page_settings.getprevious()
 
     def _write(self, text: str, style: str) -> WordParagraph:
@@ -140,90 +151,98 @@ class _Writer:
         if self._needs_new_page:
             paragraph.paragraph_format.page_break_before = True
             self._needs_new_page = False
-        self._last = paragraph
+        self._last_paragraph = paragraph
         return paragraph
 
-    def _append(self, text: str, style: str, *, gap: bool = False) -> WordParagraph:
+    def _write_with_previous(self, text: str, style: str, *, gap: bool = False) -> WordParagraph:
         """Write a paragraph that stays on the same page as the end of the previous one."""
-        if self._last is not None:
-            self._last.paragraph_format.keep_with_next = True
+        if self._last_paragraph is not None:
+            self._last_paragraph.paragraph_format.keep_with_next = True
         paragraph = self._write(text, style)
         paragraph.paragraph_format.keep_together = True
         if gap:
             paragraph.paragraph_format.space_before = Mm(10)
         return paragraph
 
-    def _opening(self, document: Document) -> None:
+    def _write_opening(self, document: Document) -> None:
+        """Write everything above the body: remark, label, address, letterhead, title and number."""
         if document.remark:
             self._write(document.remark, "Remark")
         if document.label:
             self._write(document.label, "Label")
         for line in document.address:
             self._write(line, "Address")
+
         if document.letterhead:
-            self._letterhead(document)
+            self._write_letterhead(document)
             self._write(document.number, "Letterhead Number")
         elif document.heading:
             self._write(document.heading, "Issuer")
-        self._title(document)
+
+        self._write_title(document)
         if document.number and not document.letterhead:
             self._write(document.number, "Number")
 
-    def _title(self, document: Document) -> None:
-        """Break a long Chinese title between its parts, or else into lines of equal length."""
+    def _write_title(self, document: Document) -> None:
+        """Write the title. Break a long Chinese one between its parts, or else into lines of equal length."""
         title = document.title
         limit = TITLE_LENGTH
         if self._language != "zh" or len(title) <= limit:
             self._write(title, "Title")
             return
+
         if len(document.title_parts) > 1:
             lines = [""]
             for part in document.title_parts:
                 used = len(lines[-1]) % limit or limit  # Word wraps a part that exceeds a line
-                lines += [""] if lines[-1] and used + len(part) > limit else []
+                if lines[-1] and used + len(part) > limit:
+                    lines.append("")
                 lines[-1] += part
             self._write("\n".join(lines), "Title")
             return
-        length = math.ceil(len(title) / math.ceil(len(title) / limit)) + 1
-        layout = self._write(title, "Title").paragraph_format
-        layout.left_indent = layout.right_indent = Emu(
-            TYPE_WIDTH * max(0, limit - length) // limit // 2
-        )
 
-    def _letterhead(self, document: Document) -> None:
-        """A Chinese letterhead stays on one line: its characters get narrower, and then smaller."""
+        line_count = math.ceil(len(title) / limit)
+        line_length = math.ceil(len(title) / line_count) + 1
+        indent = Emu(TYPE_WIDTH * max(0, limit - line_length) // limit // 2)
+        layout = self._write(title, "Title").paragraph_format
+        layout.left_indent = indent
+        layout.right_indent = indent
+
+    def _write_letterhead(self, document: Document) -> None:
+        """Write the letterhead. A Chinese one stays on one line: its characters get narrower, and then smaller."""
         paragraph = self._write(document.letterhead, "Letterhead")
         is_chinese = self._language == "zh"
-        is_first = not (document.address or document.remark)
-        paragraph.paragraph_format.space_before = Mm((30 if is_first else 12) if is_chinese else 5)
-        size = LETTERHEAD_SIZE["zh"]
-        share = 0.97 * TYPE_WIDTH.pt / (size * len(document.letterhead))
-        if is_chinese and share < 1:
-            run = paragraph.runs[0]
-            width = max(share, _MIN_CHARACTER_WIDTH)
-            run.font.size = Pt(int(size * share / width))
-            add_character_property(run.element.get_or_add_rPr(), "w:w", int(100 * width))
+        if not is_chinese:
+            paragraph.paragraph_format.space_before = Mm(5)
+        elif document.address or document.remark:
+            paragraph.paragraph_format.space_before = Mm(12)
+        else:
+            paragraph.paragraph_format.space_before = Mm(30)
 
-    def _table(self, table: Table) -> None:
-        if self._last is not None and self._last.text:
-            self._last.paragraph_format.space_after = Mm(2.5)
+        size = LETTERHEAD_SIZE["zh"]
+        scale_to_fit = 0.97 * TYPE_WIDTH.pt / (size * len(document.letterhead))
+        if is_chinese and scale_to_fit < 1:
+            run = paragraph.runs[0]
+            character_width = max(scale_to_fit, _MIN_CHARACTER_WIDTH)
+            run.font.size = Pt(int(size * scale_to_fit / character_width))
+            add_character_property(run.element.get_or_add_rPr(), "w:w", int(100 * character_width))
+
+    def _write_table(self, table: Table) -> None:
+        if self._last_paragraph is not None and self._last_paragraph.text:
+            self._last_paragraph.paragraph_format.space_after = Mm(2.5)
         self._add_block(repr(table), lambda: self._build_table(table))
         self._write("", "Gap")  # without it, Word joins two tables
 
     def _build_table(self, table: Table) -> None:
+        """Add a table to the file. A list can continue on the next page; any other table stays on one."""
         rows = [table.headings, *table.rows] if table.headings else table.rows
-        count = len(rows[0])
-        shares = [1 / count] * count if table.headings else [_LABEL_SHARE, 1 - _LABEL_SHARE]
-        if table.is_list:
-            lengths = [
-                min(max(map(_width_of, column)), 20) + 2 for column in zip(*rows, strict=True)
-            ]
-            shares = [length / sum(lengths) for length in lengths]
-        widths = [Emu(int(TYPE_WIDTH * share)) for share in shares]
-        grid = self._file.add_table(0, count, self._styles["Table Grid"])
+        widths = [Emu(int(TYPE_WIDTH * share)) for share in _column_shares(table, rows)]
+
+        grid = self._file.add_table(rows=0, cols=len(rows[0]), style=self._styles["Table Grid"])
         grid.autofit = False
         for column, width in zip(grid.columns, widths, strict=True):
             column.width = width
+
         for number, texts in enumerate(rows, start=1):
             row = grid.add_row()
             row.height = Mm(8 if table.is_list else 11)
@@ -233,31 +252,50 @@ class _Writer:
                 paragraph = cell.paragraphs[0]
                 paragraph.style = self._styles["Table Text"]
                 is_heading = texts is table.headings
-                paragraph.add_run(_NOT_IN_XML.sub("", text)).bold = is_heading or None
+                paragraph.add_run(_NOT_IN_XML.sub("", text)).bold = True if is_heading else None
                 paragraph.paragraph_format.keep_with_next = (
                     is_heading if table.is_list else number < len(rows)
                 )
 
-    def _closing(self, document: Document) -> None:
+    def _write_closing(self, document: Document) -> None:
+        """Write everything below the body: attachments, signatures, note and imprint."""
         for number, enclosure in enumerate(document.enclosures):
-            self._append(enclosure.text, "Enclosure", gap=number == 0)
+            self._write_with_previous(enclosure.text, "Enclosure", gap=number == 0)
+
         if document.issuer:
-            self._append(document.issuer.name, "Signature Line", gap=True)
-            self._append(document.issuer.date, "Signature Line")
+            self._write_with_previous(document.issuer.name, "Signature Line", gap=True)
+            self._write_with_previous(document.issuer.date, "Signature Line")
+
         for lines in document.signers:
             for number, line in enumerate(lines):
-                paragraph = self._append(line, "Signing Space", gap=number == 0)
+                paragraph = self._write_with_previous(line, "Signing Space", gap=number == 0)
                 if number == 0:
                     paragraph.paragraph_format.space_after = Mm(6)  # for the stamp
                 if len(document.signers) == 1:
                     paragraph.paragraph_format.left_indent = Emu(TYPE_WIDTH // 4)
+
         if document.note:
-            self._append(document.note, "Body Text")
+            self._write_with_previous(document.note, "Body Text")
         if document.imprint:
-            imprint = self._append("\t".join(document.imprint), "Imprint")
+            imprint = self._write_with_previous("\t".join(document.imprint), "Imprint")
             move_to_foot_of_page(imprint)
-            self._append("", "Anchor")  # a frame belongs to the page of the next paragraph
+            # A frame belongs to the page of the next paragraph.
+            self._write_with_previous("", "Anchor")
+
+
+def _column_shares(table: Table, rows: Sequence[Sequence[str]]) -> list[float]:
+    """Return each column's share of the table's width. ``rows`` includes the headings."""
+    if table.is_list:
+        text_widths = [max(map(_width_of, column)) for column in zip(*rows, strict=True)]
+        widths = [min(width, _MAX_COLUMN_CHARACTERS) + _PADDING_CHARACTERS for width in text_widths]
+        return [width / sum(widths) for width in widths]
+
+    if table.headings:
+        column_count = len(table.headings)
+        return [1 / column_count] * column_count
+    return [_LABEL_SHARE, 1 - _LABEL_SHARE]
 
 
 def _width_of(text: str) -> float:
+    """Return the width of a text in Chinese characters."""
     return sum(0.5 if character.isascii() else 1 for character in text)

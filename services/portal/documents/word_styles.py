@@ -19,7 +19,7 @@ from docx.text.paragraph import Paragraph
 
 TYPE_WIDTH = Mm(156)
 LETTERHEAD_SIZE = {"zh": 42, "en": 22}
-"""In points."""
+"""The font size of the letterhead, in points."""
 
 TITLE_LENGTH = 20
 """The number of Chinese characters that fit on one line of a title."""
@@ -67,7 +67,10 @@ def keep_on_one_page(cell_text: Paragraph) -> None:
 
 
 def _use_current_word(settings: BaseOxmlElement) -> None:
-    """python-docx's template is for Word 2010, with Japanese as its East Asian language."""
+    """Turn off compatibility mode, and select Chinese.
+
+    python-docx's template is for Word 2010, with Japanese as its East Asian language.
+    """
     for mode in settings.xpath("//w:compatSetting[@w:name='compatibilityMode']"):
         mode.set(qn("w:val"), "15")
     for languages in settings.xpath("w:themeFontLang"):
@@ -76,11 +79,13 @@ def _use_current_word(settings: BaseOxmlElement) -> None:
 
 @cache
 def blank_file(language: str) -> bytes:
+    """Return an empty Word file with the page layout and the styles for ``language``."""
     file = docx.Document()
     for style in list(file.styles):
         if style.name not in _KEPT_STYLES:
             style.delete()
     _use_current_word(file.settings.element)
+
     section = file.sections[0]
     section.page_width = Mm(210)
     section.page_height = Mm(297)
@@ -89,24 +94,28 @@ def blank_file(language: str) -> bytes:
     section.left_margin = Mm(28)
     section.right_margin = Mm(26)
     section.footer_distance = Mm(24)
+
     _Styles(file.styles, language).define()
+
     saved = BytesIO()
     file.save(saved)
     return saved.getvalue()
 
 
 class _Styles:
+    """A builder of the named paragraph styles for one language."""
+
     def __init__(self, styles: Styles, language: str) -> None:
         self._styles = styles
         self._language = language
         self._is_chinese = language == "zh"
-        self._size: float = 16 if self._is_chinese else 11.5
-        self._line: float = 28.95 if self._is_chinese else 17
+        self._font_size: float = 16 if self._is_chinese else 11.5
+        self._line_height: float = 28.95 if self._is_chinese else 17
 
     def define(self) -> None:
-        self._text_styles()
-        self._opening_styles()
-        self._closing_styles()
+        self._define_text_styles()
+        self._define_opening_styles()
+        self._define_closing_styles()
 
     def _add(
         self,
@@ -123,24 +132,26 @@ class _Styles:
         style: ParagraphStyle = self._styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH, is_builtin)  # type: ignore[no-untyped-call]  # python-docx does not annotate it
         style.base_style = self._styles["Normal"]
         style.quick_style = True
-        style.font.size = Pt(round(2 * self._size * scale) / 2)
+        style.font.size = Pt(round(2 * self._font_size * scale) / 2)
         if font:
             _set_fonts(style, font)
+
         layout = style.paragraph_format
         layout.alignment = align
-        layout.line_spacing = Pt(self._line * (1.15 if scale > 1 else scale))
-        layout.space_before = Pt(before * self._line)
-        layout.space_after = Pt(after * self._line)
+        layout.line_spacing = Pt(self._line_height * (1.15 if scale > 1 else scale))
+        layout.space_before = Pt(before * self._line_height)
+        layout.space_after = Pt(after * self._line_height)
         return style
 
-    def _text_styles(self) -> None:
+    def _define_text_styles(self) -> None:
         normal = self._styles["Normal"]
         _set_fonts(normal, "仿宋")
-        normal.font.size = Pt(self._size)
+        normal.font.size = Pt(self._font_size)
         normal.element.rPr.append(element("w:lang", val="en-GB", eastAsia="zh-CN"))
         normal.paragraph_format.space_after = Pt(0)
-        normal.paragraph_format.line_spacing = Pt(self._line)
+        normal.paragraph_format.line_spacing = Pt(self._line_height)
         normal.paragraph_format.widow_control = True
+
         gap = 0 if self._is_chinese else 0.45
         text = self._add("Body Text", after=gap)
         heading = self._add("Heading 1", font="黑体", before=gap)
@@ -148,41 +159,49 @@ class _Styles:
         heading.font.bold = not self._is_chinese
         self._add("Flush Text", after=gap)
         enclosure = self._add("Enclosure")
+
         if self._is_chinese:
             add_character_property(normal.element.rPr, "w:spacing", -5)  # 28 characters a line
             text.paragraph_format.alignment = WD_ALIGN_PARAGRAPH.JUSTIFY
-            text.paragraph_format.first_line_indent = Pt(2 * self._size)
-            heading.paragraph_format.first_line_indent = Pt(2 * self._size)
-            enclosure.paragraph_format.left_indent = Pt(2 * self._size)
-        cell = self._add("Table Text", scale=0.875, before=0.2, after=0.2)
-        cell.paragraph_format.line_spacing = Pt(self._size * 1.25)
-        self._add("Small Text", scale=0.8).paragraph_format.line_spacing = Pt(self._size * 1.25)
-        self._add("Gap").paragraph_format.line_spacing = Pt(self._line / 2)
+            text.paragraph_format.first_line_indent = Pt(2 * self._font_size)
+            heading.paragraph_format.first_line_indent = Pt(2 * self._font_size)
+            enclosure.paragraph_format.left_indent = Pt(2 * self._font_size)
 
-    def _opening_styles(self) -> None:
+        cell = self._add("Table Text", scale=0.875, before=0.2, after=0.2)
+        cell.paragraph_format.line_spacing = Pt(self._font_size * 1.25)
+        self._add("Small Text", scale=0.8).paragraph_format.line_spacing = Pt(
+            self._font_size * 1.25
+        )
+        self._add("Gap").paragraph_format.line_spacing = Pt(self._line_height / 2)
+
+    def _define_opening_styles(self) -> None:
         centre = WD_ALIGN_PARAGRAPH.CENTER
         is_chinese = self._is_chinese
-        self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._size * 1.25)
+        self._add("Address", scale=0.875).paragraph_format.line_spacing = Pt(self._font_size * 1.25)
         self._add("Remark", font="黑体", align=WD_ALIGN_PARAGRAPH.RIGHT).font.bold = not is_chinese
         self._add("Label", font="黑体")
+
         letterhead = self._add("Letterhead", font="宋体", align=centre, after=1)
         size = LETTERHEAD_SIZE[self._language]
         letterhead.font.size = Pt(size)
         letterhead.paragraph_format.line_spacing = Pt(size * 1.3)
         letterhead.font.bold = True
         letterhead.font.color.rgb = RGBColor.from_string(RED)
-        _add_borders(self._add("Letterhead Number", align=centre, after=1), RED, 12, "bottom")
+        number_line = self._add("Letterhead Number", align=centre, after=1)
+        _add_borders(number_line, colour=RED, eighths_of_point=12, sides=["bottom"])
+
         self._add("Issuer", scale=1.125, font="宋体", align=centre).font.bold = True
         self._add("Title", scale=1.375, font="宋体", align=centre, after=0.7).font.bold = True
         self._add("Number", align=centre, after=0.7)
 
-    def _closing_styles(self) -> None:
+    def _define_closing_styles(self) -> None:
         signature = self._add("Signature Line", align=WD_ALIGN_PARAGRAPH.RIGHT)
-        signature.paragraph_format.right_indent = Pt(2 * self._size)
+        signature.paragraph_format.right_indent = Pt(2 * self._font_size)
         self._add("Signing Space", before=0.6)
+
         imprint = self._add("Imprint", scale=0.875)
         imprint.paragraph_format.tab_stops.add_tab_stop(TYPE_WIDTH, WD_TAB_ALIGNMENT.RIGHT)
-        _add_borders(imprint, "000000", 8, "top", "bottom")
+        _add_borders(imprint, colour="000000", eighths_of_point=8, sides=["top", "bottom"])
         self._add("Anchor").paragraph_format.line_spacing = Pt(1)
         self._add("Footer", scale=0.875, font="宋体")
 
@@ -192,7 +211,9 @@ def _set_fonts(style: ParagraphStyle, chinese: str) -> None:
     style.element.rPr.rFonts.set(qn("w:eastAsia"), chinese)
 
 
-def _add_borders(style: ParagraphStyle, colour: str, eighths_of_point: int, *sides: str) -> None:
+def _add_borders(
+    style: ParagraphStyle, *, colour: str, eighths_of_point: int, sides: list[str]
+) -> None:
     borders = element("w:pBdr")
     for side in sides:
         borders.append(
